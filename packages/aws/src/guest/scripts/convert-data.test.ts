@@ -22,6 +22,7 @@ function answered(states: readonly string[], journal = 'your installation uses t
     journalctl: `cat <<'JOURNAL'\n${journal}\nJOURNAL`,
     'systemd-run': `echo "$*" >>${folder}/begun`,
     systemctl: `case "$*" in
+is-system-running) cat ${folder}/system 2>/dev/null || echo degraded ;;
 *InvocationID*) echo 4711 ;;
 *Description*) cat ${folder}/order 2>/dev/null || echo order-2 ;;
 show*) head -n 1 ${folder}/states; [ "$(wc -l <${folder}/states)" -eq 1 ] || sed -i 1d ${folder}/states ;;
@@ -78,6 +79,14 @@ test('work that failed is refused with its words, and can be begun again', () =>
     because: expect.stringContaining('uses tables with OIDs') as string,
   });
   expect(noted('acts')).toBe('reset-failed moult-data-check.service\n');
+});
+
+test('work that a shutdown has ended is not refused, so that another machine can go on', () => {
+  writeFileSync(join(folder, 'system'), 'stopping');
+  expect(answered(['activating', 'activating', 'failed'])).toEqual({
+    kind: 'again',
+    because: 'the machine is shutting down',
+  });
 });
 
 test('an image without such a program is refused', () => {

@@ -42,6 +42,8 @@ while [ $tries -lt 40 ]; do
     answer done "$noted"
     ;;
   failed)
+    # A shutdown ends the unit as failed, which says nothing about the data: the next boot or the next machine goes on.
+    [ "$(systemctl is-system-running)" != stopping ] || answer again 'the machine is shutting down'
     because=$(says 3)
     systemctl reset-failed "$unit.service"
     answer refused "\${because:-$unit failed, and says no reason}"

@@ -92,3 +92,35 @@ test('policies that others attached to the role are taken off before Terraform r
   });
   expect(done).toEqual(['detach arn:audit', 'destroy']);
 });
+
+// Safety rule: a Terraform that cannot work is found while the machines still run.
+test.each([
+  [true, ['plan to destroy', 'look for machines', 'destroy']],
+  [false, ['plan', 'look for machines', 'forget aws_ebs_volume.data', 'plan to destroy', 'destroy']],
+])(
+  'Terraform plans before a machine ends, and again only if data stays (data goes: %s)',
+  async (deleteData, order) => {
+    const done: string[] = [];
+    const { session } = onAws({
+      DescribeInstancesCommand: () => {
+        done.push('look for machines');
+        return {};
+      },
+    });
+    const stack = {
+      plan: ({ destroy: toDestroy = false } = {}) => {
+        done.push(toDestroy ? 'plan to destroy' : 'plan');
+        return Promise.resolve({ file: done.at(-1) ?? '', changes: [], outputs: [] });
+      },
+      forget: (addresses: readonly string[]) => Promise.resolve(void done.push(`forget ${addresses.join()}`)),
+      destroy: ({ file }: SavedPlan) => Promise.resolve(void done.push(file.replace('plan to ', ''))),
+    };
+    const { signal } = new AbortController();
+    const state = { addresses: new Map([['vol-1', 'aws_ebs_volume.data']]), role: null };
+    await destroyStackResources({ session, signals: { leave: signal, stop: signal } }, stack, {
+      state,
+      deleteData,
+    });
+    expect([...new Set(done)]).toEqual(order);
+  },
+);

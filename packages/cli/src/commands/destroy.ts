@@ -57,7 +57,7 @@ export async function destroy(session: ClusterSession, request: DestroyRequest):
   for (const line of listByKind('to be removed:', going)) session.say(line);
   for (const line of listByKind('to be kept:', staying)) session.say(line);
   if (going.length === 0) {
-    await forgetStory(session, deleteData);
+    await clearRunPointer(session, deleteData);
     session.say(`there is nothing of ${environment} to destroy`);
     return 0;
   }
@@ -109,7 +109,7 @@ async function takeDown(leased: LeasedSession, deleteData: boolean): Promise<voi
   if (state?.lastKnown == null) await terminateInstances(session, signals.leave);
   else await destroyStack(leased, { state, description: state.lastKnown, deleteData });
   await removeRest(session, deleteData, signals.leave);
-  await closeStory(session, deleteData);
+  await endRunPointer(session, deleteData);
 }
 
 /** Terraform's part: it must be able to work before anything ends, and what it must not remove it is made to forget. */
@@ -141,7 +141,8 @@ export async function destroyStackResources(
   }: { readonly state: Pick<StackState, 'addresses' | 'role'>; readonly deleteData: boolean },
 ): Promise<void> {
   // Takes the lock once, a dead run's included: whoever works here is met now and not when the machines are gone.
-  await stack.plan();
+  // Terraform plans no destruction while volumes that are to stay are in its state.
+  const first = await stack.plan({ destroy: deleteData });
   await terminateInstances(session, signals.leave);
   if (!deleteData) {
     const kept = [...state.addresses.values()].filter((address) => address.startsWith('aws_ebs_volume.'));
@@ -149,7 +150,7 @@ export async function destroyStackResources(
   }
   // Others attach policies to roles, and IAM deletes no role that has one.
   if (state.role !== null) await detachPolicies(session.clients.iam, state.role);
-  const plan = await stack.plan({ destroy: true });
+  const plan = deleteData ? first : await stack.plan({ destroy: true });
   session.say(`terraform: ${countChanges(plan.changes)}`);
   await stack.destroy(plan);
 }
@@ -229,13 +230,13 @@ async function removeKeys(
 }
 
 /** Of a destroy that was stopped at its very end the pointer to the last run may be left. */
-async function forgetStory(session: ClusterSession, deleteData: boolean): Promise<void> {
+async function clearRunPointer(session: ClusterSession, deleteData: boolean): Promise<void> {
   const { record } = await new S3CurrentRun(session.clients.s3, recordsLocation(session)).read();
-  if (record !== null) await withClusterLease(session, (leased) => closeStory(leased.session, deleteData));
+  if (record !== null) await withClusterLease(session, (leased) => endRunPointer(leased.session, deleteData));
 }
 
-/** The next cluster here begins a story of its own; the old journals stay to be read, unless everything goes. */
-async function closeStory(session: ClusterSession, deleteData: boolean): Promise<void> {
+/** The next cluster here begins with no current run; the old journals stay to be read, unless everything goes. */
+async function endRunPointer(session: ClusterSession, deleteData: boolean): Promise<void> {
   const pointer = new S3CurrentRun(session.clients.s3, recordsLocation(session));
   const { record } = await pointer.read();
   if (record !== null && !deleteData) await pointer.end(session.now().toISOString());

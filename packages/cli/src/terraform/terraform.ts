@@ -254,6 +254,9 @@ export class Terraform {
 
   #environment(): Record<string, string> {
     return {
+      // Terraform starts the AWS provider three times for a plan, and each start is mostly Go's garbage collection. With rarer
+      // collections a plan takes a third less processor time, and 150 MB more memory. `MOULT_PASS_VARIABLES=GOGC` overrides it.
+      GOGC: '400',
       ...childEnvironment('terraform', process.env),
       TF_IN_AUTOMATION: '1',
       CHECKPOINT_DISABLE: '1',

@@ -96,3 +96,32 @@ test('on the way back, the others have their turn although the machine that was 
   });
   expect(new Set(told).size).toBe(3);
 });
+
+// Safety rule: the leader has gone back by then, and takes no writes until a standby follows it.
+test.each(['before its turn', 'while it goes back'] as const)(
+  'on the way back, a standby whose machine is lost %s does not hold up the other one',
+  async (when) => {
+    const scenario = scenarioHere();
+    expect(await scenario.runToEnd(await planned(scenario))).toMatchObject({ outcome: 'done' });
+    const back = await scenario.mustPlan('rollback', '2');
+    const restored: string[] = [];
+    let lost: string | undefined;
+    const end = await scenario.runOnce(back, scenario.hands(), (event) => {
+      if (event.kind !== 'answered' || event.effect.kind !== 'convert-data') return;
+      const { node, then } = event.effect;
+      if (event.outcome.kind === 'done') restored.push(node);
+      const isNow = when === 'before its turn' || (restored.length === 1 && node !== restored[0]);
+      if (lost !== undefined || !isNow) return;
+      lost = when === 'before its turn' ? then[0] : node;
+      const { cloud, profile, time } = scenario.world;
+      const machine = [...cloud.machines.values()].find(
+        (one) => one.node === lost && one.state === 'running',
+      );
+      scenario.world.carryOut({ kind: 'terminate', instance: machine?.id ?? '' }, { token: 'by somebody' });
+      time.pass(2 * (profile.staleMs + profile.stopMs));
+    });
+    expect(restored).toHaveLength(2);
+    expect(restored).not.toContain(lost);
+    expect(end).toMatchObject({ kind: 'halted', halt: { step: 'restore-data' } });
+  },
+);

@@ -26,6 +26,13 @@ export const dataRules: readonly Rule[] = [
     test: [tests, 'while a member is away nobody converts'],
   },
   {
+    rule: 'on the way back, a standby without a machine holds up no other',
+    file: 'decide/steps/data.ts',
+    find: 'act: orderToRestore,',
+    put: "act: (here) => nextOrder(here, { step: 'restore-data', act: 'restore', first: leaderFirst }),",
+    test: ['proof/lost-converter.test.ts', 'does not hold up the other one'],
+  },
+  {
     rule: 'the data that members have left is kept with every write in it',
     file: 'decide/strategies.ts',
     find: 'convertData, copyData, snapshotLeft',

@@ -52,7 +52,7 @@ export const copyData: Step<Site> = {
 export const restoreData: Step<Site> = {
   name: 'restore-data',
   before: unlessBegun('restore-data', everyNode(wholeAgain)),
-  act: (here) => nextOrder(here, { step: 'restore-data', act: 'restore', first: leaderFirst }),
+  act: orderToRestore,
   after: [allBackOnOldData, ...everyNode([sameAnswer])],
   acts: 'on-this-look',
   shownBy: 'a-later-look',
@@ -135,6 +135,23 @@ function orderToConvert(here: Site): Order | null {
     act: 'convert',
     first: (one) => leaderFirst(one).slice(0, 1),
   });
+}
+
+/**
+ * To the leader first. From then on nobody can write until a standby follows it, so a standby whose machine is lost must not hold up the others:
+ * its turn comes last.
+ */
+function orderToRestore(here: Site): Order | null {
+  const step = 'restore-data';
+  const inTurn = nextOrder(here, { step, act: 'restore', first: leaderFirst });
+  const last = lastOrder(here, step);
+  if (last === null) return inTurn;
+  const isAnswered = subjectOf(here.progress, here.subject).steps[step]?.kind === 'acted';
+  const left = isAnswered ? last.then : [last.node, ...last.then];
+  const node = left.find((name) => instanceOf(here, name) !== null);
+  const instance = instanceOf(here, node ?? '');
+  if (left.length === here.plan.nodes.length || node === undefined || instance === null) return inTurn;
+  return { ...last, node, instance, then: left.filter((name) => name !== node) };
 }
 
 function instanceOf({ plan, observation }: Site, name: string): string | null {

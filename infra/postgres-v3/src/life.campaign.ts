@@ -15,6 +15,8 @@ const env = { MOULT_SETTINGS: postgresSettings };
 
 let lab: Laboratory;
 let application: Application;
+/** What was acknowledged until the conversion began. */
+let unconverted: readonly string[] = [];
 
 beforeAll(async () => {
   lab = await Laboratory.open(postgresService, Math.floor(Math.random() * 1_000), ['images/postgres/v3']);
@@ -34,7 +36,10 @@ test('an application writes while its cluster goes from PostgreSQL 15 to 17', as
   expect(made.code, made.said).toBe(0);
   expect(await seen()).toEqual(all('15.20'));
   application.begin('orders/');
-  const up = await lab.type([v3, 'upgrade'], { env });
+  const onLine = (line: string): void => {
+    if (/check-data .*✓/.test(line)) unconverted = [...application.acknowledged];
+  };
+  const up = await lab.type([v3, 'upgrade'], { env, onLine });
   expect(up.code, up.said).toBe(0);
   expect(up.said).toContain('writes are refused while pg_upgrade runs');
   expect(up.said).toContain('a second plan of Terraform is empty, and a second plan of the roll is too');
@@ -61,12 +66,13 @@ test('the way back is asked for, has all that was written before the conversion,
   ]);
   expect(version).toBe('15.20');
   // What came after the conversion, and nothing else.
-  expect(lost.length).toBeLessThan(before.length);
+  expect(unconverted.length).toBeGreaterThan(50);
+  expect(lost.length).toBeLessThanOrEqual(before.length - unconverted.length);
   expect(lost).toEqual(before.slice(before.length - lost.length));
   expect(await seen(['late/1'])).toEqual(all('15.20').map(([version]) => [version, ['late/1']]));
   const again = await lab.type([v3, 'upgrade'], { env });
   expect(again.code, again.said).toBe(0);
-  expect(await seen(before.slice(0, -lost.length))).toEqual(all('17.12'));
+  expect(await seen(before.slice(0, before.length - lost.length))).toEqual(all('17.12'));
 }, 1_800_000);
 
 test('destroy with its data leaves nothing', async () => {

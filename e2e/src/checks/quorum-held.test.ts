@@ -22,12 +22,16 @@ beforeAll(async () => {
 /** The node that is being replaced, and another one that is silent meanwhile. */
 function judged(
   silent: Stretch,
-  { waitedMs = 0, entries = seen.run.entries }: { waitedMs?: number; entries?: readonly Entry[] } = {},
+  {
+    waitedMs = 0,
+    entries = seen.run.entries,
+    votes = false,
+  }: { waitedMs?: number; entries?: readonly Entry[]; votes?: boolean } = {},
 ): ReturnType<typeof quorumCheck> {
   const { record } = seen.watched;
   const other = ['kv-1', 'kv-2', 'kv-3'].find((node) => node !== down.node) ?? '';
   const window = { from: record.schedule.from, to: record.schedule.to };
-  const voters = voterCounts([down, silent], 3, window);
+  const voters = voterCounts(votes ? [down] : [down, silent], 3, window);
   const sampled = (node: string, out: Stretch): QuorumSeen['nodes'][number] => {
     return { node, out: [out], outMs: out.to - out.from, termIncrements: 0, leaderChanges: 0 };
   };
@@ -74,12 +78,18 @@ test('a silence that is no longer than a voter is given to answer is no loss', (
   expect(judged(after(900))).toMatchObject({ held: 'yes' });
 });
 
+test('a standby that votes while it follows nobody costs no quorum, and still no other node may be taken down', () => {
+  expect(judged(after(1_500), { votes: true })).toMatchObject({ held: 'yes' });
+  const before = { from: down.from - seen.run.plan.settings.freshMs - 100, to: down.from + 500 };
+  expect(judged(before, { votes: true })).toMatchObject({ held: 'no' });
+});
+
 test('a node that is taken down while another is out costs the quorum by our act, however busy the host was', () => {
   const freshMs = seen.run.plan.settings.freshMs;
   const before = { from: down.from - freshMs - 100, to: down.from + 500 };
   expect(judged(before, { waitedMs: 60_000 })).toMatchObject({
     held: 'no',
-    evidence: expect.stringContaining('by acts of the run') as string,
+    evidence: expect.stringContaining('caused by the upgrade') as string,
   });
   // Nobody can act on what is only just happening.
   expect(judged({ ...before, from: down.from - 100 }, { waitedMs: 600 }).held).not.toBe('no');

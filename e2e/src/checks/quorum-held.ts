@@ -26,18 +26,18 @@ export function quorumCheck({ quorum, plan, runs, record }: QuorumParts, rules: 
   const { members, fewestVoters, samples, nodes } = quorum;
   const needed = quorumOf(members);
   const count = (voters: number): string => `${voters} of ${members} voters`;
+  const isBelow = ({ voters }: { readonly voters: number }): boolean => voters < needed;
+  // First, because a node that our steps have down may vote already.
+  const ours = voterCounts(oursAmong(nodes, runs, plan.settings.freshMs), members, quorum).find(isBelow);
+  if (ours !== undefined) {
+    const evidence = `${count(ours.voters)} for ${seconds(ours.to - ours.from)} caused by the upgrade, ${needed} needed`;
+    return { name, held: 'no', evidence };
+  }
   if (fewestVoters.voters >= needed) {
     const evidence = `never fewer than ${count(fewestVoters.voters)}, ${needed} needed, in ${samples} samples`;
     return { name, held: 'yes', evidence };
   }
-  const below = (absences: readonly Stretch[]) =>
-    voterCounts(absences, members, quorum).filter(({ voters }) => voters < needed);
-  const [ours] = below(oursAmong(nodes, runs, plan.settings.freshMs));
-  if (ours !== undefined) {
-    const evidence = `${count(ours.voters)} for ${seconds(ours.to - ours.from)} by acts of the run, ${needed} needed`;
-    return { name, held: 'no', evidence };
-  }
-  const lost = below(nodes.flatMap(({ out }) => out));
+  const lost = quorum.voters.filter(isBelow);
   const silent = lost.flatMap((one) => unanswered(one, record).map((stretch) => ({ ...one, ...stretch })));
   const [first, ...rest] = silent.map(({ from, to, voters }): Timed => {
     const says = `${count(voters)} answered, ${needed} needed, and no write was acknowledged for ${seconds(to - from)}; no step had the others down`;

@@ -68,3 +68,19 @@ test('a standstill between two silences is a part of the absence, and at its edg
   expect(outOf(...lost(100), still(300))).toEqual([{ from: 0, to: 700 }]);
   expect(outOf(still(100), ...lost(2_000))).toEqual([{ from: 2_000, to: 2_999 }]);
 });
+
+test.each([
+  [true, []],
+  [false, [{ from: 0, to: 2_010 }]],
+])(
+  'a standby that follows nobody is out, and lacks for the quorum unless it votes (%s)',
+  (votes, lacking) => {
+    const times = Array.from({ length: 21 }, (_, tenth) => tenth * 100);
+    const samples = times.flatMap((at) => [
+      sample(at, at + 10, { ...voter, votes, leader: at === 0 || at === 2_000 ? 'kv-2' : null }),
+      { ...sample(at, at + 10, voter), node: 'kv-2' },
+    ]);
+    expect(absencesOf(samples, 'kv-1', window)).toEqual([{ from: 0, to: 2_010 }]);
+    expect(absencesOf(samples, 'kv-1', window, 'vote')).toEqual(lacking);
+  },
+);

@@ -12,12 +12,13 @@ const aloneMs = 1_000;
  * absence yet (the way there may have hiccuped); two in a row are. So is an answer as a learner, and so is following nobody
  * for a second while somebody leads. Questions that were not really asked, because this process stood still, say nothing: between
  * two silences they are a part of the absence, and at its edges they are not. The window's edges end an absence that nobody saw
- * begin or end.
+ * begin or end. `of`: `vote` asks only whether the node votes; a standby of PostgreSQL does while it follows nobody.
  */
 export function absencesOf(
   samples: readonly QuorumSample[],
   node: string,
   window: Stretch,
+  of: 'service' | 'vote' = 'service',
 ): readonly Stretch[] {
   // Only a leader's own word: followers name one that is dead until they miss it.
   const followed = samples
@@ -44,7 +45,7 @@ export function absencesOf(
       isBlind = true;
       continue;
     }
-    if (isIn(sample, followed)) {
+    if (isIn(sample, followed, of)) {
       endAt(sample.answered);
       known = sample.asked;
     } else between.push(sample);
@@ -58,8 +59,13 @@ function leadsBySelf({ node, answer }: QuorumSample): boolean {
   return answer.kind === 'answered' && answer.leader === node;
 }
 
-function isIn({ asked, answered, answer }: QuorumSample, followed: readonly number[]): boolean {
+function isIn(
+  { asked, answered, answer }: QuorumSample,
+  followed: readonly number[],
+  of: 'service' | 'vote',
+): boolean {
   if (answer.kind !== 'answered' || answer.role === 'learner') return false;
+  if (of === 'vote' && answer.votes === true) return true;
   // While nobody has a leader, voters are electing one: that is what they are voters for.
   return answer.leader !== null || !hasBetween(followed, asked - aloneMs / 2, answered + aloneMs / 2);
 }

@@ -46,7 +46,7 @@ export async function poolThrough(
     ...login
   }: Pick<PoolConfig, 'user' | 'password'> & { readonly node: string; readonly ca: string },
 ): Promise<MemberPool> {
-  const door = createServer((near) => {
+  const server = createServer((near) => {
     near.on('error', () => undefined);
     dial().then(
       (far) => {
@@ -58,12 +58,12 @@ export async function poolThrough(
       () => near.destroy(),
     );
   });
-  door.listen(0, '127.0.0.1').unref();
-  await once(door, 'listening');
+  server.listen(0, '127.0.0.1').unref();
+  await once(server, 'listening');
   const pool = new Pool({
     ...login,
     host: '127.0.0.1',
-    port: (door.address() as AddressInfo).port,
+    port: (server.address() as AddressInfo).port,
     database: 'postgres',
     ssl: { ca, servername: node },
     max: most,
@@ -82,6 +82,7 @@ export class PostgresPools {
   readonly #nodes: readonly string[];
   readonly #connect: (node: string) => Promise<MemberPool>;
   readonly #pools = new Map<string, Promise<MemberPool>>();
+  readonly #looks = new Map<string, Promise<boolean>>();
   #leader: string | null = null;
 
   constructor(nodes: readonly string[], connect: (node: string) => Promise<MemberPool>) {
@@ -136,11 +137,25 @@ export class PostgresPools {
 
   async #findLeader(signal: AbortSignal): Promise<string | null> {
     const asked = this.#nodes.map(async (node) => {
-      const answer = await this.at(node, ['select pg_is_in_recovery() as standby'], signal);
-      if (answer.kind !== 'ok' || answer.result[0]?.['standby'] !== false) throw new Error(node);
+      if (!(await this.#leads(node))) throw new Error(node);
       return node;
     });
-    return Promise.any(asked).catch(() => null);
+    return untilAborted(Promise.any(asked), signal).catch(() => null);
+  }
+
+  /**
+   * All statements that wait for a leader share one question to each member. With questions of their own, thousands a second would take the
+   * processor from the members just while these change their leader.
+   */
+  #leads(node: string): Promise<boolean> {
+    const known = this.#looks.get(node);
+    if (known !== undefined) return known;
+    const look = this.at(node, ['select pg_is_in_recovery() as standby'], AbortSignal.timeout(silentMs)).then(
+      (answer) => answer.kind === 'ok' && answer.result[0]?.['standby'] === false,
+    );
+    this.#looks.set(node, look);
+    void look.then(() => setTimeout(() => this.#looks.delete(node), lookEveryMs).unref());
+    return look;
   }
 
   #pool(node: string): Promise<MemberPool> {

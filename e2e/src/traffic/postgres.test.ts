@@ -53,6 +53,18 @@ test('a write goes to the member that takes writes, whichever was named, and fol
   expect(heard).toEqual(['b: insert', 'b: insert', 'a: insert']);
 });
 
+test('writes that wait for a leader share their questions for it', async () => {
+  let questions = 0;
+  const counting: Member = (text, values) => {
+    if (text.includes('standby')) questions += 1;
+    return leader(text, values);
+  };
+  const target = postgresTarget('a', cluster({ a: counting, b: standby }).pools);
+  const answers = await Promise.all(Array.from({ length: 50 }, () => target.put('k', 'v', never)));
+  expect(answers.filter(({ kind }) => kind === 'ok')).toHaveLength(50);
+  expect(questions).toBe(1);
+});
+
 test.each([
   ['failed', 'the statement was refused, and undone', refusal('ERROR', '23514')],
   ['unknown', 'the session ended while it waited for a standby', refusal('FATAL', '57P01')],
@@ -146,7 +158,10 @@ test('a node votes while its PostgreSQL restarts, and not when its vote is gone'
   const own = { term: 2, lastIndex: 9, version: '15.20', role: 'voter', configuration: ['7', '8'] };
   expect(await quorumProbe.look(never)).toMatchObject({ kind: 'ok', result: { ...own, leader: 'a' } });
   members['a'] = undefined;
-  expect(await quorumProbe.look(never)).toMatchObject({ kind: 'ok', result: { ...own, leader: null } });
+  expect(await quorumProbe.look(never)).toMatchObject({
+    kind: 'ok',
+    result: { ...own, leader: null, votes: true },
+  });
   vote.silent = true;
   expect(await quorumProbe.look(never)).toMatchObject({ kind: 'failed' });
 });

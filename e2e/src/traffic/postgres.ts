@@ -107,8 +107,8 @@ export function postgresQuorumProbe(
         last = { term: timeline, leader: led, lastIndex: position, version, spoken: null };
       } else if (last !== null) last = { ...last, leader: null };
       if (last === null) return said as Exclude<typeof said, { readonly kind: 'ok' }>;
-      const { role, configuration } = voted.result;
-      return { kind: 'ok', result: { ...last, role, configuration } };
+      const { role, configuration, leader } = voted.result;
+      return { kind: 'ok', result: { ...last, role, configuration, votes: leader !== null } };
     },
   };
 }

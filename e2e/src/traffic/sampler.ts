@@ -9,6 +9,8 @@ export interface QuorumAnswer {
   readonly leader: string | null;
   /** Whether it counts itself among the voters. */
   readonly role: 'voter' | 'learner';
+  /** Where a store beside the service holds the vote: whether this node's member of it follows a leader. */
+  readonly votes?: boolean;
   readonly lastIndex: number;
   /** Ids of everybody in the configuration it follows, sorted; null where it does not say. */
   readonly configuration: readonly string[] | null;

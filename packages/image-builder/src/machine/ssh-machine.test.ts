@@ -1,5 +1,9 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { ExecOptions, SshSession, UploadedFile } from '@moult/aws';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { sshMachine } from './ssh-machine.js';
 
 const file = (path: string, more: Partial<UploadedFile> = {}): UploadedFile => ({
@@ -12,6 +16,7 @@ const file = (path: string, more: Partial<UploadedFile> = {}): UploadedFile => (
 /** A session whose `tar` ends with this code; what was run, and the paths in each archive. */
 function session(tarCode: number) {
   const ran: string[] = [];
+  const inputs: Buffer[] = [];
   const one: Pick<SshSession, 'target' | 'exec'> = {
     target: {
       name: 'i-1',
@@ -24,11 +29,12 @@ function session(tarCode: number) {
       const isTar = command.startsWith('sudo -n tar ');
       const text = Buffer.from(input).toString();
       ran.push(isTar ? `tar ${(text.match(/^\/?\w+(\/\w+)+/gm) ?? []).join(' ')}` : text);
+      inputs.push(Buffer.from(input));
       const code = isTar ? tarCode : 0;
       return Promise.resolve({ ended: { kind: 'exited', code }, stdout: '', stderr: '' });
     },
   };
-  return { ran, machine: sshMachine(one as SshSession) };
+  return { ran, inputs, machine: sshMachine(one as SshSession) };
 }
 
 const files = [
@@ -51,4 +57,26 @@ test('where an archive cannot be unpacked each file is placed alone, which says 
   const { machine, ran } = session(2);
   await machine.place(files, {});
   expect(ran.slice(1, 4)).toEqual(['/etc/a', '/etc/b', '/etc/theirs']);
+});
+
+test('tar reads back every byte and mode, of long paths too', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'tar-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const packed = [
+    file('/etc/empty', { mode: 0o600, content: Buffer.alloc(0) }),
+    file('/usr/lib/a b', { mode: 0o4755, content: Buffer.alloc(512, 0xff) }),
+    file(`/opt/${'long/'.repeat(60)}${'ü'.repeat(80)}`),
+  ];
+  const { machine, inputs } = session(0);
+  await machine.place(packed, {});
+  expect(inputs).toHaveLength(1);
+  const { status, stderr } = spawnSync('tar', ['-xpmf', '-', '-C', folder], {
+    input: inputs[0],
+    encoding: 'utf8',
+  });
+  expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
+  for (const { path, mode, content } of packed) {
+    expect(readFileSync(join(folder, path))).toEqual(content);
+    expect(statSync(join(folder, path)).mode & 0o7777).toBe(mode);
+  }
 });

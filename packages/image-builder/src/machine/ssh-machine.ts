@@ -1,7 +1,8 @@
+import { buffer } from 'node:stream/consumers';
 import { quoted, upload, type SshSession, type UploadedFile } from '@moult/aws';
+import { pack } from 'tar-stream';
 import { guarded } from './guard.js';
 import type { Machine } from './machine.js';
-import { tarEnd, tarEntry } from './tar-archive.js';
 
 /** A file of some hundred megabytes over a slow line. */
 const uploadMs = 900_000;
@@ -49,15 +50,18 @@ async function unpacked(
   files: readonly UploadedFile[],
   options: { readonly deadlineMs: number; readonly signal?: AbortSignal | undefined },
 ): Promise<readonly UploadedFile[]> {
-  const entries = new Map<UploadedFile, Buffer>();
-  for (const file of files) {
-    const isSmall = file.content.length <= packedBytes && (file.owner ?? 'root:root') === 'root:root';
-    const entry = isSmall ? tarEntry(file) : undefined;
-    if (entry !== undefined) entries.set(file, entry);
-  }
-  if (entries.size < 2) return files;
-  const input = Buffer.concat([...entries.values(), tarEnd]);
+  // tar-stream takes a mode of 0 for none, and would make such a file readable by all.
+  const small = files.filter(
+    ({ content, mode, owner = 'root:root' }) =>
+      content.length <= packedBytes && owner === 'root:root' && mode !== 0,
+  );
+  if (small.length < 2) return files;
+  const archive = pack();
+  for (const { path, mode, content } of small)
+    archive.entry({ name: path.replace(/^\/+/, ''), mode }, content);
+  archive.finalize();
+  const input = await buffer(archive);
   const { ended } = await session.exec('sudo -n tar -xpmf - -C /', { ...options, input });
   const isDone = ended.kind === 'exited' && ended.code === 0;
-  return isDone ? files.filter((file) => !entries.has(file)) : files;
+  return isDone ? files.filter((file) => !small.includes(file)) : files;
 }

@@ -18,7 +18,7 @@ const meanings: Readonly<Record<Exclude<keyof Settings, 'deadlinesMs'>, string>>
   canaryBakeMs: 'the same for the first node of a run',
   pollMs: 'time between two health checks',
   freshMs: 'age from which an observation no longer counts',
-  maxLag: 'Raft entries that a replaced node may be behind the others',
+  maxLag: 'entries of the log that a replaced node may be behind the others; for PostgreSQL, pages of 8 kB',
   maxAttempts: 'how often one step is repeated before the run halts',
   launchAhead: '`next`: the next machine boots while this node bakes; `none`: it does not',
   leaseMs: 'how long the lease of a run lasts without renewal',

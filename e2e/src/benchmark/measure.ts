@@ -6,6 +6,7 @@ import {
   neverInterrupted,
   openThrowaway,
   readStack,
+  removeEnvironment,
   type Throwaway,
   commandHints,
   upgrade,
@@ -79,8 +80,22 @@ export async function measure(
     say(`${procedure} failed: ${errorMessage(error)}`);
     throw error;
   } finally {
-    await throwaway.remove();
+    await removeByTags(throwaway).finally(throwaway.remove);
   }
+}
+
+/** Without Terraform, whose `destroy` takes twenty seconds and is not what is measured. */
+function removeByTags({ session }: Throwaway): Promise<void> {
+  const { clients, stateBucket, say, config, interrupts } = session;
+  const { environment } = config;
+  return removeEnvironment({
+    environment,
+    cluster: null,
+    clients,
+    stateBucket,
+    say,
+    signal: interrupts.second,
+  });
 }
 
 async function inEnvironment(

@@ -24,11 +24,15 @@ export interface RunningClients extends Disposable {
 /** To start and to end (ms): loading the sources takes seconds on a busy host. */
 const patienceMs = 60_000;
 
-/**
- * Puts clients to work in a process of their own: what plans, replaces and plays the cloud must not keep them from asking, nor from
- * hearing the answer. Resolves when they are at work; rejects when they cannot begin.
- */
-export async function startClients(order: ClientsOrder): Promise<RunningClients> {
+/** The process of the clients, which waits for its order. Disposing of it ends it at once. */
+export interface ClientsProcess extends Disposable {
+  readonly child: ChildProcess;
+  /** Rejects with its last words when it ends. */
+  readonly died: Promise<never>;
+}
+
+/** Starts the process of the clients. It takes seconds to load, in which the caller can do other work. */
+export function forkClients(): ClientsProcess {
   const { file, execArgv } = startedBy('e2e/src/clients/main');
   const child = fork(file, {
     cwd: workspace,
@@ -40,12 +44,21 @@ export async function startClients(order: ClientsOrder): Promise<RunningClients>
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
-  const died = deathOf(child);
+  return { child, died: deathOf(child), [Symbol.dispose]: () => void child.kill('SIGKILL') };
+}
+
+/**
+ * Puts clients to work in a process of their own: what plans, replaces and plays the cloud must not keep them from asking, nor from
+ * hearing the answer. Resolves when they are at work; rejects when they cannot begin.
+ */
+export async function startClients(
+  order: ClientsOrder,
+  { child, died, ...sent }: ClientsProcess = forkClients(),
+): Promise<RunningClients> {
   let live = noLiveStatus;
   child.on('message', (message: FromClients) => {
     if (message.kind === 'pulse') ({ live } = message);
   });
-  const sent = { [Symbol.dispose]: () => void child.kill('SIGKILL') };
   try {
     tell(child, { kind: 'begin', order });
     await Promise.race([hear(child, 'begun'), died]);

@@ -10,6 +10,7 @@ import {
 import type { NodeFacts, NodeSeen } from '@moult/report';
 import { launchClientsMachine } from '../clients/clients-machine.js';
 import type { ClientsResult } from '../clients/messages.js';
+import { type ClientsProcess, forkClients } from '../clients/start-clients.js';
 import { type KilledLeader, killLeader, type KillParts } from '../cluster/killed-leader.js';
 import { load } from '../cluster/load.js';
 import { type NodeQuestions, seeNodes } from '../cluster/node-facts.js';
@@ -67,6 +68,8 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   const { request, service, scenario, place, images, show } = parts;
   const { seed } = request;
   const { session } = throwaway;
+  // It loads while the cluster is created.
+  using clients = forkClients();
   const created = await createCluster(parts, session);
   const stackBefore = await stackOf(parts, throwaway);
   const { description } = stackBefore;
@@ -93,7 +96,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     privateKey: throwaway.login.privateKey,
     say: (line) => show.say(line),
   };
-  const { played, watched } = await playWatched(parts, stage, cluster);
+  const { played, watched } = await playWatched(parts, stage, cluster, clients);
   const run = played.run ?? noRun(created, to.name);
   show.phase('read everything back');
   const held = await readEverything(targets, [...values.keys()]);
@@ -164,11 +167,12 @@ async function playWatched(
   { request, scenario, watch, show, place }: ScenarioParts,
   stage: Omit<ScenarioContext, 'voters'>,
   { way }: WatchedCluster,
+  clients: ClientsProcess,
 ): Promise<{ readonly played: ScenarioResult; readonly watched: ClientsResult }> {
   const { first: signal } = stage.session.interrupts;
   // What is known of the creation must not pass for news of the upgrade.
   watch.begin();
-  using watching = await beginWatching(way, { watch, seed: request.seed, local: place.local });
+  using watching = await beginWatching(way, { watch, seed: request.seed, clients, local: place.local });
   try {
     show.watch(watching.now);
     await sleep(quietMs, undefined, { signal });

@@ -23,7 +23,7 @@ function versionOf({ sources }: ImageFacts): string {
   return sources.find(({ name }) => name === 'consul')?.version ?? 'none';
 }
 
-/** One rehearsal of the default story: baking included where the machine has no images yet. */
+/** One rehearsal of the default scenario: baking included where the machine has no images yet. */
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'moult-rehearsal-'));
   const read = readRequest({}, { seed: 7, region: null });

@@ -64,7 +64,7 @@ export function speedChecks(evidence: Evidence, { plan, quorum, traffic }: Summe
   ];
 }
 
-/** Only where leadership can be handed over, and the story itself takes no leader away. */
+/** Only where leadership can be handed over, and the scenario itself takes no leader away. */
 function handedOverChecks(
   { leadership, environment, watched, run, killedLeader: killed }: Evidence,
   { plan, quorum }: Omit<SummedUp, 'traffic'>,

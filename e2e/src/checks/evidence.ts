@@ -22,7 +22,7 @@ export interface DetachSeen {
 /** Everything that was seen of a rehearsal, before anybody judges it. */
 export interface Evidence {
   readonly run: RunRead;
-  /** Another run that the story began after it; null: there was none. */
+  /** Another run that the scenario began after it; null: there was none. */
   readonly followed: RunRead | null;
   readonly expected: ExpectedEnd;
   readonly releaseBefore: string;
@@ -38,7 +38,7 @@ export interface Evidence {
   readonly detaches: readonly DetachSeen[] | null;
   /** What the scenario itself saw, as checks. */
   readonly scenario: ReportParts['checks'];
-  /** Whether the story itself takes leaders away; where it does, nobody counts terms. */
+  /** Whether the scenario itself takes leaders away; where it does, nobody counts terms. */
   readonly leadership: 'planned' | 'disturbed';
   /** What a killed leader costs; null where leadership cannot be handed over, or no leader was killed. */
   readonly killedLeader: KilledLeader | null;

@@ -27,7 +27,7 @@ export function outageCheck(
   const [first, ...rest] = gaps
     .filter(({ ms }) => ms > maxGapMs)
     .map(({ from, to, ms, during: [during] }): Timed => {
-      const meanwhile = during === undefined ? 'with nothing known to go on' : `during ${during.name}`;
+      const meanwhile = during === undefined ? 'while no known step was running' : `during ${during.name}`;
       return {
         from,
         to,

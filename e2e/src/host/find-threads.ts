@@ -41,7 +41,7 @@ export class ThreadFinder {
     for (const [pid, { container, parent }] of this.#list()) {
       const node = container === null ? undefined : machines.get(container);
       if (pid === clients) main(pid, parties.clients);
-      // A story may let another process carry the upgrade out.
+      // A scenario may let another process carry the upgrade out.
       else if (pid === engine || (parent === engine && this.#isNode(pid))) main(pid, parties.engine);
       else if (node !== undefined && programs.includes(this.#program(pid)))
         for (const thread of this.#names(`${pid}/task`))

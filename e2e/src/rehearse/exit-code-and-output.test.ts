@@ -67,7 +67,7 @@ test('what a person stopped is 130, with how to have the same again', () => {
   expect(read(stopped)).toMatchObject({ outcome: 'stopped', next: again, left });
 });
 
-test('a story that could not be told is 1, with its sentence and its next step for a person and for a program', () => {
+test('a scenario that could not be played is 1, with its sentence and its next step for a person and for a program', () => {
   const error = new CommandFailed(
     1,
     'Authentication with AWS failed: expired.',

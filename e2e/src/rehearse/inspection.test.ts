@@ -37,7 +37,7 @@ test('whoever looks at a red rehearsal reads first why it is red, then how to ge
   `);
 });
 
-test('where there was no story its error and the next step stand in its place, and AWS needs neither keys nor Ctrl-C', () => {
+test('where there was no scenario its error and the next step stand in its place, and AWS needs neither keys nor Ctrl-C', () => {
   const error = new CommandFailed(3, 'There is no room.', 'make some');
   const kept: KeptRehearsal = {
     environment,

@@ -45,7 +45,7 @@ async function typed(
   return { code, ...written, asked, account };
 }
 
-test('--help is an answer: on standard output, with every story, and 0', async () => {
+test('--help is an answer: on standard output, with every scenario, and 0', async () => {
   const { code, out, err, asked } = await typed(['--help']);
   expect([code, err, asked]).toEqual([0, '', []]);
   for (const { name, says } of scenarios) expect(out).toMatch(new RegExp(`^  ${name} +${says}$`, 'm'));

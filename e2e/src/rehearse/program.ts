@@ -91,7 +91,7 @@ function flagsOf(args: readonly string[]): FlagsRead {
 }
 
 function rehearseCommand(): Command {
-  const stories = scenarios.map(({ name, says }) => `  ${name.padEnd(16)} ${says}`).join('\n');
+  const listed = scenarios.map(({ name, says }) => `  ${name.padEnd(16)} ${says}`).join('\n');
   return new Command('rehearse')
     .description('create a cluster, upgrade it while clients write, check it, remove it, and write a report')
     .option('--service <name>', `service of the cluster (${Object.keys(services).join(', ')})`)
@@ -116,7 +116,7 @@ function rehearseCommand(): Command {
       'after',
       `
 Scenarios:
-${stories}
+${listed}
 
 A rehearsal fails if the upgrade was unsafe: a write was lost, two nodes were out at once, a volume or an address
 was not kept, or resources were left behind. It also fails if the upgrade was too slow, unless this host was too busy.

@@ -57,7 +57,7 @@ class Fakes {
     [Symbol.asyncDispose]: () => Promise.resolve(void this.did.push('end the cloud')),
   };
   readonly actions: RehearsalActions = {
-    openPlace: () => Promise.resolve(this.place as unknown as RehearsalCloud),
+    openCloud: () => Promise.resolve(this.place as unknown as RehearsalCloud),
     bothImages: () => Promise.resolve({} as BothImages),
     openThrowaway: () => Promise.resolve(this.environment as unknown as OpenThrowaway),
     runScenario: () => material(),
@@ -139,7 +139,7 @@ test('a cloud that does not end is nobody’s “nothing is left”', async () =
 test('without a cloud there is nothing to remove, and nobody says that nothing is left', async () => {
   const fakes = new Fakes();
   const error = new Error('Docker does not answer.');
-  const result = await fakes.rehearse({ openPlace: () => Promise.reject(error) });
+  const result = await fakes.rehearse({ openCloud: () => Promise.reject(error) });
   expect(result).toEqual({
     kind: 'failed',
     error,
@@ -211,9 +211,9 @@ test('one that nobody asked to keep is removed, red or not', async () => {
 test('in an account what was kept stays when the rehearsal has ended', async () => {
   const fakes = new Fakes();
   const account = { environment: 'test-1', stateBucket: 'bucket', keep: () => Promise.resolve() };
-  const openPlace = (): Promise<RehearsalCloud> =>
+  const openCloud = (): Promise<RehearsalCloud> =>
     Promise.resolve({ ...fakes.place, local: null, account } as unknown as RehearsalCloud);
-  const result = await fakes.rehearse({ ...red, openPlace }, { ...kept, cloud: 'aws' });
+  const result = await fakes.rehearse({ ...red, openCloud }, { ...kept, cloud: 'aws' });
   expect(result).toMatchObject({ kind: 'judged', outcome: { left: { kind: 'kept' } } });
 });
 

@@ -43,7 +43,7 @@ export interface RehearsalParts {
 
 /** What a rehearsal does outside of this process. Tests put functions of their own in the place of these. */
 export interface RehearsalActions {
-  readonly openPlace: typeof openCloud;
+  readonly openCloud: typeof openCloud;
   readonly bothImages: typeof bothImages;
   readonly openThrowaway: typeof openThrowaway;
   readonly runScenario: typeof runScenario;
@@ -52,7 +52,7 @@ export interface RehearsalActions {
 }
 
 const onThisHost: RehearsalActions = {
-  openPlace: openCloud,
+  openCloud,
   bothImages,
   openThrowaway,
   runScenario,
@@ -99,7 +99,7 @@ export async function rehearse(
     await mkdir(folder, { recursive: true });
     show.phase('start the cloud');
     const say = (line: string): void => show.say(line);
-    place = await actions.openPlace({ ...request, staleReadsMs, say });
+    place = await actions.openCloud({ ...request, staleReadsMs, say });
     if (place.local !== null) say(`local cloud ${place.local.cloudId}, seed ${request.seed}`);
     show.phase('find or bake the images');
     // What a bake makes goes with the cloud, or is removed from the account when the place is disposed of.
@@ -128,9 +128,9 @@ export async function rehearse(
     const isKept = request.keepOnFailure && !isGreen(ending) && interrupts.wish() === 'none';
     if (place !== null && environment !== null)
       left = isKept
-        ? await keepForALook(parts, { place, environment, result })
+        ? await keepForInspection(parts, { place, environment, result })
         : await removeEnvironment(parts, { place, environment, ending, actions });
-    if (place !== null) left = mergeLeftovers([left, await endPlace(parts, place, actions)]);
+    if (place !== null) left = mergeLeftovers([left, await closeCloud(parts, place, actions)]);
   }
   return await result(left).catch((error: unknown) => ({ kind: 'failed', error, left }));
 }
@@ -161,7 +161,7 @@ function sessionOptionsOf(
 }
 
 /** A local cloud lives as long as this process, so it is kept until whoever asked for it has seen enough. */
-async function keepForALook(
+async function keepForInspection(
   { service, interrupts, folder, show }: RehearsalParts,
   {
     place,
@@ -225,7 +225,7 @@ async function removeEnvironment(
   return mergeLeftovers([removal, inState]);
 }
 
-async function endPlace(
+async function closeCloud(
   { show }: RehearsalParts,
   place: RehearsalCloud,
   actions: Pick<RehearsalActions, 'leftOnHost'>,

@@ -47,11 +47,11 @@ test('a gap while a rollback was under way is laid at its door', () => {
   const run = { ...seen.run, entries: seen.run.entries.filter(({ at }) => at < middle) };
   const later = { ...seen.run, run: 'rollback', entries: seen.run.entries.filter(({ at }) => at >= middle) };
   const unanswered = silentFrom([middle + 100, Math.min(6_000, end - middle)]);
-  expect(verdictOn({ run, ...unanswered }).says).toContain('with nothing known to go on');
+  expect(verdictOn({ run, ...unanswered }).says).toContain('while no known step was running');
   expect(verdictOn({ run, followed: later, ...unanswered }).says).toMatch(/allowed\), during kv-\d /);
 });
 
-test('a second leader change is red where leadership is handed over, and nobody counts where the story takes leaders', () => {
+test('a second leader change is red where leadership is handed over, and nobody counts where the scenario takes leaders', () => {
   const at = seen.watched.samples.at(-1)?.answered ?? 0;
   const samples = [1, 2].flatMap((step) =>
     seen.watched.samples.slice(-3).map((one) => {

@@ -10,7 +10,7 @@ function requested(
   throw new Error(read.because.join(' '));
 }
 
-test('without a flag it is the default story of Consul, with a drawn seed and five seconds allowed', () => {
+test('without a flag it is the default scenario of Consul, with a drawn seed and five seconds allowed', () => {
   expect(requested({})).toMatchObject({
     service: 'consul',
     scenario: 'upgrade',

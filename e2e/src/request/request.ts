@@ -67,7 +67,7 @@ const schema = z.object({
 const usualRegion = 'us-east-1';
 
 /** What stands in for flags that nobody typed. */
-export interface Unsaid {
+export interface RequestDefaults {
   /** Drawn. */
   readonly seed: number;
   /** Of AWS, as the environment names it; null: it does not. */
@@ -75,7 +75,7 @@ export interface Unsaid {
 }
 
 /** Reads the flags as they were typed; what nobody chose, the scenario and the service choose. Pure. */
-export function readRequest(flags: Readonly<Record<string, unknown>>, from: Unsaid): RequestRead {
+export function readRequest(flags: Readonly<Record<string, unknown>>, from: RequestDefaults): RequestRead {
   const parsed = schema.safeParse(flags);
   if (!parsed.success) return { kind: 'refused', because: parsed.error.issues.map(sentence) };
   const given = parsed.data;
@@ -134,7 +134,7 @@ function countOf(nodes: '3' | '5' | undefined): 3 | 5 | undefined {
 }
 
 /** What the environment says of AWS is no matter for a cloud of our own. */
-function regionOf(cloud: RehearsalRequest['cloud'], { region }: Unsaid): string {
+function regionOf(cloud: RehearsalRequest['cloud'], { region }: RequestDefaults): string {
   return (cloud === 'aws' ? region : null) ?? usualRegion;
 }
 

@@ -136,7 +136,7 @@ async function followed(process: Runner, look: Follow): Promise<CommandEnd> {
     await look();
   } finally {
     clearTimeout(limit);
-    // One that ended hears nothing; one that cannot be followed any more must not outlive the story.
+    // One that ended hears nothing; one that cannot be followed any more must not outlive the scenario.
     process.kill('SIGKILL');
   }
   const { exitCode, stderr } = await process;

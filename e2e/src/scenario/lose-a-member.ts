@@ -69,7 +69,7 @@ function notLostCheck(reason: unknown): Check {
   return { name: 'no node was taken down while a member was away', held: 'undecided', evidence: because };
 }
 
-/** The same session, stopped at once when the story cannot be told. */
+/** The same session, stopped at once when the scenario cannot be told. */
 function stoppable(session: ClusterSession, failed: AbortSignal): ClusterSession {
   const { interrupts } = session;
   const { first, second } = interrupts;

@@ -20,7 +20,7 @@ function stageThat(first: AbortSignal, say: (line: string) => void): ScenarioCon
 
 const play = (): Promise<never> => Promise.reject(new Error('there is no member left to lose'));
 
-test('a story that cannot go on leaves what was seen to be judged, and what it promised open', async () => {
+test('a scenario that cannot go on leaves what was seen to be judged, and what it promised open', async () => {
   const said: string[] = [];
   const stage = stageThat(new AbortController().signal, (line) => said.push(line));
   expect(await playScenario({ play }, stage)).toEqual({
@@ -37,7 +37,7 @@ test('a story that cannot go on leaves what was seen to be judged, and what it p
   expect(said).toEqual(['the scenario stopped: there is no member left to lose']);
 });
 
-test('a story that a person stops is no story', async () => {
+test('a scenario that a person stops is not judged', async () => {
   const stop = new AbortController();
   stop.abort(new Error('stopped'));
   const stage = stageThat(stop.signal, () => undefined);

@@ -35,14 +35,14 @@ export interface ScenarioContext {
 export interface ScenarioResult {
   /** The run to be judged and shown; null: none was begun, as where a plan is refused. */
   readonly run: RunRead | null;
-  /** Another run that the story began after it, such as a rollback. */
+  /** Another run that the scenario began after it, such as a rollback. */
   readonly followed?: RunRead;
   readonly faults: ReportParts['faults'];
   /** What the scenario promised and saw. */
   readonly checks: readonly Check[];
 }
 
-/** One story of an upgrade, and what must hold in it. */
+/** One scenario of an upgrade, and what must hold in it. */
 export interface Scenario {
   readonly name: string;
   /** What happens and what must hold, in a sentence. */
@@ -70,7 +70,7 @@ export function releaseTo(scenario: Scenario, service: RehearsedService): InfraR
   return scenario.to?.(service) ?? service.to;
 }
 
-/** The run that a story has begun; null while the last one is still that which created the cluster. */
+/** The run that a scenario has begun; null while the last one is still that which created the cluster. */
 export async function runOf({
   session,
   created,

@@ -5,7 +5,7 @@ import { loseAMember } from './lose-a-member.js';
 import type { Scenario } from './scenario.js';
 import { fiveNodes, plainUpgrade, replaceUpgrade } from './upgrade.js';
 
-/** Every story that can be rehearsed; the first is the default. */
+/** Every scenario that can be rehearsed; the first is the default. */
 export const scenarios: readonly Scenario[] = [
   ...[plainUpgrade, replaceUpgrade, fiveNodes, badImage, crashRunner, loseAMember],
   ...[...apiFaults, staleReads],

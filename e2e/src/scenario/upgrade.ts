@@ -16,7 +16,7 @@ export function provedCheck(end: CommandEnd): ScenarioResult['checks'][number] {
 
 const plain = { where: 'anywhere', expected: 'done', leadership: 'planned', play } as const;
 
-/** The default story. */
+/** The default scenario. */
 export const plainUpgrade: Scenario = {
   ...plain,
   name: 'upgrade',

@@ -42,7 +42,7 @@ export function consulQuorumProbe(node: string, connect: ConnectConsul): QuorumP
           client.agentSelf(options),
           client.raftPeers('own', options),
         ]);
-        // A door that leads to another machine is no answer of this node.
+        // A connection that leads to another machine is no answer of this node.
         if (self.node !== node || self.raft === null) throw new Error(`${self.node} answers in its place`);
         return {
           term: self.raft.term,

@@ -79,7 +79,7 @@ function ownWord(
   members: readonly ListedMember[],
 ): Omit<QuorumAnswer, 'configuration' | 'spoken'> {
   const own = members.find(({ id }) => id === status.memberId);
-  // A door that leads to another machine is no answer of this node.
+  // A connection that leads to another machine is no answer of this node.
   if (own?.name !== node) throw new Error(`${own?.name ?? 'a stranger'} answers in its place`);
   return {
     term: status.term,

@@ -31,11 +31,11 @@ export class MemberAsked<Client> {
 
   /** A change whose answer is lost may have been made, unless it was certainly never sent or was refused for what it is. */
   async change<Result>(signal: AbortSignal, call: Call<Client, Result>): Promise<Answer<Result>> {
-    const door = await this.#members.client(signal);
-    if (door.kind === 'none') return { kind: 'failed', because: door.because };
+    const connection = await this.#members.client(signal);
+    if (connection.kind === 'none') return { kind: 'failed', because: connection.because };
     const before = this.#answers;
     try {
-      const result = await call(door.client, { signal });
+      const result = await call(connection.client, { signal });
       this.#answers += 1;
       return { kind: 'ok', result };
     } catch (error) {
@@ -43,7 +43,7 @@ export class MemberAsked<Client> {
       if (isRefusal) this.#answers += 1;
       // Late is not gone: as long as the same way brings answers to others, another one would be no faster.
       const isLate = signal.aborted && this.#answers > before;
-      if (!isRefusal && !isLate) this.#members.drop(door.client);
+      if (!isRefusal && !isLate) this.#members.drop(connection.client);
       return { kind: this.#rules.hadNoEffect(error) ? 'failed' : 'unknown', because: String(error) };
     }
   }

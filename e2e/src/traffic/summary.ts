@@ -20,7 +20,7 @@ const mostGaps = 20;
 export interface JudgedBy {
   /** The longest time without an acknowledged write that is allowed, milliseconds. */
   readonly maxGapMs: number;
-  /** What went on meanwhile, to lay gaps at the door of. */
+  /** What went on meanwhile, which may explain a gap. */
   readonly intervals: readonly Interval[];
 }
 

@@ -11,7 +11,7 @@ interface Word {
   readonly answer: QuorumAnswer | null;
 }
 
-/** How it went by the last moment: for a display, and for a story that waits for members. Nothing is judged by it. */
+/** How it went by the last moment: for a display, and for a scenario that waits for members. Nothing is judged by it. */
 export interface LiveStatus {
   /** When this was so. */
   readonly at: number;

@@ -61,7 +61,7 @@ test('a cluster is created in private subnets of a VPC that somebody else made',
   expect(machines.map(({ SubnetId }) => SubnetId).sort()).toEqual([...network.subnets].sort());
 });
 
-test('nodes are replaced there, each under its address', async () => {
+test('nodes are replaced there, each under its address, with one SSH session each and few reads of S3', async () => {
   const [instances, kept] = [await lab.instances(), await addresses()];
   const { env, read } = countingLooks(lab.folder);
   const command = [v2, 'upgrade', '--strategy', 'replace', '--instance-type', 't3.medium'] as const;

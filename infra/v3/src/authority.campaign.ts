@@ -77,7 +77,7 @@ test('servers trust both authorities first, and nothing goes on before applicati
   expect(end.said).toMatch(/^next: .+ access issue orders$/m);
   const status = await lab.type([v3, 'status']);
   expect(status.said).toContain('access issue gives certificates of the new authority');
-  expect(status.said).toMatch(/To go on: .+ renew-certificates --authority$/m);
+  expect(status.said).toMatch(/To continue: .+ renew-certificates --authority$/m);
   await everyServerTakes(before.shop);
   await agentSays(machine, 'orders/both', 'Success!');
 }, 1_200_000);

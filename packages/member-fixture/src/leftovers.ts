@@ -43,8 +43,9 @@ function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return true;
-  } catch {
-    return false;
+  } catch (cause) {
+    // A process of another user lives too.
+    return cause instanceof Error && 'code' in cause && cause.code === 'EPERM';
   }
 }
 

@@ -56,8 +56,8 @@ export async function planAdopted(
   answer: (plan: unknown) => void,
 ): Promise<ExitCode> {
   const last = await currentRunAt(runRecordsOf(account, cluster));
-  const story = runUnderWay(last) === null ? [] : runLines(last, account.typed);
-  for (const line of story) account.say(line);
+  const runSummary = runUnderWay(last) === null ? [] : runLines(last, account.typed);
+  for (const line of runSummary) account.say(line);
   const target = await targetOf(account, cluster, wanted);
   await using opened = await openAdopted(account, cluster);
   const considered = await planAdoptedRollout(account, cluster, { opened, intent: 'upgrade', target, last });

@@ -23,7 +23,7 @@ export async function refuseStranded(
   if (stopped.length === 0) return;
   throw new CommandFailed(
     4,
-    `The member of ${stopped.join(', ')} is stopped, and its root volume is not replaced yet: there is nothing to go back to before that is done. Go on; or mount its data and start it by hand first.`,
+    `The member of ${stopped.join(', ')} is stopped, and its root volume is not replaced yet: there is nothing to go back to before that is done. Resume the upgrade, or mount its data and start it by hand first.`,
     typed.other('resume', reasonPlaceholder),
   );
 }

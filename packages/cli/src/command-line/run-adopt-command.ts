@@ -46,18 +46,18 @@ export async function runAdoptCommand(
       },
     } as const;
     const confirm = confirmer({ yes: options.yes === true, next: `${typed.again} --yes` }, terminal);
-    const told = { name, terraform: options.terraform ?? null, state, ask };
-    let { terraform } = told;
+    const adoption = { name, terraform: options.terraform ?? null, state, ask };
+    let { terraform } = adoption;
     if (options.moveData === true) {
       const before = await surveyCluster(account, { ...asked, rootData: 'to-move' });
-      const checked = await checkBeforeMove(account, told, before);
+      const checked = await checkBeforeMove(account, adoption, before);
       const moved = await moveRootData(account, { name, survey: checked.survey, confirm });
       if (moved !== 0) return moved;
       // Said once is enough; and its state does not know the new volumes.
       terraform = checked.terraform;
     }
     const request = {
-      ...told,
+      ...adoption,
       terraform,
       ...(options.moveData === true ? ({ state: null, dataMoved: true, stateBefore: state } as const) : {}),
       survey: () => surveyCluster(account, asked),
@@ -122,7 +122,7 @@ function confirmKeys(
 ): (lines: readonly string[]) => Promise<boolean> {
   return (lines) => {
     say(
-      'Nothing here knows these host keys. Compare them with ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub on each machine:',
+      'These host keys are unknown. Compare them with ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub on each machine:',
     );
     for (const line of lines) say(`    ${line}`);
     return ask('Are they right?');

@@ -95,7 +95,7 @@ function sayClients(
 }
 
 /** What Terraform would do. */
-export interface StackPlan extends Pick<ChosenSpec, 'image' | 'strategy' | 'isShut'> {
+export interface StackPlan extends Pick<ChosenSpec, 'image' | 'strategy' | 'isSshBlocked'> {
   readonly existing: ClusterDescription | null;
   readonly spec: ChosenSpec['spec'];
   readonly changes: readonly PlannedChange[];
@@ -117,7 +117,7 @@ export async function planStack(from: ClusterSession, last: LastPlan = 'ignored'
     const existing = state?.description ?? null;
     const kept = existing === null ? await findReclaimable(session, state) : null;
     const { chosen } = await chooseWithKept(session, state, kept);
-    const { spec, image, strategy, isShut } = chosen;
+    const { spec, image, strategy, isSshBlocked } = chosen;
     const differs =
       kept === null
         ? chosen.changes
@@ -125,7 +125,7 @@ export async function planStack(from: ClusterSession, last: LastPlan = 'ignored'
     const halfMade = state?.taintedVolumes ?? [];
     const changes = halfMade.length > 0 ? [] : await plannedChanges(leased, { spec, state, last });
     const said = [...differs, ...chosen.cautions.map(cautionLine)];
-    return { image, strategy, isShut, existing, spec, changes, differs: said, halfMade };
+    return { image, strategy, isSshBlocked, existing, spec, changes, differs: said, halfMade };
   });
 }
 

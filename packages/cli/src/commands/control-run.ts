@@ -15,7 +15,7 @@ export async function controlRun(
   what: Pick<Ask, 'kind' | 'because'>,
 ): Promise<ExitCode> {
   const { action, seen } = await decideAction(session, what.kind);
-  if (action.kind === 'go-on') return resumeRun(session, { run: action.run, seen });
+  if (action.kind === 'resume') return resumeRun(session, { run: action.run, seen });
   await recordControl(session, journalOf(session, action.run.record.run), what);
   session.say(`${what.kind} is recorded: ${what.because}`);
   if (action.kind === 'record') {

@@ -34,7 +34,7 @@ export async function create(
   // A key that no machine would accept is found before anything is made.
   await session.login();
   const { action, seen } = await decideAction(session, 'create');
-  if (action.kind === 'go-on') {
+  if (action.kind === 'resume') {
     return resumeRun(session, { run: action.run, seen }, (cluster) => answer({ cluster, took: null }));
   }
   await checkAccount(session, action.has);

@@ -21,8 +21,8 @@ import { runLines } from './status.js';
 export async function plan(session: ClusterSession, answer: (plan: unknown) => void): Promise<ExitCode> {
   const { action, seen } = await decideAction(session, 'plan');
   // A run that is over is a matter for `status`.
-  const story = runUnderWay(seen) === null ? [] : runLines(seen, session.typed);
-  for (const line of story) session.say(line);
+  const runSummary = runUnderWay(seen) === null ? [] : runLines(seen, session.typed);
+  for (const line of runSummary) session.say(line);
   // Members are asked meanwhile: what each of the two takes, the other need not wait for.
   const looking = look(session, action);
   const looked = looking.catch(() => undefined);
@@ -71,10 +71,10 @@ async function rollOf(
     readonly seen: RunSeen;
     readonly looking: Promise<Observation | null>;
   },
-  { image, strategy, isShut, changes }: StackPlan,
+  { image, strategy, isSshBlocked, changes }: StackPlan,
 ): Promise<{ readonly roll: Plan | null; readonly cautions?: readonly string[] }> {
   await refuseWeakerAccess(session);
-  if (isShut) {
+  if (isSshBlocked) {
     session.say('the order is known once Terraform has opened SSH to this machine');
     await sayCredentialsEnd(session);
     return { roll: null };

@@ -34,7 +34,7 @@ export async function removeEnvironment(target: RemovalTarget): Promise<void> {
   await removeRecords(target);
   await removeInstances(target, remains.things);
   // Asked again, because a volume that was attached is only free now.
-  await removeThings(target, (await listClusterResources(target, target)).things);
+  await removeResources(target, (await listClusterResources(target, target)).things);
   for (const name of remains.roles) await removeInstanceRole(target.clients.iam, name);
   for (const line of unplacedLines(remains.unplacedRoles ?? [])) target.say(line);
 }
@@ -56,7 +56,7 @@ async function removeInstances(
   await Promise.all(instances.map((one) => removeResource(clients.ec2Reads, one, signal)));
 }
 
-async function removeThings(
+async function removeResources(
   { clients, say, signal }: RemovalTarget,
   things: readonly Resource[],
 ): Promise<void> {

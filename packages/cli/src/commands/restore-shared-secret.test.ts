@@ -40,7 +40,7 @@ function standing(key: string | null, machines: readonly object[], answer: Share
 }
 
 const told = { kind: 'told', value: 'b2xk' } as const;
-const notTold = { kind: 'not-told', because: 'servers have 2 keys' } as const;
+const secretUnavailable = { kind: 'not-told', because: 'servers have 2 keys' } as const;
 
 // Safety rule: with a new key the next machine would be a stranger to those that run.
 test('a gossip key that is gone is stored again as the servers have it', async () => {
@@ -52,7 +52,7 @@ test('a gossip key that is gone is stored again as the servers have it', async (
 });
 
 test('where no server tells it, nothing is changed, and the command to store it is named', async () => {
-  const { session, stored } = standing(null, instances, notTold);
+  const { session, stored } = standing(null, instances, secretUnavailable);
   await expect(restoreSharedSecret(session, description)).rejects.toMatchObject({
     exitCode: 4,
     message: expect.stringContaining(
@@ -85,7 +85,7 @@ test('one that was made for a cluster without machines is compared when its crea
 test('a key stays that servers use or do not tell, and so does the lack of one where no machine runs', async () => {
   for (const [key, machines, answer] of [
     ['b2xk', instances, told],
-    ['bmV3', instances, notTold],
+    ['bmV3', instances, secretUnavailable],
     [null, [], told],
   ] as const) {
     const { session, stored, said } = standing(key, machines, answer);
@@ -104,7 +104,7 @@ test('while secrets are renewed, no stored key is replaced', async () => {
 });
 
 test('from another address than before, servers are not asked for a lost key before Terraform has opened SSH', async () => {
-  const { session, asked } = standing(null, instances, notTold);
+  const { session, asked } = standing(null, instances, secretUnavailable);
   const elsewhere = { ...session, config: { ...session.config, operatorCidr: '10.7.0.9/32' } };
   expect(await preflightRollout(elsewhere, 'upgrade', description)).toBeNull();
   expect(asked).toEqual([]);

@@ -50,14 +50,14 @@ async function findWrong(
   const answer = await sharedSecret.ask(opened.reach);
   if (answer.kind === 'not-told') {
     if (isStored) return null;
-    throw notTold(sharedSecret, secrets.path, answer.because);
+    throw secretUnavailable(sharedSecret, secrets.path, answer.because);
   }
   if (!isStored) return { stored: 'gone', members: answer.value };
   const stored = (await secrets.read([name])).get(name);
   return stored === answer.value ? null : { stored: 'another', members: answer.value };
 }
 
-function notTold({ name, byHand }: SharedSecret, path: string, because: string): CommandFailed {
+function secretUnavailable({ name, byHand }: SharedSecret, path: string, because: string): CommandFailed {
   return new CommandFailed(
     4,
     `${path}/${name} is missing in SSM, and it cannot be read from the running machines that use it (${because}). Run "${byHand}" on one of these machines, write the result to the file ${name}, and store it again.`,

@@ -58,9 +58,9 @@ export async function preflightRollout(
 ): Promise<PlannedRollout | null> {
   await restoreSecrets(session, has);
   await refuseWeakerAccess(session);
-  const { image, strategy, isShut } = await chooseSpec(session, has);
+  const { image, strategy, isSshBlocked } = await chooseSpec(session, has);
   // What is refused once Terraform has let this machine in is refused after it.
-  if (isShut) return null;
+  if (isSshBlocked) return null;
   await restoreSharedSecret(session, has);
   const description = { ...has, release: session.release.name, imageId: image.image.id };
   const wanted = { intent, description, has: has.release, image, strategy };

@@ -24,7 +24,7 @@ export async function rollback(
   const confirm = askOnce(ask);
   await session.login();
   const { action, seen } = await decideAction(session, 'rollback');
-  if (action.kind === 'go-on') return resumeRun(session, { run: action.run, seen });
+  if (action.kind === 'resume') return resumeRun(session, { run: action.run, seen });
   const { previous } = session.release;
   if (previous === undefined) throw new Error('the first release has no previous release');
   const back = sessionOfPrevious(session, previous);

@@ -27,8 +27,8 @@ test('a stack without machines, a state without its stack and nothing at all are
   ].flat();
   expect(lines).toEqual([
     'there is no cluster in prod',
-    'Terraform was stopped before its end in prod, and no machine runs there',
-    'the stack of prod stands, and no machine runs there',
+    'Terraform was interrupted in prod, and no instance is running',
+    'the stack of prod exists, but no instance is running',
     "Terraform's state does not know the stack of prod, where i-1 run",
   ]);
 });

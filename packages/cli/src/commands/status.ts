@@ -55,11 +55,11 @@ export function situationLines(
     case 'nothing-yet':
       return [`there is no cluster in ${environment}`];
     case 'stack-unfinished':
-      return [`Terraform was stopped before its end in ${environment}, and no machine runs there`];
+      return [`Terraform was interrupted in ${environment}, and no instance is running`];
     case 'stack-lost':
       return [`Terraform's state does not know the stack of ${environment}${machines(situation.instances)}`];
     case 'no-machines':
-      return [`the stack of ${environment} stands, and no machine runs there`];
+      return [`the stack of ${environment} exists, but no instance is running`];
     case 'created':
       return appliedLines(situation);
     case 'aborted-incomplete':

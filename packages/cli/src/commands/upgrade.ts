@@ -9,6 +9,6 @@ export async function upgrade(session: ClusterSession): Promise<ExitCode> {
   // A key that no machine would accept is found before anything is changed.
   await session.login();
   const { action, seen } = await decideAction(session, 'upgrade');
-  if (action.kind === 'go-on') return resumeRun(session, { run: action.run, seen });
+  if (action.kind === 'resume') return resumeRun(session, { run: action.run, seen });
   return rollOut(session, { intent: 'upgrade', has: action.description, seen });
 }

@@ -103,7 +103,7 @@ export function clusterLease(
 export function openCluster(access: RunTarget): OpenCluster {
   const { clients, description, stateBucket: bucket, service } = access;
   const prefix = clusterPrefix(description);
-  const { parts, doors: sshPool, eyes: observer, reach, clock, close } = connectCluster(access);
+  const { parts, sshPool, observer, reach, clock, close } = connectCluster(access);
   const ports: Ports = {
     machines: new Ec2Machines(parts),
     belongings: new Ec2Attachments(parts, { keepSnapshotsMs }),
@@ -119,7 +119,7 @@ export function openCluster(access: RunTarget): OpenCluster {
 
 /** The same without a run: for a look, and for a member that is asked as its clients ask it. */
 export function openForObservation(way: ClusterTarget): ObservedCluster {
-  const { eyes: observer, reach, clock, close } = connectCluster(way);
+  const { observer, reach, clock, close } = connectCluster(way);
   return {
     eyes: { eyes: observer, clock, driver: way.service.looker(reach) },
     reach,
@@ -147,7 +147,7 @@ function connectCluster(way: ClusterTarget) {
   const close = async (): Promise<void> => {
     if (sshPools === undefined) await sshPool[Symbol.asyncDispose]();
   };
-  return { parts: { ec2, ec2Reads, site, now }, doors: sshPool, eyes: observer, reach, clock, close };
+  return { parts: { ec2, ec2Reads, site, now }, sshPool, observer, reach, clock, close };
 }
 
 function newPool({ clients, description, stateBucket: bucket, login, reachedAt }: ClusterTarget): SshPool {

@@ -6,11 +6,11 @@ import { recoveryCommand } from './recovery-command.js';
 import { type OngoingRun, isOngoing, type Run, type Situation } from './situation.js';
 
 /** The run in the journal, to its end. */
-type GoOn = { readonly kind: 'go-on'; readonly run: Run };
+type Resume = { readonly kind: 'resume'; readonly run: Run };
 /** A new run on a cluster that stands. */
 type Roll = { readonly kind: 'roll'; readonly description: ClusterDescription };
 /** The wish is written into the journal, where a runner at work reads it, and the run carried on here. */
-type RecordAndGoOn = { readonly kind: 'record-and-go-on'; readonly run: Run };
+type RecordAndResume = { readonly kind: 'record-and-resume'; readonly run: Run };
 
 /**
  * What each command may do, by situation. `status`, `journal` and `destroy` are not here: they do the same in every one.
@@ -19,20 +19,20 @@ export interface Actions {
   /** `make`: Terraform first, then a new run that makes the cluster or mends it. */
   readonly create:
     | { readonly kind: 'make'; readonly has: ClusterDescription | null; readonly intent: 'create' | 'heal' }
-    | GoOn;
+    | Resume;
   readonly plan:
     | { readonly kind: 'show-creation' }
     | { readonly kind: 'show-roll'; readonly description: ClusterDescription };
-  readonly upgrade: Roll | GoOn;
+  readonly upgrade: Roll | Resume;
   /** `abort-and-roll`: the run in the journal is ended first, and the wish to do so recorded unless it is. */
   readonly rollback:
     | Roll
-    | GoOn
+    | Resume
     | { readonly kind: 'abort-and-roll'; readonly run: Run; readonly wish: 'to-record' | 'recorded' };
-  readonly 'renew-certificates': Roll | GoOn;
+  readonly 'renew-certificates': Roll | Resume;
   readonly pause: { readonly kind: 'record'; readonly run: Run };
-  readonly resume: GoOn | RecordAndGoOn;
-  readonly abort: GoOn | RecordAndGoOn;
+  readonly resume: Resume | RecordAndResume;
+  readonly abort: Resume | RecordAndResume;
 }
 
 /** Commands whose way depends on the situation. */
@@ -92,7 +92,7 @@ function create(situation: Known, who: CommandContext): Actions['create'] | Refu
   }
   if (isOngoing(situation)) {
     const { record } = situation;
-    return mends(record, who) ? { kind: 'go-on', run: situation } : underWay(record, who);
+    return mends(record, who) ? { kind: 'resume', run: situation } : underWay(record, who);
   }
   if (situation.kind === 'aborted-incomplete') {
     return mends(situation.record, who)
@@ -112,7 +112,7 @@ function upgrade(situation: Known, who: CommandContext): Actions['upgrade'] | Re
   if (!isOngoing(situation)) return { kind: 'roll', description: situation.description };
   const { intent, release } = situation.record;
   const isOurs = release === who.release && intent !== 'create' && intent !== 'rollback';
-  return isOurs ? { kind: 'go-on', run: situation } : underWay(situation.record, who);
+  return isOurs ? { kind: 'resume', run: situation } : underWay(situation.record, who);
 }
 
 /** Only the release that all machines are of: to renew secrets is no upgrade. */
@@ -146,13 +146,13 @@ function rollback(situation: Known, who: CommandContext): Actions['rollback'] | 
 function rollbackDuring(situation: OngoingRun, who: CommandContext): Actions['rollback'] | RefusedAction {
   const { record, kind } = situation;
   if (record.intent === 'rollback' && record.release === who.previous) {
-    return { kind: 'go-on', run: situation };
+    return { kind: 'resume', run: situation };
   }
   const isOurs = record.release === who.release && record.intent !== 'create';
   if (!isOurs) return underWay(record, who);
   // A runner may be at work: it is asked to stop where no node is out, and not overtaken.
   if (kind === 'under-way') {
-    return refused(`${storyOf(record)} is under way.`, who.typed.other('pause', reasonPlaceholder));
+    return refused(`${describeRun(record)} is under way.`, who.typed.other('pause', reasonPlaceholder));
   }
   return { kind: 'abort-and-roll', run: situation, wish: kind === 'aborting' ? 'recorded' : 'to-record' };
 }
@@ -174,11 +174,14 @@ function wish(
   const { record } = situation;
   // The run goes to a release that this command does not hold.
   if (record.release !== who.release && record.release !== who.previous) {
-    return refused(`${storyOf(record)} is under way.`, who.typed.by(record.release, kind, reasonPlaceholder));
+    return refused(
+      `${describeRun(record)} is under way.`,
+      who.typed.by(record.release, kind, reasonPlaceholder),
+    );
   }
   // A run whose runner died is not paused, and an abort is not taken back: going on is all there is to do.
   const isOnItsWay = situation.kind === 'aborting' || (kind === 'resume' && situation.kind === 'under-way');
-  return { kind: isOnItsWay ? 'go-on' : 'record-and-go-on', run: situation };
+  return { kind: isOnItsWay ? 'resume' : 'record-and-resume', run: situation };
 }
 
 /** No machine runs. */
@@ -201,7 +204,7 @@ function noRun(kind: string, { environment, typed }: CommandContext): RefusedAct
 }
 
 function underWay(record: RunRecord, who: CommandContext): RefusedAction {
-  return refused(`${storyOf(record)} is under way.`, wayOn(record, who));
+  return refused(`${describeRun(record)} is under way.`, wayOn(record, who));
 }
 
 /** What an aborted run has left out is brought back first. */
@@ -209,11 +212,11 @@ function leftOut(
   { record, left }: Extract<Known, { readonly kind: 'aborted-incomplete' }>,
   who: CommandContext,
 ): RefusedAction {
-  const because = `${storyOf(record)} was aborted with ${left.join(', ')} still out.`;
+  const because = `${describeRun(record)} was aborted with ${left.join(', ')} still out.`;
   return refused(because, recoveryCommand(record, who));
 }
 
-function storyOf({ intent, release, since }: RunRecord): string {
+function describeRun({ intent, release, since }: RunRecord): string {
   return `${intent} to ${release}, begun ${since},`;
 }
 
@@ -235,8 +238,11 @@ function lost(
       `${instances.join(', ')} of ${environment} run, and Terraform's state does not know their stack: bring back an earlier version of ${state}.`,
     );
   }
-  const story = record === null ? 'A run' : storyOf(record);
-  return refused(`${story} is not over, and its stack was taken down or lost.`, typed.other('destroy'));
+  const described = record === null ? 'A run' : describeRun(record);
+  return refused(
+    `${described} has not finished, and its stack was destroyed or its state is missing.`,
+    typed.other('destroy'),
+  );
 }
 
 function refused(because: string, next?: string, exitCode: ExitCode = 4): RefusedAction {

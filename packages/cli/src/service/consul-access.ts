@@ -106,7 +106,7 @@ export const accessToConsul: ServiceAccess = {
     if (!(await place.secrets.list()).includes(servers.authority))
       return refused(withoutCertificates, { command: 'upgrade' });
     return refused(
-      `Servers read what has changed when they start, and everybody is let in meanwhile: ${answer.servers.join(', ')} have to be replaced once. Then type this command again.`,
+      `Servers read what has changed when they start, and allow requests without a token until then: ${answer.servers.join(', ')} have to be replaced once. Then type this command again.`,
       { command: 'renew-certificates', args: '--reread' },
     );
   },

@@ -42,11 +42,11 @@ test('a release without ports for clients is refused, unless they are to be clos
   expect(clientRefusals({ asked: ['group'], has: null, ports }, 'infra-v0')).toEqual([]);
 });
 
-test('an operator is told the group, and what machines of others have to let in', () => {
+test('an operator is told the group, and what machines of others must allow inbound', () => {
   const clients = { securityGroupId: 'sg-clients', ports, from: ['sg-theirs'] };
   expect(clientLines({ ...never, clients })).toEqual([
     'applications: give their machines the security group sg-clients',
-    'machines of sg-theirs have to let in 8301/udp from sg-members and sg-clients',
+    'machines of sg-theirs must allow inbound 8301/udp from sg-members and sg-clients',
   ]);
   expect(clientLines({ ...never, clients: { ...clients, from: [] } })).toHaveLength(1);
   expect(clientLines(never)).toEqual([]);

@@ -52,7 +52,7 @@ export function clientLines({
     ...(clients.from.length === 0 || back.length === 0
       ? []
       : [
-          `machines of ${clients.from.join(', ')} have to let in ${ports} from ${securityGroupId} and ${clients.securityGroupId}`,
+          `machines of ${clients.from.join(', ')} must allow inbound ${ports} from ${securityGroupId} and ${clients.securityGroupId}`,
         ]),
   ];
 }

@@ -3,7 +3,7 @@ import { GetObjectCommand, type S3Client } from '@aws-sdk/client-s3';
 import { objectText } from '@moult/aws';
 import { type ClusterDescription, clusterDescriptionSchema } from '@moult/cluster-stack';
 import { z } from 'zod';
-import { type TerraformState, terraformStateSchema } from './terraform-state.js';
+import { type TerraformState, terraformStateSchema } from './terraform-state-schema.js';
 
 /** What Terraform's state says of a cluster, read from its object without starting terraform. */
 export interface StackState {

@@ -28,7 +28,7 @@ export interface ChosenSpec {
   /** What may go wrong, a sentence each. */
   readonly cautions: readonly string[];
   /** Whether nobody gets in from here before Terraform has run. */
-  readonly isShut: boolean;
+  readonly isSshBlocked: boolean;
 }
 
 /**
@@ -81,7 +81,7 @@ export async function chooseSpec(
     choices: { strategy, operatorFrom: operator.from, imageFrom: settled.imageId === null ? 'name' : 'id' },
   };
   refuseMalformed(spec);
-  return { spec, image, strategy, changes, cautions, isShut: isClosedTo(operator.cidr, existing) };
+  return { spec, image, strategy, changes, cautions, isSshBlocked: isClosedTo(operator.cidr, existing) };
 }
 
 /** Subnets of others are where they are; else the zones of the cluster, null while it has none. */

@@ -40,7 +40,7 @@ test('a renewal that is not finished is said with the command that goes on', asy
   await writeSecretsNote(there, stage);
   expect(await readSecretsNote(there)).toEqual(stage);
   expect(await renewalCautions(there)).toEqual([
-    'The renewal of certificates and keys is not finished: the old and the new authorities are trusted. To go on: npx infra-v1 renew-certificates',
+    'The renewal of certificates and keys is not finished: the old and the new authorities are trusted. To continue: npx infra-v1 renew-certificates',
   ]);
   expect(await renewalCautions({ ...there, renewal: 'here' })).toEqual([]);
 });

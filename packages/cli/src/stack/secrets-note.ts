@@ -62,7 +62,7 @@ export async function renewalCautions(
   const renewal = renewalUnderWay(session.release.service, note);
   const says = stage === null ? 'nothing is changed yet' : (renewal?.says(stage) ?? stage);
   const next = session.typed.other('renew-certificates', optionOf(session.release.service, renewal));
-  return [`The renewal of certificates and keys is not finished: ${says}. To go on: ${next}`];
+  return [`The renewal of certificates and keys is not finished: ${says}. To continue: ${next}`];
 }
 
 /**

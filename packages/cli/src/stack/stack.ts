@@ -104,7 +104,9 @@ export class Stack implements AsyncDisposable {
     const at = stateLocation(this.#session);
     const state = await currentStackState(this.#session);
     if (state?.description == null)
-      throw new Error(`Terraform has applied its plan, and s3://${at.bucket}/${at.key} has no whole cluster`);
+      throw new Error(
+        `Terraform has applied its plan, and s3://${at.bucket}/${at.key} does not describe a complete cluster`,
+      );
     return state.description;
   }
 

@@ -5,6 +5,8 @@ import {
   type Limits,
   outcomeOfError,
   Saves,
+  findLeader as findLeading,
+  type LeaderFound as Found,
 } from '@moult/member-probe';
 import { type Call, done, type Outcome, type ServiceDriver } from '@moult/rolling-upgrade';
 import { ConsulRefused } from '../client/refused.js';
@@ -12,9 +14,10 @@ import { type GuardOutcome, guardSettingsSchema, restoreGuard, setGuard } from '
 import type { SnapshotVerdict } from '../snapshot/inspect.js';
 import { saveSnapshot } from '../snapshot/save.js';
 import { writeSentinel } from '../sentinel/sentinel.js';
-import { findLeader, type LeaderFound } from './find-leader.js';
 import { lookAtService } from './look.js';
 import type { ConsulDriverOptions, DriverContext } from './options.js';
+import type { ConsulClient } from '../client/client.js';
+import type { RaftServer } from '../client/raft.js';
 
 /** A look asks the members, and then the leader. */
 const rounds = 2;
@@ -124,4 +127,16 @@ function guardOutcome(outcome: GuardOutcome): Outcome {
     case 'contended':
       return { kind: 'again', because: `lost ${String(outcome.attempts)} races for autopilot’s settings` };
   }
+}
+
+/** The leader, asked itself whether it leads. */
+type LeaderFound = Found<ConsulClient, { readonly term: number; readonly peers: readonly RaftServer[] }>;
+
+/** Null when no member says that it leads. Another member would forward a change, and hold it while there is no leader. */
+function findLeader(context: DriverContext, signal: AbortSignal): Promise<LeaderFound | null> {
+  return findLeading(context, signal, async (client, options) => {
+    const { raft } = await client.agentSelf(options);
+    if (raft?.state !== 'leader') return null;
+    return { term: raft.term, peers: await client.raftPeers('own', options) };
+  });
 }

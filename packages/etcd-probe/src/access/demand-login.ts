@@ -9,7 +9,7 @@ import { listGrants } from './grants.js';
 import { admit } from './issue.js';
 import { ensureOperatorLogin } from './operator-login.js';
 import type { EtcdAccessPlace, EtcdAccessRefusal } from './place.js';
-import { switchOnAuth } from './switch-on.js';
+import type { EtcdAuth } from '../client/auth.js';
 
 /** Whether members now require a login, and since when. */
 export type EtcdLoginDemanded =
@@ -57,4 +57,19 @@ async function whyNot(reach: EtcdAccessPlace['reach']): Promise<EtcdAccessRefusa
 export function knowsLogin(text: string): boolean {
   const [version, first] = [readVersion(text), readVersion(versionFloors.login.since)];
   return version === null || first === null || compareVersions(version, first) >= 0;
+}
+
+const root = 'root';
+
+/**
+ * Has members now require a login, with this password of `root`. Killed anywhere, it is called again: until the last call nobody is
+ * asked, and what was made by then is made anew. Clients without a login are refused from the last call on.
+ */
+async function switchOnAuth(auth: EtcdAuth, password: string): Promise<void> {
+  // One that exists may have another password, or may have none at all: then nobody could log in afterwards.
+  await auth.deleteUser(root);
+  await auth.addUser({ name: root, password });
+  await auth.addRole(root);
+  await auth.grantRole(root, root);
+  await auth.enable();
 }

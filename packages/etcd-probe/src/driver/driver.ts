@@ -4,16 +4,19 @@ import {
   contextOf,
   type Limits,
   Saves,
+  findLeader as findLeading,
+  type LeaderFound as Found,
 } from '@moult/member-probe';
 import { type Call, done, type Outcome, type ServiceDriver } from '@moult/rolling-upgrade';
 import type { SnapshotVerdict } from '../snapshot/inspect.js';
 import { saveSnapshot } from '../snapshot/save.js';
 import { writeSentinel } from '../sentinel/sentinel.js';
-import { findLeader, type LeaderFound } from './find-leader.js';
 import { HashTurns } from './hash-turns.js';
 import { lookAtService } from './look.js';
 import type { DriverContext, EtcdDriverOptions } from './options.js';
 import { outcomeOf } from './outcome.js';
+import type { EtcdClient } from '../client/client.js';
+import type { ListedMember } from '../client/members.js';
 
 /** A look asks the members, for their sentinels, and for their hashes. */
 const rounds = 3;
@@ -93,5 +96,16 @@ async function snapshotFor(
     sentinel: index,
     keys,
     hash: hash.toString(16).padStart(8, '0'),
+  });
+}
+
+/** The leader, asked itself whether it leads. */
+type LeaderFound = Found<EtcdClient, { readonly term: number; readonly members: readonly ListedMember[] }>;
+
+/** Null when no member says that it leads. */
+function findLeader(context: DriverContext, signal: AbortSignal): Promise<LeaderFound | null> {
+  return findLeading(context, signal, async (client, options) => {
+    const { memberId, leaderId, term } = await client.status(options);
+    return leaderId === memberId ? { term, members: await client.members(options) } : null;
   });
 }

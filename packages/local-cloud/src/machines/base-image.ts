@@ -1,10 +1,12 @@
-import { archiveOf } from './archive.js';
+import { PassThrough } from 'node:stream';
+import { pack } from 'tar-stream';
 import { baseTag, recipeOf, suiteNumber, unfinishedTag, type Base } from './base-recipe.js';
 import { flatten } from './flatten.js';
 import { ignoringAbsence, type Engine } from './engine.js';
 import { label } from './names.js';
 import { hostAptFiles } from './host-apt.js';
 import { rootFilesystem, type RootFilesystem } from './root-filesystem.js';
+import type { GuestFile } from '../guest/guest-files.js';
 
 /** Where the base came from is kept in the image, so that a later cloud can say it too. */
 const fromLabel = `${label.base}.from`;
@@ -79,4 +81,12 @@ async function finished(
   } finally {
     await container.remove({ force: true, v: true });
   }
+}
+
+/** A tar stream of these files, owned by root, for the engine's archive call at `/`. */
+function archiveOf(files: readonly GuestFile[]): NodeJS.ReadableStream {
+  const archive = pack();
+  for (const { path, content, mode } of files) archive.entry({ name: path.slice(1), mode }, content);
+  archive.finalize();
+  return archive.pipe(new PassThrough());
 }

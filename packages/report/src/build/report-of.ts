@@ -1,4 +1,4 @@
-import type { Entry, Plan } from '@moult/rolling-upgrade';
+import { type Entry, type Plan, deadlinesOf } from '@moult/rolling-upgrade';
 import type { Changed, ImageFacts, TerraformChange } from '../model/change.js';
 import type { Environment } from '../model/environment.js';
 import type { Stretch } from '../model/instants.js';
@@ -9,14 +9,14 @@ import type { TrafficSeen } from '../model/traffic.js';
 import type { Check } from '../model/verdict.js';
 import { derivedChecks } from './derived-checks.js';
 import { lastPhase } from './last-phase.js';
-import { gatesOf } from './gates.js';
 import { lanesOf } from './lanes.js';
 import { type Fault, marksOf } from './marks.js';
 import { type NodeFacts, nodeRowsOf } from './node-rows.js';
-import { planShapeOf } from './plan-shape.js';
-import { type StepTaken, stepsTaken } from './steps-taken.js';
-import { stopOf } from './stop-of.js';
+import { type StepTaken, stepsTaken, nodeOf } from './steps-taken.js';
 import { type ExpectedEnd, verdictOf } from './verdict-of.js';
+import type { Gate } from '../model/gate.js';
+import type { PlanShape } from '../model/plan-shape.js';
+import type { Stop } from '../model/stop.js';
 
 /** Everything a report is made of, as those who gathered it have it. */
 export interface ReportParts {
@@ -124,4 +124,62 @@ function windowOf({ entries, followed, traffic, quorum, faults }: ReportParts): 
 /** Not spread into `Math.min`: a long journal has more entries than a call may have arguments. */
 function reduce(instants: readonly number[], pick: (a: number, b: number) => number): number {
   return instants.reduce((a, b) => pick(a, b));
+}
+
+/** Every step that passed, in the order in which they did, with its numbers. */
+function gatesOf(plan: Plan, steps: readonly StepTaken[]): readonly Gate[] {
+  const deadlines: Readonly<Partial<Record<string, number>>> = deadlinesOf(plan.settings);
+  return steps
+    .filter(({ state }) => state === 'passed')
+    .map(({ node, step, from, to, attempt, says }) => ({
+      node,
+      step,
+      attempt,
+      at: to,
+      tookMs: to - from,
+      deadlineMs: deadlines[step] ?? null,
+      says: says.split('; ').filter((one) => one !== ''),
+    }));
+}
+
+/** The plan without the ids that differ between environments. */
+function planShapeOf(plan: Plan): PlanShape {
+  const { deadlinesMs, ...scalars } = plan.settings;
+  const deadlines = Object.entries(deadlinesMs).map(([step, ms]) => [`deadline ${step}`, ms] as const);
+  return {
+    hash: plan.hash,
+    intent: plan.intent,
+    strategy: plan.strategy,
+    service: plan.service.name,
+    serviceVersion: plan.serviceVersion,
+    nodes: plan.nodes.length,
+    moves: plan.moves.map(({ node, place, because, canary }) => ({ node, place, because, canary })),
+    skipped: plan.skipped,
+    cautions: plan.cautions,
+    settings: { ...scalars, ...Object.fromEntries(deadlines) },
+  };
+}
+
+/** Where the run stands halted, or null when it does not: one that was resumed since is not halted any more. */
+function stopOf(entries: readonly Entry[]): Stop | null {
+  const last = lastPhase(entries);
+  if (last?.kind !== 'halted') return null;
+  const { subject, step, because, evidence, safe, next } = last.halt;
+  return {
+    node: nodeOf(subject),
+    step,
+    because,
+    safe,
+    next,
+    seen: evidence.map(({ on, says, evidence: numbers }) => ({
+      on,
+      says,
+      numbers: Object.fromEntries(
+        Object.entries(numbers).map(([name, value]) => [
+          name,
+          Array.isArray(value) ? value.join(', ') : String(value),
+        ]),
+      ),
+    })),
+  };
 }

@@ -105,7 +105,7 @@ function trafficCauses(
       if (writes.acknowledged === 0) return [fails('No write was acknowledged in the whole window.')];
       if (speed !== null) return [];
       const [during] = gap?.during ?? [];
-      const meanwhile = during === undefined ? 'with nothing known to go on' : `during ${during.name}`;
+      const meanwhile = during === undefined ? 'while no known step was running' : `during ${during.name}`;
       const seconds = seconds3(gap?.ms ?? 0);
       return [
         fails(`No write was acknowledged for ${seconds} (${seconds3(maxGapMs)} allowed), ${meanwhile}.`),

@@ -15,7 +15,7 @@ export function describeTimeline(report: RunReport): string {
         ]),
     ...(traffic === null ? [] : [gapSays(report, traffic.gaps[0])]),
     ...(timeline.marks.length === 0 ? [] : [`${plural(timeline.marks.length, 'mark')}, listed below.`]),
-    'The same stands in the tables below.',
+    'The tables below show the same data.',
   ].join(' ');
 }
 

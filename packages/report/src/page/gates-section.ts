@@ -12,7 +12,7 @@ export function gatesSection(report: RunReport): Section {
     id: 'gates',
     title: 'Gates',
     content: [
-      html`<p>Each step waits until what it stands for has been seen, or halts the run at its deadline.</p>`,
+      html`<p>Each step waits until its condition is met, or halts the run at its deadline.</p>`,
       ...subjects.map((node) => ofNode(report, node)),
     ],
   };

@@ -2,8 +2,8 @@ import { dateTimeText } from '@moult/rolling-upgrade';
 import type { RunReport } from '../model/report.js';
 import type { Cause, ReportVerdict } from '../model/verdict.js';
 import { html, type Markup } from '../markup.js';
-import { stopNotes } from './stop-notes.js';
 import { duration, plural } from '../words.js';
+import type { Stop } from '../model/stop.js';
 
 const words: Readonly<Record<ReportVerdict['kind'], { readonly sign: string; readonly word: string }>> = {
   passed: { sign: '✓', word: 'Passed' },
@@ -50,4 +50,33 @@ function causes({ kind, causes: all }: ReportVerdict): Markup {
 /** A failed run's open questions are said to be such, so that nobody mistakes them for its cause. */
 function noteOn(kind: ReportVerdict['kind'], cause: Cause): string {
   return kind === 'failed' && cause.kind === 'undecided' ? 'Also undecided: ' : '';
+}
+
+/** What an operator needs next to the verdict of a run that halted: what was seen, what is safe, what to do. */
+function stopNotes(stop: Stop | null): Markup | null {
+  if (stop === null) return null;
+  const seen = stop.seen.map(({ on, says, numbers }) => {
+    const rest = Object.entries(numbers).map(([name, value]) => `${name} ${value}`);
+    return html`<li>${on}: ${says}${rest.length === 0 ? '' : ` (${rest.join('; ')})`}</li>`;
+  });
+  return html`<dl class="stop">
+    <dt>Seen</dt>
+    <dd>
+      <ul>
+        ${seen}
+      </ul>
+    </dd>
+    <dt>Safe meanwhile</dt>
+    <dd>
+      <ul>
+        ${stop.safe.map((sentence) => html`<li>${sentence}</li>`)}
+      </ul>
+    </dd>
+    <dt>Next</dt>
+    <dd>
+      <ul>
+        ${stop.next.map(({ command, when }) => html`<li><code>${command}</code> ${when}</li>`)}
+      </ul>
+    </dd>
+  </dl>`;
 }

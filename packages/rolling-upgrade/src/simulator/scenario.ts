@@ -14,7 +14,6 @@ import type { Intent, Plan } from '../plan/plan.js';
 import { planUpgrade, type Planned } from '../plan/plan-upgrade.js';
 import type { ServiceRules } from '../plan/service-rules.js';
 import { MemoryJournal } from '../testing/memory-journal.js';
-import { establish } from './establish.js';
 import type { Faults } from './faults.js';
 import { Hands, type Listener } from './hands.js';
 import { type Profile, quick } from './profile.js';
@@ -146,4 +145,35 @@ function nodesOf(count: number): readonly NodeSpec[] {
     volume: `vol-${String(at + 1)}`,
     address: `10.77.${String(Math.floor(at / 200))}.${String(20 + (at % 200))}`,
   }));
+}
+
+/** Puts a healthy cluster of the first `count` nodes into an empty world, as if it had run for a while. The last leads. */
+function establish(world: World, image: string, count: number): void {
+  const { cloud, service, time } = world;
+  service.formsWith = count;
+  for (const { name, zone, volume, address } of world.nodes.slice(0, count)) {
+    const call = { token: `established-${name}` };
+    const outcome = cloud.launch(
+      {
+        kind: 'launch',
+        node: name,
+        zone,
+        image,
+        template: 'lt-kv',
+        templateVersion: Number(image.replace('ami-', '')),
+      },
+      call,
+    );
+    const instance = outcome.kind === 'done' ? String(outcome.result['instance']) : '';
+    time.pass(2 * world.profile.bootMs);
+    cloud.moveAddress({ kind: 'move-address', address, instance });
+    cloud.attach({ kind: 'attach-volume', volume, instance });
+    time.pass(2 * Math.max(world.profile.attachMs, world.profile.addressMs));
+    const { cluster } = world;
+    world.carryOut({ kind: 'mount-volume', volume, instance, node: name, cluster, format: 'if-blank' }, call);
+    world.carryOut({ kind: 'start-service', instance, node: name, mode: 'form' }, call);
+  }
+  time.pass(10 * world.profile.electionMs);
+  service.leader = world.nodes[count - 1]?.name ?? null;
+  world.effects.clear();
 }

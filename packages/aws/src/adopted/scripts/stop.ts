@@ -23,5 +23,5 @@ for link in /proc/[0-9]*/cwd /proc/[0-9]*/root /proc/[0-9]*/fd/*; do
       ;;
   esac
 done
-answer again "$at is still mounted, used by:\${users:- nobody that shows}"
+answer again "$at is still mounted, used by:\${users:- no visible process}"
 `.trimStart();

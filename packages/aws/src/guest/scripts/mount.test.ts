@@ -67,7 +67,7 @@ test('a volume that was mounted a moment ago, and has no identity yet, is waited
 
 test('one that stays without an identity is nobody’s, and refused', () => {
   writeFileSync(join(folder, 'mounted'), '');
-  expect(answered(['active'])).toMatch(/^refused what is mounted at .* belongs to nobody we know$/);
+  expect(answered(['active'])).toMatch(/^refused what is mounted at .* belongs to an unknown owner$/);
 });
 
 test('one that fails after the permission was seen is refused with its words', () => {

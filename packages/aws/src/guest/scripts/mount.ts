@@ -29,7 +29,7 @@ mounting=$(state_of moult-data)
 if mountpoint -q "$data"; then
   if belongs; then mounted; fi
   whose=$(sed -n 's/^node=//p' "$data/identity" 2>/dev/null | head -n 1)
-  [ "$mounting" = activating ] || answer refused "what is mounted at $data belongs to \${whose:-nobody we know}"
+  [ "$mounting" = activating ] || answer refused "what is mounted at $data belongs to \${whose:-an unknown owner}"
 fi
 imds_login
 [ -n "$imds_token" ] || answer again 'the metadata service does not answer'

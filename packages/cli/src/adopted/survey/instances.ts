@@ -120,7 +120,7 @@ function owners({ tags }: InstanceSurvey): readonly Finding[] {
           {
             kind: 'warning',
             says: `the Auto Scaling group ${group} would replace the instance while it reboots; an upgrade suspends that.`,
-            next: 'Give its launch template the new image after the upgrade: an instance that it starts later has what stands there.',
+            next: 'Give its launch template the new image after the upgrade: instances that it launches later use the template’s image.',
           } as const,
         ]),
     ...(stack === undefined

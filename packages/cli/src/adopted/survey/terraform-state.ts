@@ -1,6 +1,6 @@
 import type { InstanceSurvey } from '@moult/aws';
 import { z } from 'zod';
-import { terraformStateSchema } from '../../session/terraform-state.js';
+import { terraformStateSchema } from '../../session/terraform-state-schema.js';
 import type { Finding } from './finding.js';
 import { instanceLabel } from './instances.js';
 

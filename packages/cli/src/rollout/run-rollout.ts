@@ -121,8 +121,7 @@ export async function executeRun(who: Runner, ports: Ports, what: RunToExecute):
   const { forms } = what.plan;
   // A cluster that is being formed has no quorum that a stop could leave short.
   const safePoint = forms === 'yes' ? 'after the call under way' : 'when no node is out';
-  const work = (): Promise<RunEnd> =>
-    who.interrupts.until(safePoint, () => runEngine(who, ports, { plan: what.begins, forms }));
+  const work = (): Promise<RunEnd> => who.interrupts.until(safePoint, () => runEngine(who, ports, what));
   const { nodes, writer, writes } = what;
   return forms === 'no' && writes === 'tried'
     ? withWriteProbe({ nodes, writer, say: who.say }, work)
@@ -136,10 +135,12 @@ export type Runner = Pick<ClusterSession, 'holder' | 'interrupts' | 'onEvent' | 
 async function runEngine(
   session: Runner,
   ports: Ports,
-  what: { readonly plan: Plan | null; readonly forms: Plan['forms'] },
+  what: Pick<RunToExecute, 'begins' | 'plan'>,
 ): Promise<RunEnd> {
-  const events = run(ports, { plan: what.plan, holder: session.holder, stop: session.interrupts });
-  let shown: Shown = { ...nothingShown, forms: what.forms };
+  const { forms, settings } = what.plan;
+  const { holder, interrupts: stop } = session;
+  const events = run(ports, { plan: what.begins, holder, stop, leaseMs: settings.leaseMs });
+  let shown: Shown = { ...nothingShown, forms };
   for (;;) {
     const next = await events.next();
     if (next.done === true) {

@@ -24,6 +24,8 @@ export interface RunRequest {
   /** Names this very process: two runs never share it. */
   readonly holder: string;
   readonly stop: StopSignal;
+  /** Without a plan: the `leaseMs` of the one in the journal, which is read only under the lease. Default: a minute. */
+  readonly leaseMs?: number;
 }
 
 /** What the cloud said when a call was last not done: the reason an operator wants to read when the run halts there. */
@@ -44,7 +46,7 @@ const decisionsPerLook = 100_000;
  * append. Yields what happens; never prints, prompts or exits. Running it again after any end is always safe.
  */
 export async function* run(ports: Ports, request: RunRequest): AsyncGenerator<RunEvent, RunEnd> {
-  const leaseMs = request.plan?.settings.leaseMs ?? 60_000;
+  const leaseMs = request.plan?.settings.leaseMs ?? request.leaseMs ?? 60_000;
   const answer = await ports.lease.acquire(request.holder, leaseMs);
   if (answer.kind === 'taken') return { kind: 'busy', by: answer.by, until: answer.until };
   const going = new Run(ports, request, answer.held);

@@ -28,7 +28,7 @@ async function guard(): Promise<string> {
 
 /** The one command that an operator is told to type next, without what is in front of it. */
 function next({ said }: TypedEnd): string | undefined {
-  return /^next: .*npx (infra-v2 .*)$/m.exec(said)?.[1];
+  return /^next: .*npx @moult\/(infra-v2 .*)$/m.exec(said)?.[1];
 }
 
 /** Types `upgrade`, and answers its lines with Ctrl-C: once where the first of `when` is seen, again at the second. */

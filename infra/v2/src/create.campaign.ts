@@ -1,3 +1,5 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { consulService } from '@moult/cli';
 import { killsAround, Laboratory, type Moment, scripts, type TypedEnd } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -75,6 +77,8 @@ test('killed with Terraform in a plan, in init and in a plan again, each lock is
   await killedWithTerraform('plan', isLockNoted);
   const first = await lockSeen(lab);
   expect(first.there).not.toBeNull();
+  // A folder that was initialised is not initialised again.
+  await rm(join(lab.folder, 'home/dev/consul/terraform'), { recursive: true });
   await killedWithTerraform('init');
   expect(await lockSeen(lab)).toEqual(first);
   const third = await killedWithTerraform('plan', async () => {
@@ -155,8 +159,8 @@ test('a cluster that was destroyed with its data kept comes back where it was, w
     `the data has the addresses of its members in ${cidr}: the cluster is created there again`,
   );
   expect(created.code, created.said).toBe(0);
-  // Each takes seconds: init, plan, apply.
-  expect(JSON.parse(created.data)).toMatchObject({ took: { terraformCalls: 3 } });
+  // Each takes seconds: plan and apply. The folder is initialised already.
+  expect(JSON.parse(created.data)).toMatchObject({ took: { terraformCalls: 2 } });
   expect(await lab.volumes()).toEqual(volumes);
   expect((await lab.describe()).cidr).toBe(cidr);
   await using cluster = await lab.openForObservation();

@@ -44,7 +44,7 @@ async function expectHalted(
   expect(code, said).toBe(3);
   expect(said).toMatch(new RegExp(`^halted at consul-\\d ${step}: `, 'm'));
   expect(said).toMatch(because);
-  expect(said).toMatch(/^next: .*npx (nx run )?infra-v2[ :]/m);
+  expect(said).toMatch(/^next: .*npx (nx run |@moult\/)infra-v2[ :]/m);
   expect(await lab.instances()).toEqual(expect.arrayContaining([...before]));
   await using cluster = await lab.openForObservation();
   const { members } = await cluster.eyes.driver.look(['consul-1', 'consul-2', 'consul-3']);
@@ -102,7 +102,7 @@ test('a snapshot that is lost while its run is dead halts the run, and a rollbac
   for (const { id } of await taken()) await removeResource(ec2, { kind: 'snapshot', id });
   const halted = await lab.type([v2, 'upgrade'], { env });
   await expectHalted(halted, 'snapshot-volume', /no snapshot is visible yet/, before);
-  expect(halted.said).toMatch(/ {2}safe: .*its old instance, unable to write, is kept\./);
+  expect(halted.said).toMatch(/ {2}safe: Its old instance i-\w+, unable to write, is kept\./);
 
   const back = await lab.type([v2, 'rollback']);
   expect(back.said).toContain('a second plan of Terraform is empty, and a second plan of the roll is too');

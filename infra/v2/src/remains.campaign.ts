@@ -61,14 +61,14 @@ test.each([
   async (_, moment, says) => {
     const end = await interruptedAt(moment);
     expect(end.said).toContain(says);
-    expect(end.said).toContain(`nothing of ${environmentIn(end)} is left`);
+    expect(end.said).toContain(`no resources of ${environmentIn(end)} are left`);
     expect(end.code, end.said).toBe(130);
     await expectNothingOf(environmentIn(end));
   },
   400_000,
 );
 
-test('a test-create that fails keeps everything when it is told to, and what it says to be rid of it is', async () => {
+test('a test-create that fails keeps everything when it is told to, and the command that it prints removes it', async () => {
   // Nothing is proved within a millisecond.
   const env = { MOULT_SETTINGS: settingsWith({ deadlinesMs: { prove: 1 } }) };
   const end = await lab.type([v1, 'test-create', '--keep-on-failure'], { env });
@@ -174,7 +174,7 @@ test('a destroy that was frozen removes nothing of the cluster that was created 
   process.kill(pid, 'SIGCONT');
   const { code, said } = (await frozen) ?? {};
   expect(said).toMatch(
-    /(took over|another may have gone on); this command changes nothing more\.\nnext: ENV=dev npx @moult\/infra-v1 status/,
+    /(took over|another run may have taken over); this command changes nothing more\.\nnext: ENV=dev npx @moult\/infra-v1 status/,
   );
   expect(code, said).toBe(3);
   expect(await lab.instances()).toEqual(instances);

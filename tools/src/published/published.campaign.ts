@@ -43,6 +43,6 @@ test('with the published packages alone, the release before makes a cluster and 
   });
   expect(upgraded.stderr).toContain('installed @moult/infra-v1@');
   expect(upgraded.stderr).toContain('100 values are there, on every member');
-  expect(upgraded.stderr).toMatch(/nothing of test-[0-9a-f]{8} is left/);
+  expect(upgraded.stderr).toMatch(/no resources of test-[0-9a-f]{8} are left/);
   expect(upgraded.exitCode).toBe(0);
 }, 900_000);

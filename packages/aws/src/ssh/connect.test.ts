@@ -1,5 +1,6 @@
 import { getEventListeners } from 'node:events';
 import { Socket } from 'node:net';
+import { Duplex, PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect, test, vi } from 'vitest';
 import { startServer, type Command } from '../testing/ssh-server.js';
@@ -29,6 +30,24 @@ test('a command runs and its output arrives as it is written, with its exit code
     stderr: 'and complained\n',
   });
   expect(seen.sort()).toEqual(['stderr: and complained\n', 'stdout: ran uptime\n']);
+});
+
+// Without this, a command that has halted because a machine is cut off does not end for a quarter of an hour.
+test('a session to a machine that answers nothing any more leaves no connection open', async () => {
+  await using server = await startServer(answer);
+  const line = new Socket().connect(server.target.port ?? 0, '127.0.0.1');
+  const [readable, writable] = [line.pipe(new PassThrough()), new PassThrough()];
+  writable.pipe(line);
+  const carrier = Duplex.from({ readable, writable });
+  try {
+    const through = () => Promise.resolve(carrier);
+    const session = await connect({ ...server.target, through, directly: 'never' });
+    writable.unpipe(line).resume();
+    await session[Symbol.asyncDispose]();
+    expect(carrier.destroyed).toBe(true);
+  } finally {
+    line.destroy();
+  }
 });
 
 test('no small packet waits for the one before it', async () => {

@@ -19,6 +19,9 @@ const keepalive = { keepaliveInterval: 15_000, keepaliveCountMax: 3 };
 /** A command that does nothing takes so long only on a machine that answers nothing. */
 const promptMs = 2_000;
 
+/** A machine that runs closes its side of a connection within this (ms). */
+const goodbyeMs = 2_000;
+
 /**
  * Logs in once. The server must show one of the pinned host keys; there is no way to switch that off. Throws
  * {@link SshFailed}.
@@ -49,24 +52,24 @@ export async function connect(
       await (prompt ??= promptAnswers(client));
       return forwardOn(client, host, port);
     },
-    [Symbol.asyncDispose]: () =>
-      new Promise((resolve) => {
-        if (closed) {
-          resolve();
-          return;
-        }
-        client.once('close', () => resolve());
-        client.end();
-        // A machine that is gone never closes its side.
-        setTimeout(() => {
-          client.destroy();
-          resolve();
-        }, 2000).unref();
-      }),
+    [Symbol.asyncDispose]: () => (closed ? Promise.resolve() : hangUp(client)),
   };
   // Whoever waits on a channel learns of a lost connection there; without a listener it would end the process.
   client.on('error', () => undefined);
   return session;
+}
+
+/** Ends a connection. One to a machine that is gone would keep the process alive until TCP gives up, a quarter of an hour. */
+function hangUp(client: Client): Promise<void> {
+  return new Promise((resolve) => {
+    client.once('close', () => resolve());
+    client.end();
+    setTimeout(() => {
+      // ssh2's own `destroy` does nothing after `end`, and it has no other way to its socket.
+      (client as Client & { readonly _sock?: Duplex })._sock?.destroy();
+      resolve();
+    }, goodbyeMs).unref();
+  });
 }
 
 /**
@@ -100,7 +103,7 @@ async function eitherWay(target: SshTarget, carrier: Duplex, signal?: AbortSigna
     late.abort(new Error('another way was faster'));
     // Both may have been let in at the same moment.
     for (const way of ways)
-      void way.then((client) => client !== first && client.end()).catch(() => undefined);
+      void way.then((client) => (client === first ? undefined : hangUp(client))).catch(() => undefined);
     return first;
   } catch {
     signal?.throwIfAborted();

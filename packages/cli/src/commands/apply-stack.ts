@@ -1,7 +1,7 @@
 import { type ClusterDescription, planAddresses, regionalRole } from '@moult/cluster-stack';
 import type { Resource } from '@moult/aws';
 import { chooseSpec, type ChosenSpec } from '../stack/choose-spec.js';
-import type { StackState } from '../session/stack-state.js';
+import { type StackState, volumesIn } from '../session/stack-state.js';
 import { type ClusterSession, currentStackState, clusterId } from '../session/cluster-session.js';
 import { clientLines } from '../session/resolve-clients.js';
 import { CommandFailed } from '../program/command-failed.js';
@@ -50,7 +50,7 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
     const kept = existing === null ? await clearOrphans(session, state) : null;
     const { chosen, holdsData } = await chooseWithKept(session, state, kept);
     for (const line of [...chosen.changes, ...chosen.cautions.map(cautionLine)]) session.say(line);
-    await tagVolumesWithBlock(session.clients, chosen.spec);
+    await tagVolumesWithBlock(session.clients, chosen.spec, [...volumesIn(state).values()]);
     await tagVolumesWithPlacements(session.clients, chosen.spec, kept);
     await using stack = await Stack.open(leased, await writeConfiguration(session, chosen.spec));
     await stack.keepTainted(state?.taintedVolumes ?? []);

@@ -9,7 +9,7 @@ import {
   type Resource,
 } from '@moult/aws';
 import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
-import type { StackState } from '../session/stack-state.js';
+import { type StackState, volumesIn } from '../session/stack-state.js';
 import {
   type ClusterSession,
   recordsLocation,
@@ -22,6 +22,7 @@ import { CommandFailed, type ExitCode } from '../program/command-failed.js';
 import { countChanges } from '../stack/change-lines.js';
 import { refuseRunningTerraform } from '../stack/refuse-running-terraform.js';
 import { unplacedLines } from '../stack/cluster-roles.js';
+import { tagVolumesWithBlock } from '../stack/existing-volumes.js';
 import { Stack, writeConfiguration } from '../stack/stack.js';
 import { type LeasedSession, withClusterLease } from '../stack/with-cluster-lease.js';
 import { terminateInstances } from './terminate-instances.js';
@@ -127,6 +128,9 @@ async function destroyStack(
     ...currentSpec(session, description, deleteData),
     ...(state.role === null ? {} : { roleName: state.role }),
   };
+  // From now on only the volumes know the block. An earlier version may have left them with another one.
+  if (!deleteData && state.description !== null)
+    await tagVolumesWithBlock(session.clients, target, [...volumesIn(state).values()]);
   await using stack = await Stack.open(leased, await writeConfiguration(session, target));
   await destroyStackResources(leased, stack, { state, deleteData });
 }
@@ -144,10 +148,7 @@ export async function destroyStackResources(
   // Terraform plans no destruction while volumes that are to stay are in its state.
   const first = await stack.plan({ destroy: deleteData });
   await terminateInstances(session, signals.leave);
-  if (!deleteData) {
-    const kept = [...state.addresses.values()].filter((address) => address.startsWith('aws_ebs_volume.'));
-    await stack.forget(kept);
-  }
+  if (!deleteData) await stack.forget([...volumesIn(state).keys()]);
   // Others attach policies to roles, and IAM deletes no role that has one.
   if (state.role !== null) await detachPolicies(session.clients.iam, state.role);
   const plan = deleteData ? first : await stack.plan({ destroy: true });

@@ -101,6 +101,14 @@ function digestOf(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex');
 }
 
+/** Ids of the data volumes in a state, by their addresses there. Pure. */
+export function volumesIn(state: Pick<StackState, 'addresses'> | null): ReadonlyMap<string, string> {
+  const all = [...(state?.addresses ?? [])];
+  return new Map(
+    all.flatMap(([id, address]) => (address.startsWith('aws_ebs_volume.') ? [[address, id]] : [])),
+  );
+}
+
 /** Outputs outlive what they speak of: a volume that was taken out of the state is not there any more. */
 function isWhole(
   { nodes, vpcId, launchTemplate, network }: ClusterDescription,

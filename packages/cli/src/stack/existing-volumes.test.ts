@@ -1,6 +1,7 @@
 import { EC2Client } from '@aws-sdk/client-ec2';
 import type { ClusterSpec } from '@moult/cluster-stack';
 import { expect, test } from 'vitest';
+import { awsClients } from '../testing/aws-clients.js';
 import {
   grownLines,
   grownVolumes,
@@ -34,8 +35,23 @@ test('a volume that somebody has grown is taken as it is, and one that is to gro
 // Safety rule: data comes back in the block that its volume names.
 test('a volume that is taken over says in which block its node lives now', async () => {
   sent.length = 0;
-  await tagVolumesWithBlock(account({}), { adopt: { 'consul-1': 'vol-1' }, cidr: '10.7.0.0/16' });
+  await tagVolumesWithBlock(account({}), { adopt: { 'consul-1': 'vol-1' }, cidr: '10.7.0.0/16' }, []);
   expect(sent).toEqual([{ Resources: ['vol-1'], Tags: [{ Key: 'moult:block', Value: '10.7.0.0/16' }] }]);
+});
+
+// Safety rule: the same, where a creation was killed after it had made volumes, and the next one chose another block.
+test('a volume of the state that names another block is corrected, and the others are left alone', async () => {
+  const tagged: object[] = [];
+  const volume = (VolumeId: string, Value: string) => ({ VolumeId, Tags: [{ Key: 'moult:block', Value }] });
+  const clients = awsClients({
+    DescribeVolumesCommand: { Volumes: [volume('vol-1', '10.6.0.0/16'), volume('vol-2', '10.7.0.0/16')] },
+    CreateTagsCommand: (input: object) => {
+      tagged.push(input);
+      return {};
+    },
+  });
+  await tagVolumesWithBlock(clients, { cidr: '10.7.0.0/16' }, ['vol-1', 'vol-2', 'vol-gone']);
+  expect(tagged).toEqual([{ Resources: ['vol-1'], Tags: [{ Key: 'moult:block', Value: '10.7.0.0/16' }] }]);
 });
 
 // Safety rule: the tags of a volume that exists are not Terraform's to change, and data comes back where they say.

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { CreateTagsCommand, DescribeVolumesCommand } from '@aws-sdk/client-ec2';
-import { type Clients, tagKeys } from '@moult/aws';
+import { CreateTagsCommand, DescribeVolumesCommand, type Volume } from '@aws-sdk/client-ec2';
+import { type Clients, tagKeys, tagOf } from '@moult/aws';
 import { type ClusterSpec, planAddresses } from '@moult/cluster-stack';
 import type { NodePlacements } from '../session/choose-addresses.js';
 
@@ -13,12 +13,8 @@ export async function grownVolumes(
   volumes: Readonly<Record<string, string>>,
   askedGiB: number,
 ): Promise<Readonly<Record<string, number>>> {
-  const ids = Object.values(volumes);
-  if (ids.length === 0) return {};
-  // By a filter: one that is gone is then left out, and Terraform says what becomes of it.
-  const which = { Filters: [{ Name: 'volume-id', Values: ids }] };
-  const { Volumes = [] } = await ec2Reads.send(new DescribeVolumesCommand(which));
-  const sizes = new Map(Volumes.map(({ VolumeId, Size }) => [VolumeId, Size ?? 0]));
+  const found = await volumesAmong(ec2Reads, Object.values(volumes));
+  const sizes = new Map(found.map(({ VolumeId, Size }) => [VolumeId, Size ?? 0]));
   return Object.fromEntries(
     Object.entries(volumes).flatMap(([node, id]) => {
       const size = sizes.get(id) ?? 0;
@@ -39,16 +35,26 @@ export function grownLines({
 }
 
 /**
- * Writes on volumes that are taken over in which block their nodes live now. Terraform leaves the tags of what exists alone,
- * and a blank volume may come from a cluster that lived elsewhere.
+ * Writes on data volumes in which block their nodes live now. Terraform leaves the tags of what exists alone, and a blank volume may come
+ * from a cluster that lived elsewhere, or from a creation that was killed and had chosen another block. `own`: those in Terraform's state.
  */
 export async function tagVolumesWithBlock(
   { ec2Reads }: Pick<Clients, 'ec2Reads'>,
   { adopt = {}, cidr }: Pick<ClusterSpec, 'adopt' | 'cidr'>,
+  own: readonly string[],
 ): Promise<void> {
-  const Resources = Object.values(adopt);
+  const wrong = (await volumesAmong(ec2Reads, own)).filter(({ Tags }) => tagOf(Tags, tagKeys.block) !== cidr);
+  const Resources = [...Object.values(adopt), ...wrong.flatMap(({ VolumeId }) => VolumeId ?? [])];
   if (Resources.length === 0) return;
   await ec2Reads.send(new CreateTagsCommand({ Resources, Tags: [{ Key: tagKeys.block, Value: cidr }] }));
+}
+
+/** By a filter: one that is gone is then left out, and Terraform says what becomes of it. */
+async function volumesAmong(ec2: Clients['ec2Reads'], ids: readonly string[]): Promise<readonly Volume[]> {
+  if (ids.length === 0) return [];
+  const which = { Filters: [{ Name: 'volume-id', Values: [...ids] }] };
+  const { Volumes = [] } = await ec2.send(new DescribeVolumesCommand(which));
+  return Volumes;
 }
 
 /** The same in a VPC of others, where a volume has to know the subnet and the address of its node. */

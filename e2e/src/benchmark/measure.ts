@@ -80,7 +80,8 @@ export async function measure(
     say(`${procedure} failed: ${errorMessage(error)}`);
     throw error;
   } finally {
-    await removeByTags(throwaway).finally(throwaway.remove);
+    await removeByTags(throwaway).catch((error: unknown) => say(errorMessage(error)));
+    await throwaway.remove();
   }
 }
 

@@ -27,7 +27,7 @@ function step(from: string, to: string): Ruling {
   return {
     kind: 'refused',
     because,
-    converts: `The data is converted for PostgreSQL ${String(next)} after the last node: writes are refused while pg_upgrade runs, which takes half a minute for a small database. Until the first standby has its copy, new commits are on one volume.`,
+    converts: `The data is converted for PostgreSQL ${String(next)} after the last node: writes are refused while pg_upgrade runs, which takes ten seconds to a minute for a small database. Until the first standby has its copy, new commits are on one volume.`,
   };
 }
 

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { defaultSettings } from '../model/settings.js';
 import { aftermath, Scenario } from '../simulator/index.js';
 import type { Listener } from '../simulator/hands.js';
 import { planned, scenarioHere, setup, versions } from '../test-support/converting.js';
@@ -78,8 +79,19 @@ test('where no machine can be had for it, the run can be aborted once another me
   expect((await versions(scenario)).filter((version) => version === '2')).toHaveLength(2);
 });
 
+/** A run that waits for a lost machine halts after ten minutes: twelve hours take seconds to simulate. */
+function impatient(): Scenario {
+  const settings = {
+    ...setup.settings,
+    deadlinesMs: { ...defaultSettings.deadlinesMs, 'restore-data': 600_000 },
+  };
+  const scenario = new Scenario({ ...setup, settings });
+  scenario.world.service.versionsBefore.set('ami-3', '2');
+  return scenario;
+}
+
 test('on the way back, the others have their turn although the machine that was told last is lost', async () => {
-  const scenario = scenarioHere();
+  const scenario = impatient();
   expect(await scenario.runToEnd(await planned(scenario))).toMatchObject({ outcome: 'done' });
   const back = await scenario.mustPlan('rollback', '2');
   const told: string[] = [];
@@ -98,10 +110,14 @@ test('on the way back, the others have their turn although the machine that was 
 });
 
 // Safety rule: the leader has gone back by then, and takes no writes until a standby follows it.
-test.each(['before its turn', 'while it goes back'] as const)(
-  'on the way back, a standby whose machine is lost %s does not hold up the other one',
-  async (when) => {
-    const scenario = scenarioHere();
+test.each([
+  ['terminate', 'before its turn'],
+  ['terminate', 'while it goes back'],
+  ['stop-instance', 'before its turn'],
+] as const)(
+  'on the way back, a standby whose machine is lost (%s) %s does not hold up the other one',
+  async (kind, when) => {
+    const scenario = impatient();
     expect(await scenario.runToEnd(await planned(scenario))).toMatchObject({ outcome: 'done' });
     const back = await scenario.mustPlan('rollback', '2');
     const restored: string[] = [];
@@ -117,7 +133,7 @@ test.each(['before its turn', 'while it goes back'] as const)(
       const machine = [...cloud.machines.values()].find(
         (one) => one.node === lost && one.state === 'running',
       );
-      scenario.world.carryOut({ kind: 'terminate', instance: machine?.id ?? '' }, { token: 'by somebody' });
+      scenario.world.carryOut({ kind, instance: machine?.id ?? '' }, { token: 'by somebody' });
       time.pass(2 * (profile.staleMs + profile.stopMs));
     });
     expect(restored).toHaveLength(2);

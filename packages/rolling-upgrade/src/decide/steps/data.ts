@@ -138,7 +138,7 @@ function orderToConvert(here: Site): Order | null {
 }
 
 /**
- * To the leader first. From then on nobody can write until a standby follows it, so a standby whose machine is lost must not hold up the others:
+ * To the leader first. From then on nobody can write until a standby follows it, so a standby whose machine is lost or stopped must not hold up the others:
  * its turn comes last.
  */
 function orderToRestore(here: Site): Order | null {
@@ -148,10 +148,17 @@ function orderToRestore(here: Site): Order | null {
   if (last === null) return inTurn;
   const isAnswered = subjectOf(here.progress, here.subject).steps[step]?.kind === 'acted';
   const left = isAnswered ? last.then : [last.node, ...last.then];
-  const node = left.find((name) => instanceOf(here, name) !== null);
+  const node = left.find((name) => mayRun(here, name));
   const instance = instanceOf(here, node ?? '');
   if (left.length === here.plan.nodes.length || node === undefined || instance === null) return inTurn;
   return { ...last, node, instance, then: left.filter((name) => name !== node) };
+}
+
+function mayRun(here: Site, name: string): boolean {
+  const id = instanceOf(here, name);
+  return (
+    id !== null && here.observation.cloud.instances.every((one) => one.id !== id || one.state === 'running')
+  );
 }
 
 function instanceOf({ plan, observation }: Site, name: string): string | null {

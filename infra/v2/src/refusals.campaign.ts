@@ -2,7 +2,7 @@ import { CreateTagsCommand, DescribeImagesCommand } from '@aws-sdk/client-ec2';
 import { DeleteObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import { consulService } from '@moult/cli';
 import { Laboratory, scripts } from '@moult/laboratory';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { emptyAgent } from './testing/empty-agent.js';
 
 const { v1 } = scripts.consul;
@@ -29,6 +29,8 @@ test('an image that was revoked is one sentence, and nothing is created', async 
   expect(Resources.length).toBeGreaterThan(0);
   const judge = (Value: string) =>
     ec2.send(new CreateTagsCommand({ Resources, Tags: [{ Key: 'moult:status', Value }] }));
+  // Also after a failure: the store keeps the tags for every later test of this checkout.
+  onTestFinished(async () => void (await judge('tested')));
   await judge('revoked');
   const shown = async () => {
     const end = await lab.type([v1, 'create']);
@@ -37,10 +39,9 @@ test('an image that was revoked is one sentence, and nothing is created', async 
   await expect.poll(shown, { timeout: 30_000 }).toEqual({
     code: 4,
     said: expect.stringMatching(
-      /^There is no tested image consul v1: ami-\w+ is revoked(, ami-\w+ is revoked)*\.\nnext: npx nx run consul-image-v1:build\n$/,
+      /^There is no tested image consul v1: ami-\w+ is revoked(, ami-\w+ is revoked)*\.\nnext: npx @moult\/moult image build consul\/v1\n$/,
     ) as unknown,
   });
-  await judge('tested');
   expect(await lab.census()).toEqual({});
 }, 120_000);
 

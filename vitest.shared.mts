@@ -4,6 +4,9 @@ import { defineConfig, type ViteUserConfig } from 'vitest/config';
 /** Workspace packages are tested from their sources, so that a test never runs against a stale build. */
 const conditions = ['@moult/source'];
 
+// Nx forces colours. Where a user has asked for none, every Node.js that a test starts would warn of both on standard error, which tests read.
+if (process.env['NO_COLOR'] !== undefined) delete process.env['FORCE_COLOR'];
+
 /**
  * Unit tests: pure, no machine needed, milliseconds each. Files share the modules they load, since nothing in these
  * tests changes one: to load all of them anew for each file took three to five times as long as the tests themselves.

@@ -30,7 +30,9 @@ test('an image that was revoked is one sentence, and nothing is created', async 
   const judge = (Value: string) =>
     ec2.send(new CreateTagsCommand({ Resources, Tags: [{ Key: 'moult:status', Value }] }));
   // Also after a failure: the store keeps the tags for every later test of this checkout.
-  onTestFinished(async () => void (await judge('tested')));
+  onTestFinished(async () => {
+    await judge('tested');
+  });
   await judge('revoked');
   const shown = async () => {
     const end = await lab.type([v1, 'create']);

@@ -29,12 +29,11 @@ export async function readChange(
   // `-z`: names as they are. What is not known to git yet counts as well.
   const differing = await git('diff', '--name-only', '--no-renames', '-z', base);
   const unknown = await git('ls-files', '--others', '--exclude-standard', '-z');
-  // A page is read by people; the tests that read pages are unit tests.
-  const files = `${differing ?? ''}${unknown ?? ''}`
-    .split('\0')
-    .filter((name) => name !== '' && !name.endsWith('.md'));
+  const names = `${differing ?? ''}${unknown ?? ''}`.split('\0').filter((name) => name !== '');
+  const pages = names.filter((name) => name.endsWith('.md'));
+  const files = names.filter((name) => !pages.includes(name));
   const projects = files.length === 0 ? [] : (await affected(root, base)).toSorted();
-  return { tree, base: named ?? `its first parent ${base.slice(0, 9)}`, files, projects };
+  return { tree, base: named ?? `its first parent ${base.slice(0, 9)}`, files, pages, projects };
 }
 
 async function askNx(root: string, base: string): Promise<readonly string[]> {

@@ -93,7 +93,7 @@ test('a change of pages alone runs no project’s tests whole', async () => {
   const affected = async (): Promise<readonly string[]> => Promise.resolve(['aws']);
   const projectsOf = async (): Promise<unknown> => readChange(root, 'HEAD', affected);
   await writeFile(join(root, 'page.md'), 'for people');
-  expect(await projectsOf()).toMatchObject({ files: [], projects: [] });
+  expect(await projectsOf()).toMatchObject({ files: [], pages: ['page.md'], projects: [] });
   await writeFile(join(root, 'file'), 'for programs');
   expect(await projectsOf()).toMatchObject({ files: ['file'], projects: ['aws'] });
 });
@@ -113,6 +113,7 @@ const trees = Array.from({ length: 256 }, (_, at) => (at * 0x1_00_00_01).toStrin
 const changeOf = (folders: readonly string[], tree = 'abc'): Change => ({
   tree,
   base: 'main',
+  pages: [],
   files: folders.map((one) => `${one}/src/index.ts`),
   projects: folders.length === 0 ? [] : suites.map(({ project }) => project),
 });
@@ -176,6 +177,7 @@ test('it is said which suites run, and each that does not by its name', () => {
   const { says, leftOut } = selectSuites(some, {
     tree: 'abc',
     base: 'main',
+    pages: [],
     files: ['packages/aws/src/index.ts'],
     projects: ['aws', 'e2e'],
   });
@@ -190,4 +192,13 @@ test('it is said which suites run, and each that does not by its name', () => {
     'Left out (npm test -- --whole runs them too):',
     `  e2e: ${left?.slice('e2e/src/'.length, -'.int.test.ts'.length) ?? ''}`,
   ]);
+});
+
+test('a suite that types the commands of a page runs whenever that page changes', () => {
+  const runs = (pages: readonly string[]) => (tree: string) =>
+    selectSuites(suites, { tree, base: 'main', files: [], pages, projects: [] }).chosen.includes(
+      'infra/v2/src/readme.int.test.ts',
+    );
+  expect(trees.every(runs(['README.md']))).toBe(true);
+  expect(trees.every(runs(['docs/benchmarks.md']))).toBe(false);
 });

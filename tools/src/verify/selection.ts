@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { isCore, minutesOf } from './suite-table.js';
+import { isCore, minutesOf, pagesOf } from './suite-table.js';
 import type { Suite } from './suites.js';
 
 /**
@@ -19,6 +19,8 @@ export interface Change {
   readonly base: string;
   /** Files that differ from the base, pages aside, as paths from the root. */
   readonly files: readonly string[];
+  /** Markdown files that differ: they bear only on the suites that read them. */
+  readonly pages: readonly string[];
   /** Projects that differ from the base, and those that depend on them, by their names in Nx. */
   readonly projects: readonly string[];
 }
@@ -54,7 +56,8 @@ export function selectSuites(suites: readonly Suite[], change: Change | NoChange
   const others = inTurn(suites, change.tree).filter(({ file }) => !isCore(file));
   const isTouched = ({ folder }: Suite): boolean =>
     change.files.some((file) => file.startsWith(`${folder}/`));
-  const isEdited = ({ file }: Suite): boolean => change.files.includes(file);
+  const isEdited = ({ file }: Suite): boolean =>
+    change.files.includes(file) || pagesOf(file).some((page) => change.pages.includes(page));
   const touched = [...others.filter(isEdited), ...others.filter((one) => isTouched(one) && !isEdited(one))];
   const dependent = others.filter((one) => !isTouched(one) && change.projects.includes(one.project));
   const rest = others.filter((one) => !touched.includes(one) && !dependent.includes(one));

@@ -45,6 +45,17 @@ const minutes: readonly (readonly [start: string, minutes: number])[] = [
   ['tools/', 4],
 ];
 
+/** Pages whose commands a suite types: to change the page is to change the suite. */
+const pages: Readonly<Record<string, readonly string[]>> = {
+  'infra/v2/src/readme.int.test.ts': ['README.md'],
+  'packages/postgres-probe/src/health/dangers.int.test.ts': ['packages/postgres-probe/README.md'],
+};
+
+/** The Markdown files that a suite reads. */
+export function pagesOf(file: string): readonly string[] {
+  return pages[file] ?? [];
+}
+
 /** Whether a suite runs after every change. */
 export function isCore(file: string): boolean {
   return core.some((start) => file.startsWith(start));

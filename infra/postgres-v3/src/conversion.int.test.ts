@@ -47,7 +47,7 @@ async function expectUnharmed(): Promise<void> {
 }
 
 beforeAll(async () => {
-  const seed = Math.floor(Math.random() * 1_000);
+  const seed = Number(process.env['MOULT_SEED'] ?? 1);
   lab = await Laboratory.open(postgresService, seed, ['images/postgres/v3'], { imageStore });
   const made = await lab.type([scripts.postgres.v3, 'create'], { env: { MOULT_SETTINGS: postgresSettings } });
   expect(made.code, made.said).toBe(0);

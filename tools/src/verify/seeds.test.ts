@@ -9,13 +9,17 @@ const root = resolve(import.meta.dirname, '../../..');
 const mayDraw = [
   '**/*.campaign.ts',
   '**/bench/**',
+  'infra/etcd-v3/src/testing/open-laboratory.ts',
   'packages/local-cloud/src/cli/up.ts',
   'tools/src/released/b7c8857/**',
 ];
 
-/** What stands between the parentheses of each call that starts a cloud. */
-function callsIn(source: string): readonly string[] {
-  return [...source.matchAll(/\bLocalCloud\.start(?=\()|\bstart(?=\('up')/g)].map(({ index, 0: name }) => {
+const startsCloud = /\bLocalCloud\.start(?=\()|\bstart(?=\('up')/g;
+const checksProperty = /\bassert(?=\(\s*(?:fc\.)?(?:property|asyncProperty)\()/g;
+
+/** What stands between the parentheses of each call of this kind. */
+function callsIn(source: string, kind: RegExp): readonly string[] {
+  return [...source.matchAll(kind)].map(({ index, 0: name }) => {
     const from = index + name.length;
     let depth = 0;
     const length = Array.from(source.slice(from)).findIndex((letter) => {
@@ -29,20 +33,39 @@ function callsIn(source: string): readonly string[] {
 test('a call is read to its end, over lines and calls inside', () => {
   const source =
     "await LocalCloud.start({\n  host: () => host(),\n  seed: 1,\n}); start('up', String(port)); start('down');";
-  expect(callsIn(source)).toEqual(['({\n  host: () => host(),\n  seed: 1,\n})', "('up', String(port))"]);
+  expect(callsIn(source, startsCloud)).toEqual([
+    '({\n  host: () => host(),\n  seed: 1,\n})',
+    "('up', String(port))",
+  ]);
 });
 
+const files = await glob('{e2e,images/*,infra/*,packages/*,tools}/src/**/*.ts', {
+  cwd: root,
+  ignore: [...mayDraw, 'tools/src/verify/seeds.test.ts'],
+});
+const sources = await Promise.all(
+  files.map(async (file) => ({ file, text: await readFile(join(root, file), 'utf8') })),
+);
+const callsOf = (kind: RegExp) =>
+  sources.flatMap(({ file, text }) => callsIn(text, kind).map((call) => ({ file, call })));
+
 // Delays and stale answers of a cloud follow its seed: with a drawn one, a commit could be green today and red tomorrow.
-test('every cloud that the tests of a commit start has a fixed seed', async () => {
-  const files = await glob('{e2e,images/*,infra/*,packages/*,tools}/src/**/*.ts', {
-    cwd: root,
-    ignore: [...mayDraw, 'tools/src/verify/seeds.test.ts'],
-  });
-  const calls = await Promise.all(
-    files.map(async (file) =>
-      callsIn(await readFile(join(root, file), 'utf8')).map((call) => ({ file, call })),
-    ),
-  );
-  expect(calls.flat().length).toBeGreaterThan(20);
-  expect(calls.flat().filter(({ call }) => !/\bseed\b/.test(call))).toEqual([]);
+test('every cloud that the tests of a commit start has a fixed seed', () => {
+  const calls = callsOf(startsCloud);
+  expect(calls.length).toBeGreaterThan(20);
+  expect(calls.filter(({ call }) => !/\bseed\b/.test(call))).toEqual([]);
+});
+
+test('none of them draws the seed that it names', () => {
+  const starting = sources.filter(({ text }) => /\b(?:LocalCloud\.start|Laboratory\.open)\(/.test(text));
+  expect(starting.length).toBeGreaterThan(20);
+  const draws = /(?:\bseed\b|Laboratory\.open).*(?:Math\.random|randomInt)/;
+  expect(starting.filter(({ text }) => draws.test(text)).map(({ file }) => file)).toEqual([]);
+});
+
+// Without one, fast-check draws a seed for every run.
+test('every property is checked with a fixed seed', () => {
+  const calls = callsOf(checksProperty);
+  expect(calls.length).toBeGreaterThan(10);
+  expect(calls.filter(({ call }) => !/\bseed: \d+ \},?\s*\)$/.test(call))).toEqual([]);
 });

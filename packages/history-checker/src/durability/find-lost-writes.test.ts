@@ -142,7 +142,7 @@ describe('a simulated execution', () => {
           ).kind,
         ).toBe('violation');
       }),
-      { numRuns: 100 },
+      { numRuns: 100, seed: 1 },
     );
     expect(taken).toBeGreaterThan(50);
   });

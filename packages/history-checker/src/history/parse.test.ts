@@ -29,7 +29,7 @@ describe('a history file', () => {
         const parsed = parseHistory(printHistory({ ...history, initial }));
         expect(parsed).toEqual({ kind: 'history', history: { ...history, initial } });
       }),
-      { numRuns: 50 },
+      { numRuns: 50, seed: 1 },
     );
   });
 

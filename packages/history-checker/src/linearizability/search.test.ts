@@ -46,7 +46,7 @@ describe('the search agrees with trying every order', () => {
         verdicts[kind] += 1;
         expect(kind).toBe(isLinearizableByTrying(operations, null) ? 'linearizable' : 'violation');
       }),
-      { numRuns: 1500 },
+      { numRuns: 1500, seed: 1 },
     );
     // A generator that makes only one kind of history would prove nothing.
     expect(verdicts.linearizable).toBeGreaterThan(150);
@@ -104,7 +104,7 @@ describe('a history that a real execution produced', () => {
           expect(checkLinearizability(history).kind).toBe('linearizable');
         },
       ),
-      { numRuns: 300 },
+      { numRuns: 300, seed: 1 },
     );
   });
 
@@ -114,7 +114,7 @@ describe('a history that a real execution produced', () => {
         const { history } = simulate({ seed, clients: 4, keys: 2, operations: 100, values });
         expect(checkLinearizability(history).kind).toBe('linearizable');
       }),
-      { numRuns: 200 },
+      { numRuns: 200, seed: 1 },
     );
   });
 });

@@ -148,5 +148,6 @@ test('whatever the faults and the draws, no call gets more than one fate, and on
       );
       expect(ending.length).toBe(verdict.fate.kind === 'refuse' ? 1 : 0);
     }),
+    { seed: 1 },
   );
 });

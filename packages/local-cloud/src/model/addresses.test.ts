@@ -37,5 +37,6 @@ test('every address handed out is inside the subnet and outside every reservatio
         expect(inCidr(address, '10.20.0.8/29')).toBe(false);
       }
     }),
+    { seed: 1 },
   );
 });

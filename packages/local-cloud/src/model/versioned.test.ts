@@ -51,5 +51,6 @@ test('with any lags, readers see states in the order they were written and in th
       now += 300;
       expect(table.seen('a') ?? 0).toBe(written);
     }),
+    { seed: 1 },
   );
 });

@@ -31,6 +31,7 @@ test('any printable text survives the way through XML', () => {
       };
       expect(parsed.XResponse.text).toBe(`|${text}|`);
     }),
+    { seed: 1 },
   );
 });
 

@@ -31,6 +31,7 @@ test('any flat parameters come back as they were written', () => {
       const encoded = Object.entries(flat).map(([key, value]) => `${key}=${encodeURIComponent(value)}`);
       expect(flatten(parseQuery(encoded.join('&')))).toEqual(flat);
     }),
+    { seed: 1 },
   );
 });
 
@@ -45,7 +46,7 @@ test('whatever bytes arrive, the parser answers or gives one of EC2’s errors',
         codeOf(() => parseQuery(pieces.join(''))),
       );
     }),
-    { numRuns: 2000 },
+    { numRuns: 2000, seed: 1 },
   );
 });
 

@@ -36,7 +36,7 @@ describe('a journal', () => {
       fc.property(fc.nat(entries.length), (cut) => {
         expect(replay(replay(nothingYet, entries.slice(0, cut)), entries.slice(cut))).toEqual(whole);
       }),
-      { numRuns: 30 },
+      { numRuns: 30, seed: 1 },
     );
   });
 

@@ -32,7 +32,7 @@ beforeAll(async () => {
   clients = newClients({ endpoint, region, credentials });
   const { ec2, ec2Reads, s3 } = clients;
   await s3.send(new CreateBucketCommand({ Bucket: bucket }));
-  const place = { image: baseImageId, cidr: '10.142.0.0/24', publicKey: login.publicKey };
+  const place = { image: baseImageId, cidr: '10.141.1.0/24', publicKey: login.publicKey };
   const { node, template } = await makeSite(ec2, place);
   const { Instances = [] } = await ec2.send(
     new RunInstancesCommand({

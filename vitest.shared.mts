@@ -53,6 +53,8 @@ function tests(projectRoot: string, tier: string, include: string[], exclude: st
       exclude,
       // What a command said stands in the failure whole: why it failed comes last.
       chaiConfig: { truncateThreshold: 0 },
+      // What is polled for comes or hangs; the default of one second would measure the host.
+      expect: { poll: { timeout: 20_000 } },
       // The verdict of `npm test` is counted from these files.
       reporters: ['default', 'json'],
       outputFile: { json: `${projectRoot}/test-output/${tier}.json` },

@@ -11,8 +11,11 @@ export interface Stage {
   readonly deadlineSeconds: number;
 }
 
+/** For checks and unit tests (s). The longest of them take six minutes on two quiet processors. */
+const checksDeadline = 3_600;
+
 /**
- * The same for integration tests (s). All of them take an hour a stage on two quiet processors, and each has a limit of its own in
+ * For integration tests (s). All of them take an hour a stage on two quiet processors, and each has a limit of its own in
  * `vitest.shared.mts`: only a process that hangs beside its tests gets here.
  */
 const machinesDeadline = 10_800;
@@ -31,25 +34,29 @@ const nxOnBuilt = (target: string): Stage['command'] => [...nxForAll(target), '-
  */
 export const rows: readonly (readonly Stage[])[] = [
   [
-    { name: 'project references in sync', command: ['nx', 'sync:check'], deadlineSeconds: 900 },
-    { name: 'tidy', command: ['tsx', 'tools/src/tidy/main.ts'], deadlineSeconds: 900 },
+    { name: 'project references in sync', command: ['nx', 'sync:check'], deadlineSeconds: checksDeadline },
+    { name: 'tidy', command: ['tsx', 'tools/src/tidy/main.ts'], deadlineSeconds: checksDeadline },
   ],
   [
-    { name: 'formatting', command: ['prettier', '--check', '--log-level=warn', '.'], deadlineSeconds: 900 },
-    { name: 'nothing unused', command: ['knip'], deadlineSeconds: 900 },
+    {
+      name: 'formatting',
+      command: ['prettier', '--check', '--log-level=warn', '.'],
+      deadlineSeconds: checksDeadline,
+    },
+    { name: 'nothing unused', command: ['knip'], deadlineSeconds: checksDeadline },
     {
       // Several suites want them, and no two builds of one image may be under way. It waits for Debian half of its time.
       name: 'images that suites share',
       command: ['tsx', '--conditions=@moult/source', 'tools/src/bake/main.ts'],
-      deadlineSeconds: 900,
+      deadlineSeconds: checksDeadline,
     },
     // One linter and one compiler for all projects: a process for each would read the same types again and again.
     {
       name: 'lint',
       command: ['node', '--max-old-space-size=6144', 'node_modules/eslint/bin/eslint.js', '.'],
-      deadlineSeconds: 900,
+      deadlineSeconds: checksDeadline,
     },
-    { name: 'types', command: ['tsc', '--build'], deadlineSeconds: 900 },
+    { name: 'types', command: ['tsc', '--build'], deadlineSeconds: checksDeadline },
   ],
   [
     {
@@ -57,7 +64,7 @@ export const rows: readonly (readonly Stage[])[] = [
       // for the site; tidy has looked at its links.
       name: 'targets of types and packages',
       command: [...nxForAll('build', 'typecheck'), '--exclude=tag:bakes,docs'],
-      deadlineSeconds: 900,
+      deadlineSeconds: checksDeadline,
     },
   ],
   [
@@ -65,13 +72,13 @@ export const rows: readonly (readonly Stage[])[] = [
       name: 'unit tests',
       command: nxForAll('test'),
       results: '**/test-output/unit.json',
-      deadlineSeconds: 900,
+      deadlineSeconds: checksDeadline,
     },
     // All in one process, as with the linter.
     {
       name: 'published packages are sound',
       command: ['tsx', 'tools/src/packed/main.ts'],
-      deadlineSeconds: 900,
+      deadlineSeconds: checksDeadline,
     },
   ],
   // They mostly wait for machines: three or four at a time keep two cores busy. No two of them use a block of the other.

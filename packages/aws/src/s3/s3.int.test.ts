@@ -38,7 +38,7 @@ describe('a lease in an S3 server', () => {
     const lease = (): S3Lease => new S3Lease(clients.s3, place, now);
     return Promise.resolve({ lease, now, pass: (ms: number) => sleep(ms) });
   };
-  for (const { name, run } of leaseRules(make, 2_000)) test(name, run);
+  for (const { name, run } of leaseRules(make, 6_000)) test(name, run);
 });
 
 test('a runner without a journal or a lease yet finds neither, and no error', async () => {

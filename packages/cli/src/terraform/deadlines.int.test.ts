@@ -14,7 +14,8 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
 /** Says that it runs, and then hangs as a terraform does whose endpoint never answers. */
-const hangs = (trap: string): string => `trap '${trap}' INT; echo began >&2; while :; do sleep 0.05; done`;
+const hangs = (trap: string): string =>
+  `[ "$1" = version ] && exit 1; trap '${trap}' INT; echo began >&2; while :; do sleep 0.05; done`;
 /** As terraform does: ends the call in hand. */
 const heeds = hangs('exit 1');
 const heedsNothing = hangs('');
@@ -33,7 +34,7 @@ async function terraformThat(script: string, more: Partial<TerraformSettings> = 
     log: join(folder, 'log'),
     env: {},
     backend: [],
-    graceMs: 500,
+    graceMs: 20_000,
     onMessage: () => undefined,
     signals: { leave: signal, stop: signal },
     deadlines: late,
@@ -61,7 +62,11 @@ test.each(works)('a %s that hangs is interrupted after %i ms, and that is said',
 
 test('one that does not heed the interrupt either is killed, and whoever keeps the note of it is told', async () => {
   const told: string[] = [];
-  const terraform = await terraformThat(heedsNothing, { onEnd: (how) => told.push(how) });
+  const terraform = await terraformThat(heedsNothing, {
+    graceMs: 500,
+    deadlines: { plan: 3_000 },
+    onEnd: (how) => told.push(how),
+  });
   await expect(terraform.plan()).rejects.toThrow(
     /was killed; its lock remains, and the next command removes it/,
   );

@@ -13,14 +13,14 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
 /** Runs a shell, and interrupts it as soon as it says something. */
-function interrupted(script: string): Promise<LoggedEnd> {
+function interrupted(script: string, graceMs: number): Promise<LoggedEnd> {
   const stopping = new AbortController();
   return runLogged({
     command: ['/bin/sh', '-c', script],
     folder,
     env: {},
     log: join(folder, 'log'),
-    graceMs: 500,
+    graceMs,
     deadlineMs: 20_000,
     onStart: () => undefined,
     onLine: () => stopping.abort(),
@@ -30,7 +30,7 @@ function interrupted(script: string): Promise<LoggedEnd> {
 
 test('a process that ends when it is interrupted has saved what it did', async () => {
   const script = 'trap "exit 1" INT; echo begun; while :; do sleep 0.05; done';
-  expect(await interrupted(script)).toEqual({ kind: 'cancelled' });
+  expect(await interrupted(script, 20_000)).toEqual({ kind: 'cancelled' });
 });
 
 test('one that somebody else kills is not taken for one that failed', async () => {
@@ -50,7 +50,7 @@ test('one that somebody else kills is not taken for one that failed', async () =
 
 test('one that does not end within its grace is killed, and said to be', async () => {
   const script = 'trap "" INT; echo begun; while :; do sleep 0.05; done';
-  expect(await interrupted(script)).toEqual({ kind: 'killed' });
+  expect(await interrupted(script, 500)).toEqual({ kind: 'killed' });
 });
 
 // Safety rule: terraform drops everything at a second interrupt, and its state with it.
@@ -61,7 +61,7 @@ test('one that was interrupted hears of no deadline any more', async () => {
     command: [
       '/bin/sh',
       '-c',
-      'trap "echo heard" INT; echo begun; for turn in 1 2 3 4 5 6 7 8; do sleep 0.1; done; exit 1',
+      'trap "echo heard" INT; echo begun; for turn in $(seq 40); do sleep 0.1; done; exit 1',
     ],
     folder,
     env: {},
@@ -72,7 +72,7 @@ test('one that was interrupted hears of no deadline any more', async () => {
       stopping.abort();
     },
     signal: stopping.signal,
-    deadlineMs: 400,
+    deadlineMs: 3_000,
   });
   expect(end).toEqual({ kind: 'cancelled' });
   expect(lines).toEqual(['begun', 'heard']);

@@ -15,7 +15,7 @@ async function calling(answer: (stream: ServerHttp2Stream, asked: Buffer) => voi
   });
   const [ours, theirs] = duplexPair();
   server.emit('connection', theirs);
-  const signal = AbortSignal.timeout(20_000);
+  const { signal } = new AbortController();
   const path = '/etcdserverpb.Maintenance/HashKV';
   return grpcCall(
     ours,
@@ -87,8 +87,6 @@ it.each<[string, (stream: ServerHttp2Stream) => void]>([
   ['resets the stream', (stream) => stream.close(2)],
   ['closes the stream in order, and says nothing', (stream) => stream.close(0)],
   ['breaks the connection', (stream) => stream.session?.destroy()],
-])('a member that %s is known to be silent before the deadline', async (_, leave) => {
-  const began = performance.now();
+])('a member that %s is known to be silent without a deadline', async (_, leave) => {
   await expect(calling(leave)).rejects.toThrow();
-  expect(performance.now() - began).toBeLessThan(1_000);
 });

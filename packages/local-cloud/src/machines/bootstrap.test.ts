@@ -51,13 +51,13 @@ async function engine(answer: { readonly status: number; readonly headMs: number
   return { docker: new Docker({ protocol: 'http', host: '127.0.0.1', port }), imported };
 }
 
-function wanted(told: string[] = [], signal?: AbortSignal): WantedRoot {
+function wanted(told: string[] = []): WantedRoot {
   return {
     tag: 'base:unfinished',
     suite: 'bookworm',
     kind: 'plain',
     tell: (phase) => told.push(phase),
-    signal,
+    signal: undefined,
   };
 }
 
@@ -79,16 +79,19 @@ test('one that fails is told with its own words, without what it did before', as
 
 /** A bootstrap that writes more than a pipe takes, and says on disk how it ended. */
 const endless =
-  'trap \'echo ended >"${0%/*}/end"; exit 1\' TERM; while :; do printf %65536d 0; sleep 0.01; done';
+  'trap \'echo ended >"${0%/*}/end"; exit 1\' TERM; echo "I: extracting archives..." >&2; while :; do printf %65536d 0; sleep 0.01; done';
 
 test.each([
-  ['the engine takes nothing', { status: 500, headMs: 300 }, undefined],
-  ['nobody waits any more', { status: 200, headMs: 300 }, 200],
-])('where %s the bootstrap ends too', async (_, answer, abortMs) => {
+  ['the engine takes nothing', { status: 500, headMs: 300 }, false],
+  ['nobody waits any more', { status: 200, headMs: 300 }, true],
+])('where %s the bootstrap ends too', async (_, answer, isGivenUp) => {
   await onPath('mmdebstrap', endless);
   const { docker } = await engine(answer);
-  const signal = abortMs === undefined ? undefined : AbortSignal.timeout(abortMs);
-  await expect(bootstrap(docker, wanted([], signal))).rejects.toThrow();
+  const waiting = new AbortController();
+  const tell = (): void => {
+    if (isGivenUp) waiting.abort();
+  };
+  await expect(bootstrap(docker, { ...wanted(), tell, signal: waiting.signal })).rejects.toThrow();
   await expect
     .poll(() => readFile(join(folder, 'end'), 'utf8').catch(() => ''), { timeout: 10_000 })
     .toBe('ended\n');

@@ -156,8 +156,9 @@ test('a machine has the root that it had again, and its volume throughout', asyn
 });
 
 test('the base is made once and found again', async () => {
-  const start = performance.now();
-  const { description } = await cloud.host.images.provideBase('ami-again');
-  expect(performance.now() - start).toBeLessThan(2_000);
+  const told: string[] = [];
+  const tell = (phase: string): void => void told.push(phase);
+  const { description } = await cloud.host.images.provideBase('ami-again', 'bookworm', { tell });
+  expect(told).toEqual([]);
   expect(description).toContain('Debian 12 (bookworm)');
 });

@@ -1,8 +1,10 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { execa } from 'execa';
 import ssh2 from 'ssh2';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hostCommand } from './host-command.js';
+import { containerName } from './names.js';
 import { startTestCloud, type TestCloud } from './testing/test-cloud.js';
 import { until } from '../until.js';
 
@@ -178,10 +180,11 @@ test('a shutdown inside the guest is told once, a reboot inside it is not, and o
   off();
 });
 
-test('pulling the plug is immediate; a removed machine is absent and its console empty', async () => {
-  const start = performance.now();
+test('pulling the plug is no shutdown; a removed machine is absent and its console empty', async () => {
   await cloud.host.machines.stop('i-a', { graceSeconds: 0 });
-  expect(performance.now() - start).toBeLessThan(5_000);
+  const question = ['inspect', '--format={{.State.ExitCode}}', containerName(cloud.cloudId, 'i-a')];
+  // By SIGKILL.
+  expect((await execa('docker', question)).stdout).toBe('137');
   expect(await cloud.host.machines.state('i-a')).toBe('stopped');
   await cloud.host.machines.remove('i-a');
   await cloud.host.machines.remove('i-a');

@@ -94,7 +94,7 @@ describe('PostgreSQL', () => {
     await new Promise<void>((listening) => server?.listen(0, '127.0.0.1', listening));
     return (server.address() as AddressInfo).port;
   };
-  const clientOf = (port: number, tls?: { ca: string }): PostgresClient =>
+  const clientOf = (port: number, tls?: { ca: string }, deadlineMs = 20_000): PostgresClient =>
     postgresClient({
       database: {
         host: '127.0.0.1',
@@ -104,11 +104,11 @@ describe('PostgreSQL', () => {
         ...(tls !== undefined && { tls }),
       },
       patroni: { transport: nobody },
-      deadlineMs: 100,
+      deadlineMs,
     });
 
   it('that takes the connection and says nothing is silent within the deadline', async () => {
-    const client = clientOf(await answering(() => undefined));
+    const client = clientOf(await answering(() => undefined), undefined, 100);
     const error = await client.status().catch((failed: unknown) => failed);
     expect(error).toBeInstanceOf(MemberSilent);
     expect(error).toMatchObject({ why: 'deadline', reason: 'no answer within 100 ms (PostgreSQL, status)' });

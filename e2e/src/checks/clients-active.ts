@@ -44,7 +44,9 @@ export interface AskedParts {
 
 /** Whether nobody could be out unseen: questions that were lost here, or not asked, are no evidence of anything. Pure. */
 export function samplingCheck({ nodes, samples, entries, maxGapMs }: AskedParts): Check {
-  const [first, last] = [entries[0]?.at ?? samples[0]?.asked ?? 0, entries.at(-1)?.at ?? 0];
+  const [first, last] = [entries[0]?.at, entries.at(-1)?.at];
+  if (first === undefined || last === undefined)
+    return { name: asked, held: 'undecided', evidence: 'no run was begun' };
   const due = (last - first) / defaultSampling.everyMs;
   const seen = nodes.map((node) => {
     const own = samples.filter((one) => one.node === node && one.asked >= first && one.asked <= last);

@@ -208,6 +208,7 @@ test('an upgrade that was refused before it began is red with the sentence, on e
   expect(verdict.kind).toBe('failed');
   expect(verdict.says).toContain(`exit code 4: ${says}`);
   expect(verdict.says).toContain('No run was begun.');
+  expect(verdict.says).toContain('every member was asked all the time (no run was begun)');
 });
 
 test('a roll that is done and leaves something is red, although its journal is complete', () => {

@@ -10,6 +10,20 @@ const waiting = {
   '/service/orders/members/pg-1': '{"pause":true}',
 };
 const standby = { major: '15', '15/global/pg_control': 'shut down in recovery' };
+/** Standbys whose whole copy of 15 has run since, without a new start of the service. */
+const copiedAnew = (
+  [
+    ['a conversion that was cut off', {}],
+    ['a conversion that failed', { before: '15' }],
+    ['a rollback', { before: '17' }],
+  ] as const
+).map(
+  ([what, notes]) =>
+    [
+      `a standby that has copied 15 after ${what}`,
+      { ...standby, ...notes, copying: '15', '15/postmaster.opts': '' },
+    ] as const,
+);
 
 test('before PostgreSQL 17 has led, a standby goes on with 15, and 17 can never lead', () => {
   using member = new Member(standby, waiting);
@@ -22,6 +36,18 @@ test('before PostgreSQL 17 has led, a standby goes on with 15, and 17 can never 
 test.each([
   ['a standby', standby],
   ['a standby that copies', { ...standby, major: '17', copying: '17', before: '15' }],
+  [
+    'a standby whose copy does not stream yet',
+    {
+      ...standby,
+      major: '17',
+      copying: '17',
+      before: '15',
+      '17/global/pg_control': '',
+      '17/backup_manifest': '',
+    },
+  ],
+  ...copiedAnew,
 ])('once PostgreSQL 17 has led, %s does not go on without its writes, unless told to', (_, data) => {
   const etcd = { ...waiting, [noted]: system };
   using member = new Member(data, etcd);
@@ -34,6 +60,21 @@ test.each([
   expect(member.etcd).toMatchObject({ [noted]: givenUp });
   expect(member.asked).toContain('pause=null');
   expect(member.read('major')).toBe('15');
+});
+
+// Safety rule: the only version that has the data is never given up.
+test.each([
+  ...copiedAnew,
+  [
+    'a standby that still copies 15 after a conversion that failed',
+    { major: '15', copying: '15', before: '15' },
+  ],
+])('while 15 merely has no leader, %s has nothing to undo', (_, data) => {
+  const etcd = { '/service/orders/initialize': system, '/service/orders/members/pg-1': '{}' };
+  using member = new Member(data, etcd);
+  const refused = member.run('convert-data', 'undo', '15');
+  expect(refused).toMatchObject({ status: 1, said: expect.stringContaining('nothing to undo') as string });
+  expect([member.etcd, member.asked]).toEqual([etcd, '']);
 });
 
 // Safety rule: two versions never take writes at a time.

@@ -176,13 +176,15 @@ test('what PostgreSQL 17 may have written is given up only when told, and then i
   const before = leader;
   expect(await convertData(lab, before, ['convert', to])).toBe('done');
   await lab.root(before, 'systemctl stop postgres.service');
-  const [other = ''] = (await lab.describe()).nodes.flatMap(({ name }) => (name === before ? [] : [name]));
-  const undo = (version: string): Promise<string> =>
-    lab.root(other, `/usr/lib/moult/convert-data undo ${version} 2>&1 || :`);
-  await expect
-    .poll(() => undo(''), { timeout: 60_000 })
-    .toContain('type: sudo /usr/lib/moult/convert-data undo 17');
-  await undo('17');
+  const standbys = (await lab.describe()).nodes.flatMap(({ name }) => (name === before ? [] : [name]));
+  const undo = (node: string, version: string): Promise<string> =>
+    lab.root(node, `/usr/lib/moult/convert-data undo ${version} 2>&1 || :`);
+  // One of them has copied its data anew in the test before.
+  for (const standby of standbys)
+    await expect
+      .poll(() => undo(standby, ''), { timeout: 60_000 })
+      .toContain('type: sudo /usr/lib/moult/convert-data undo 17');
+  await undo(standbys[0] ?? '', '17');
   await lab.root(before, 'systemctl start postgres.service');
   await expectUnharmed();
   expect(leader).not.toBe(before);

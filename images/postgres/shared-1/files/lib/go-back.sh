@@ -133,6 +133,14 @@ end_orders() {
 
 is_converting() { [ "$(cat "$data/converting" 2>/dev/null)" = "$old" ]; }
 
+# Whether this member is on its way from another version, to which it could go back. `copy` takes its note away when it is through; that of
+# `copy_anew` stays until the next start, also when the copy has long been whole.
+is_changing_over() {
+  [ "$(cat "$data/copying" 2>/dev/null)" = "$old" ] && [ -s "$data/before" ] || return 1
+  before=$(cat "$data/before")
+  [ "$before" != "$old" ] && ! streams && { [ "$before" -lt "$old" ] || ! is_whole "$old"; }
+}
+
 undo_by_hand() { # the version whose writes are given up, or nothing
   if is_converting; then
     end_orders
@@ -152,8 +160,8 @@ undo_by_hand() { # the version whose writes are given up, or nothing
     go_back_from "$old"
     return
   fi
-  if [ "$(cat "$data/copying" 2>/dev/null)" = "$old" ] && ! streams; then
-    new=$(cat "$data/before")
+  if is_changing_over; then
+    new=$before
     refuse_loss "$old" "$1"
     end_orders
     systemctl stop postgres.service

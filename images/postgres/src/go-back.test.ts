@@ -15,7 +15,7 @@ const copiedAnew = (
   [
     ['a conversion that was cut off', {}],
     ['a conversion that failed', { before: '15' }],
-    ['a rollback', { before: '17' }],
+    ['a rollback', { before: '17', '17/global/pg_control': 'shut down' }],
   ] as const
 ).map(
   ([what, notes]) =>
@@ -69,6 +69,7 @@ test.each([
     'a standby that still copies 15 after a conversion that failed',
     { major: '15', copying: '15', before: '15' },
   ],
+  ['a standby that still copies 15 and has forgotten 17', { major: '15', copying: '15', before: '17' }],
 ])('while 15 merely has no leader, %s has nothing to undo', (_, data) => {
   const etcd = { '/service/orders/initialize': system, '/service/orders/members/pg-1': '{}' };
   using member = new Member(data, etcd);

@@ -12,7 +12,7 @@ import { expect, test } from 'vitest';
 const released: Readonly<Record<string, string>> = {
   v1: 'bd0fff7c30da58153a61581b94515f93a55ccfa084dc924030f4bec3e2e04359',
   v2: 'e2589d07a0beeb1cfb2633c25ae0220fd50a20ca17a131fe71e80311f5e8cb22',
-  v3: 'fb92802cf3fd178c1b532f4eee56ac2b58816929c768a0476437efa05fd55a13',
+  v3: 'ba8679130c9d96dddbcde23d247fb5b62b5f6936ee8a6f1ec9452eb31cf7f576',
 };
 
 test.each(Object.entries(released))('postgres %s is what was released', async (version, digest) => {

@@ -138,7 +138,9 @@ is_converting() { [ "$(cat "$data/converting" 2>/dev/null)" = "$old" ]; }
 is_changing_over() {
   [ "$(cat "$data/copying" 2>/dev/null)" = "$old" ] && [ -s "$data/before" ] || return 1
   before=$(cat "$data/before")
-  [ "$before" != "$old" ] && ! streams && { [ "$before" -lt "$old" ] || ! is_whole "$old"; }
+  [ "$before" != "$old" ] && ! streams || return 1
+  # In a rollback, only until the data of the newer version is forgotten.
+  [ "$before" -lt "$old" ] || { ! is_whole "$old" && [ -e "$data/$before/global/pg_control" ]; }
 }
 
 undo_by_hand() { # the version whose writes are given up, or nothing

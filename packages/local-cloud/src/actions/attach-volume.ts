@@ -70,8 +70,9 @@ async function complete(context: Context, volumeId: string, attachment: Attachme
       await attachRoot(context, volumeId, attachment);
       return;
     }
-    await context.host.volumes.attach(volumeId, instanceId, device);
+    // First: the guest has no device during that time.
     await context.pause(context.latency.attach);
+    await context.host.volumes.attach(volumeId, instanceId, device);
     volumes.change(volumeId, (volume) =>
       volume.attachment?.state === 'attaching'
         ? { ...volume, attachment: { ...volume.attachment, state: 'attached' } }

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { paperCloud, type PaperCloud } from '../testing/paper-cloud.js';
 import { latencyProfiles, type LatencyProfile } from './latency.js';
 
@@ -135,4 +135,16 @@ test.each(steps)('under fast $span takes none', async (step) => {
   const look = await step.begin(cloud);
   await cloud.clock.advance(0);
   expect(look()).toBe(step.after);
+});
+
+test('under ec2 the guest has no device while an attach takes its time', async () => {
+  const [min, max] = latencyProfiles.ec2.attach;
+  const cloud = await paperCloud({ latency: 'ec2', seed: 1 });
+  const { attach } = await volume(cloud);
+  const plugged = vi.spyOn(cloud.host.volumes, 'attach');
+  await attach();
+  await cloud.clock.advance(min - 1);
+  expect(plugged).not.toHaveBeenCalled();
+  await cloud.clock.advance(max - min + 1);
+  expect(plugged).toHaveBeenCalledOnce();
 });

@@ -56,7 +56,7 @@ describe('the page', () => {
 
   test('tells the picture in words, too', () => {
     const [, text = ''] = /<desc id="chart-text">\s*([^<]*)<\/desc>/.exec(page) ?? [];
-    expect(text).toContain('kv-1: 0:00.3 to 0:12.3.');
+    expect(text).toContain('kv-1: 0:00.3 to 0:12.1.');
     expect(text).toContain('1 change of leader, 1 term begun, never fewer than 2 of 3 voters.');
     expect(text).toContain('The longest time without an acknowledged write was 1.0 s');
   });

@@ -1,7 +1,14 @@
+import { subjectOf } from '../journal/progress.js';
 import { nodesOut, type Situation } from './site.js';
 
 /** The first pause while a node is out, milliseconds; a look itself takes several times that. */
 const firstMs = 100;
+
+/**
+ * A detach takes seconds, and nothing goes on until it is seen; what follows the attach, the machine does by itself. So this many pauses
+ * are no longer than this, in milliseconds.
+ */
+const detaching = { pauses: 30, mostMs: 200 };
 
 /**
  * How long to wait before the next look, after so many pauses in which nothing happened. While a node is out every
@@ -10,6 +17,12 @@ const firstMs = 100;
  */
 export function pauseMs(situation: Situation, pauses: number): number {
   const { pollMs } = situation.plan.settings;
-  if (nodesOut(situation).length === 0) return pollMs;
-  return Math.min(pollMs, firstMs * 2 ** pauses);
+  const out = nodesOut(situation);
+  if (out.length === 0) return pollMs;
+  const growing = Math.min(pollMs, firstMs * 2 ** pauses);
+  const isDetaching = out.some((node) => {
+    const step = subjectOf(situation.progress, node).steps['detach-volume'];
+    return step !== undefined && step.kind !== 'passed';
+  });
+  return isDetaching && pauses < detaching.pauses ? Math.min(growing, detaching.mostMs) : growing;
 }

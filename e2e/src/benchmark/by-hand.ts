@@ -2,7 +2,6 @@ import {
   AssignPrivateIpAddressesCommand,
   AttachVolumeCommand,
   DescribeInstancesCommand,
-  DescribeVolumesCommand,
   DetachVolumeCommand,
   type EC2Client,
   type Instance,
@@ -10,7 +9,9 @@ import {
   TerminateInstancesCommand,
 } from '@aws-sdk/client-ec2';
 import { poll, type SshSession } from '@moult/aws';
-import { instancesByNode, openSsh, type Procedure, runAsRoot, untilVoter } from './nodes.js';
+import type { Stretch } from '@moult/report';
+import { processClock } from '../traffic/clock.js';
+import { instancesByNode, openSsh, type Procedure, type Roll, runAsRoot, untilVoter } from './nodes.js';
 
 type Node = Procedure['description']['nodes'][number];
 
@@ -27,7 +28,7 @@ interface Replacement {
  * New machines boot beforehand. For each node, the leader last: stop the service and unmount its volume, move volume and address at the
  * same time, and wait until the node is a voter again. The image itself mounts the volume and starts the service once both have come.
  */
-export async function prepareByHand(procedure: Procedure): Promise<() => Promise<void>> {
+export async function prepareByHand(procedure: Procedure): Promise<Roll> {
   const { description, session } = procedure;
   const { ec2 } = session.clients;
   const instances = await instancesByNode(procedure);
@@ -41,14 +42,18 @@ export async function prepareByHand(procedure: Procedure): Promise<() => Promise
     ),
   );
   return async () => {
+    const turns = new Map<string, Stretch>();
     for (const node of order) {
       const [old, next] = [instances.get(node.name)?.InstanceId ?? '', ready.get(node.name)];
       if (next === undefined) throw new Error(`${node.name} has no replacement`);
       await using ssh = await openSsh(procedure, old);
+      const from = processClock.now();
       await replace(ec2, { ssh, service: description.cluster, node, old, next });
       await untilVoter(procedure, node.name);
+      turns.set(node.name, { from, to: processClock.now() });
       await ec2.send(new TerminateInstancesCommand({ InstanceIds: [old] }));
     }
+    return turns;
   };
 }
 
@@ -123,20 +128,22 @@ async function replace(
   );
   const moved = ec2
     .send(new DetachVolumeCommand({ ...volume, InstanceId: old }))
-    .then(() => untilFree(ec2, node.volumeId))
-    .then(() => ec2.send(new AttachVolumeCommand({ ...volume, InstanceId: next.id, Device: '/dev/sdf' })));
+    .then(() => attachWhenFree(ec2, node.volumeId, next.id));
   await Promise.all([address, moved]);
 }
 
-async function untilFree(ec2: EC2Client, volume: string): Promise<void> {
+/** Tries until EC2 accepts: it does so before it describes the volume as free. */
+async function attachWhenFree(ec2: EC2Client, VolumeId: string, InstanceId: string): Promise<void> {
   await poll(
     async () => {
-      const { Volumes = [] } = await ec2.send(new DescribeVolumesCommand({ VolumeIds: [volume] }));
-      const [{ State = 'unknown' } = {}] = Volumes;
-      return State === 'available'
-        ? { kind: 'done', value: undefined }
-        : { kind: 'not-yet', because: `it is ${State}` };
+      await ec2.send(new AttachVolumeCommand({ VolumeId, InstanceId, Device: '/dev/sdf' }));
+      return { kind: 'done', value: undefined };
     },
-    { what: `${volume} to be free`, everyMs: 100, deadlineMs: 120_000, isFatal: () => false },
+    {
+      what: `${VolumeId} to be free`,
+      everyMs: 100,
+      deadlineMs: 120_000,
+      isFatal: (error) => !(error instanceof Error && error.name === 'VolumeInUse'),
+    },
   );
 }

@@ -22,6 +22,7 @@ import { processClock } from '../traffic/clock.js';
 import { longestObservable, observableGaps } from '../traffic/observable-gaps.js';
 import { Sampler } from '../traffic/sampler.js';
 import { writeSteadily } from './steady-writes.js';
+import { onAnyMachine } from './any-machine.js';
 import { prepareByHand } from './by-hand.js';
 import { prepare2016 } from './procedure-2016.js';
 import type { Measurement, ProcedureName } from './rows.js';
@@ -116,14 +117,15 @@ async function inEnvironment(
     cluster: session.release.service.name,
   });
   await using cluster = await watchCluster(session, description);
-  const { reach } = cluster;
+  const { privateKey } = login;
+  await using reach = await onAnyMachine({ session, description, reach: cluster.reach, privateKey });
   const { service, image } = parts;
-  const plain = { session, description, service, reach, privateKey: login.privateKey, image };
+  const plain = { session, description, service, reach, privateKey, image };
   const isOurs = procedure === 'swap' || procedure === 'replace';
   const roll = isOurs
     ? () => rollOut({ ...session, release: service.to })
     : await (procedure === 'by-hand' ? prepareByHand(plain) : prepare2016(plain));
-  const targets = reach.nodes.map((node) => service.target(node, reach));
+  const targets = reach.nodes.map((node) => service.target(node, cluster.reach));
   const traffic = writeSteadily(targets);
   const sampler = new Sampler(
     reach.nodes.map((node) => service.quorumProbe(node, reach)),
@@ -132,8 +134,9 @@ async function inEnvironment(
   const from = processClock.now();
   let samples;
   let writes;
+  let turns;
   try {
-    await roll();
+    turns = await roll();
   } finally {
     [samples, writes] = await Promise.all([sampler.stop(), traffic.stop()]);
   }
@@ -142,7 +145,7 @@ async function inEnvironment(
   if (isOurs) parts.say(`rolled, the last node: ${JSON.stringify(splitOf(entries))}`);
   for (const line of reach.nodes.flatMap((node) => turnLines(entries, node))) parts.say(line);
   const outs = reach.nodes.map((node) =>
-    outOf(absencesOf(samples, node, { from, to }), turnOf(entries, node) ?? { from, to }),
+    outOf(absencesOf(samples, node, { from, to }), turns?.get(node) ?? turnOf(entries, node) ?? { from, to }),
   );
   parts.say(`silent outside of their turns: ${JSON.stringify(outs.map(({ elsewhereMs }) => elsewhereMs))}`);
   const outMs = outs.map(({ inTurnMs }) => inTurnMs);
@@ -160,7 +163,9 @@ async function entriesOf(session: ClusterSession): Promise<readonly Entry[]> {
   return (await readRun(session))?.entries ?? [];
 }
 
-async function rollOut(session: ClusterSession): Promise<void> {
+/** The turns are in its journal. */
+async function rollOut(session: ClusterSession): Promise<null> {
   const code = await upgrade(session);
   if (code !== 0) throw new Error(`the upgrade ended with ${String(code)}`);
+  return null;
 }

@@ -2,6 +2,7 @@ import { DescribeInstancesCommand, type Instance } from '@aws-sdk/client-ec2';
 import { clusterInstances, dial, poll, readHostKeys, type SshSession } from '@moult/aws';
 import type { ClusterSession, ServiceReach } from '@moult/cli';
 import type { ClusterDescription } from '@moult/cluster-stack';
+import type { Stretch } from '@moult/report';
 import type { RehearsedService } from '../rehearsed-service.js';
 
 /** What a procedure without Moult works on. */
@@ -13,6 +14,9 @@ export interface Procedure {
   readonly privateKey: string;
   readonly image: string;
 }
+
+/** Replaces every node, and tells when each had its turn. */
+export type Roll = () => Promise<ReadonlyMap<string, Stretch>>;
 
 /** A replaced node is a voter again within this, or the procedure has failed (ms). */
 const backMs = 300_000;

@@ -1,7 +1,9 @@
 import { join } from 'node:path';
 import type { Instance } from '@aws-sdk/client-ec2';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { instancesByNode, openSsh, type Procedure, runAsRoot, untilVoter } from './nodes.js';
+import type { Stretch } from '@moult/report';
+import { processClock } from '../traffic/clock.js';
+import { instancesByNode, openSsh, type Procedure, type Roll, runAsRoot, untilVoter } from './nodes.js';
 import { type PlainNode, PlainTerraform } from './plain-terraform.js';
 
 /**
@@ -9,7 +11,7 @@ import { type PlainNode, PlainTerraform } from './plain-terraform.js';
  * Gives what is measured: for each node stop the service, `terraform apply -target` of its instance and its attachment with
  * the new image, wait until it is a voter again, next. That is the procedure of terraform-immutable-upgrades (2016).
  */
-export async function prepare2016(procedure: Procedure): Promise<() => Promise<void>> {
+export async function prepare2016(procedure: Procedure): Promise<Roll> {
   const { session: clusterSession, description } = procedure;
   const plain = await PlainTerraform.init(join(clusterSession.folder, 'plain'), clusterSession.cloud.env);
   const instances = await instancesByNode(procedure);
@@ -30,6 +32,7 @@ export async function prepare2016(procedure: Procedure): Promise<() => Promise<v
     if (node !== undefined) await plain.adopt(name, instance.InstanceId ?? '', node);
   }
   return async () => {
+    const turns = new Map<string, Stretch>();
     for (const { name } of description.nodes) {
       const node = nodes[name];
       if (node === undefined) continue;
@@ -37,10 +40,13 @@ export async function prepare2016(procedure: Procedure): Promise<() => Promise<v
       await plain.set({ ...settings, nodes });
       // Unmounted too, so that Terraform can detach the volume.
       await using ssh = await openSsh(procedure, instances.get(name)?.InstanceId ?? '');
+      const from = processClock.now();
       await runAsRoot(ssh, `systemctl stop ${procedure.service.name} moult-data`);
       await plain.applyNode(name);
       await untilVoter(procedure, name);
+      turns.set(name, { from, to: processClock.now() });
     }
+    return turns;
   };
 }
 

@@ -1,0 +1,67 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { clusterInstances, type HostKey, type Pins, SshPool, type SshSession } from '@moult/aws';
+import type { ServiceReach } from '@moult/cli';
+import type { Procedure } from './nodes.js';
+
+/** How often new machines are looked for, and how long a look waits for a login (ms). */
+const everyMs = 500;
+
+/**
+ * The way to a node's member on whichever of its machines it listens. The usual way leads to the machine at which EC2 shows the volume,
+ * and EC2 shows that up to seconds late: they would count as an absence. So every machine is logged in to as soon as it has booted.
+ */
+export async function onAnyMachine({
+  session,
+  description,
+  reach,
+  privateKey,
+}: Pick<Procedure, 'description' | 'privateKey' | 'reach' | 'session'>): Promise<
+  ServiceReach & AsyncDisposable
+> {
+  const { ec2Reads } = session.clients;
+  const pool = new SshPool({
+    ec2Reads,
+    pins: pinsInMemory(),
+    login: { user: session.release.service.loginUser, auth: { kind: 'key', privateKey } },
+    hostOf: ({ privateAddress }) => privateAddress,
+  });
+  let open: readonly { readonly node: string | undefined; readonly ssh: SshSession }[] = [];
+  const look = async (limitMs: number): Promise<void> => {
+    const all = await clusterInstances(ec2Reads, description);
+    const alive = all.filter(({ state }) => state === 'pending' || state === 'running');
+    pool.keepOnly(alive.map(({ id }) => id));
+    const tried = await Promise.allSettled(
+      alive.map(async ({ id, node }) => ({ node, ssh: await pool.open(id, limitMs) })),
+    );
+    open = tried.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
+  };
+  await look(60_000);
+  const ended = new AbortController();
+  const looking = (async () => {
+    while (!ended.signal.aborted) await Promise.all([look(everyMs), sleep(everyMs)]);
+  })();
+  // Whoever ends this is told.
+  looking.catch(() => undefined);
+  return {
+    ...reach,
+    forward: (node, port) =>
+      Promise.resolve(() =>
+        Promise.any(open.filter((one) => one.node === node).map(({ ssh }) => ssh.forward('127.0.0.1', port))),
+      ),
+    async [Symbol.asyncDispose]() {
+      ended.abort();
+      await looking.finally(() => pool[Symbol.asyncDispose]());
+    },
+  };
+}
+
+function pinsInMemory(): Pins {
+  const pinned = new Map<string, readonly HostKey[]>();
+  return {
+    keysOf: (instance) => Promise.resolve(pinned.get(instance) ?? null),
+    pin: (instance, keys) => {
+      pinned.set(instance, keys);
+      return Promise.resolve(keys);
+    },
+  };
+}

@@ -1,6 +1,7 @@
 import { connect } from 'node:net';
 import { poll } from '@moult/aws';
 import type { ServiceReach } from '@moult/cli';
+import { consulAccess } from '@moult/consul-probe';
 import { parseEntry } from '@moult/rolling-upgrade';
 import { OwnersCluster } from '../adopted/owners-cluster.js';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
@@ -34,7 +35,8 @@ const foundedMs = 120_000;
 export async function replaceRootVolumes({ place, service, latency, say }: RootParts): Promise<Measurement> {
   await using owner = await OwnersCluster.make('consul', say, place);
   const machines = await owner.nodes();
-  const reach = directly(new Map(Object.entries(machines).map(([name, { address }]) => [name, address])));
+  const addresses = new Map(Object.entries(machines).map(([name, { address }]) => [name, address]));
+  const reach = directly(addresses, owner.token);
   const probes = reach.nodes.map((node) => service.quorumProbe(node, reach));
   await founded(probes);
   const type = async (...args: readonly string[]): Promise<string> => {
@@ -81,7 +83,7 @@ export async function replaceRootVolumes({ place, service, latency, say }: RootP
 }
 
 /** Members whose API listens on their address, as the owner's applications reach them. */
-function directly(addresses: ReadonlyMap<string, string>): ServiceReach {
+function directly(addresses: ReadonlyMap<string, string>, token: string): ServiceReach {
   return {
     nodes: [...addresses.keys()],
     forward: (node, port) =>
@@ -97,6 +99,7 @@ function directly(addresses: ReadonlyMap<string, string>): ServiceReach {
           }),
       ),
     secrets: () => Promise.resolve(new Map()),
+    operatorOnly: () => Promise.resolve(new Map([[consulAccess.secretNames.operators.management, token]])),
     now: () => processClock.now(),
   };
 }
@@ -107,6 +110,8 @@ async function founded(probes: ReturnType<RehearsedService['quorumProbe']>[]): P
       const said = await Promise.all(
         probes.map((quorumProbe) => quorumProbe.look(AbortSignal.timeout(1_000))),
       );
+      const failed = said.find((one) => one.kind !== 'ok');
+      if (failed !== undefined) return { kind: 'not-yet', because: failed.because };
       const isWhole = said.every(
         (one) => one.kind === 'ok' && one.result.role === 'voter' && one.result.leader !== null,
       );

@@ -1,13 +1,14 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { errorMessage } from '@moult/rolling-upgrade';
 import { Command, Option } from 'commander';
 import { openCloud } from '../cloud/rehearsal-cloud.js';
 import { provideImage } from '../cloud/images.js';
 import { consul } from '../service/consul.js';
 import { measure } from './measure.js';
 import { replaceRootVolumes } from './replace-root-volumes.js';
-import { type Measurement, procedures, table } from './rows.js';
+import { type Measurement, type ProcedureName, procedures, table } from './rows.js';
 
 const flags: {
   readonly latency: 'fast' | 'ec2';
@@ -38,23 +39,28 @@ try {
   const baking = { clients: place.clients, watch: () => undefined, signal: new AbortController().signal };
   await provideImage(await consul.definition(consul.from.image.version), baking);
   const to = await provideImage(await consul.definition(consul.to.image.version), baking);
+  const parts = { place, service: consul, latency, say };
+  const measureOne = (procedure: ProcedureName, roll: string): Promise<Measurement> =>
+    procedure === 'replace-root-volume'
+      ? replaceRootVolumes({ ...parts, name: `kv-${roll}` })
+      : measure(procedure, {
+          ...parts,
+          region: request.region,
+          image: to.imageId,
+          folder: join(folder, `${procedure}-${roll}`),
+        });
   const measured: Measurement[] = [];
   for (let roll = 0; roll < Number(flags.rolls); roll += 1) {
     for (const procedure of procedures.filter((one) => flags.only?.split(',').includes(one) !== false)) {
-      const one =
-        procedure === 'replace-root-volume'
-          ? await replaceRootVolumes({ place, service: consul, latency, say })
-          : await measure(procedure, {
-              place,
-              service: consul,
-              latency,
-              region: request.region,
-              image: to.imageId,
-              say,
-              folder: join(folder, `${procedure}-${String(roll)}`),
-            });
-      say(`${procedure}: ${JSON.stringify(one)}`);
-      measured.push(one);
+      try {
+        const one = await measureOne(procedure, String(roll));
+        say(`${procedure}: ${JSON.stringify(one)}`);
+        measured.push(one);
+      } catch (error) {
+        // The other rolls have taken up to an hour: their table is still printed.
+        say(`${procedure} is not measured: ${errorMessage(error)}`);
+        process.exitCode = 1;
+      }
     }
   }
   process.stdout.write(`${table(measured).join('\n')}\n`);

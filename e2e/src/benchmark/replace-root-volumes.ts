@@ -19,6 +19,8 @@ export interface RootParts {
   readonly place: RehearsalCloud;
   readonly service: RehearsedService;
   readonly latency: string;
+  /** What the cluster is adopted as: a cloud has each name once. */
+  readonly name: string;
   readonly say: (line: string) => void;
 }
 
@@ -32,7 +34,13 @@ const foundedMs = 120_000;
  * Adopts a cluster of three that plain Terraform made of images that know nothing of Moult, and replaces the root volume of every node
  * while every member is sampled.
  */
-export async function replaceRootVolumes({ place, service, latency, say }: RootParts): Promise<Measurement> {
+export async function replaceRootVolumes({
+  place,
+  service,
+  latency,
+  name,
+  say,
+}: RootParts): Promise<Measurement> {
   await using owner = await OwnersCluster.make('consul', say, place);
   const machines = await owner.nodes();
   const addresses = new Map(Object.entries(machines).map(([name, { address }]) => [name, address]));
@@ -46,7 +54,7 @@ export async function replaceRootVolumes({ place, service, latency, say }: RootP
   };
   await type(
     'adopt',
-    'kv',
+    name,
     '--tag',
     'Role=consul',
     '--reached-at',
@@ -62,12 +70,12 @@ export async function replaceRootVolumes({ place, service, latency, say }: RootP
   let samples;
   let writes;
   try {
-    await type('cluster', 'upgrade', 'kv', '--image', owner.images.v2, '--no-writes', ...settings);
+    await type('cluster', 'upgrade', name, '--image', owner.images.v2, '--no-writes', ...settings);
   } finally {
     [samples, writes] = await Promise.all([sampler.stop(), traffic.stop()]);
   }
   const to = processClock.now();
-  const journal = await type('cluster', 'journal', 'kv', '--json');
+  const journal = await type('cluster', 'journal', name, '--json');
   const entries = journal.split('\n').flatMap((line) => (line === '' ? [] : [parseEntry(line)]));
   const outs = reach.nodes.map((node) =>
     outOf(absencesOf(samples, node, { from, to }), turnOf(entries, node) ?? { from, to }),

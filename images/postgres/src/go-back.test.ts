@@ -11,19 +11,14 @@ const waiting = {
 };
 const standby = { major: '15', '15/global/pg_control': 'shut down in recovery' };
 /** Standbys whose whole copy of 15 has run since, without a new start of the service. */
-const copiedAnew = (
-  [
-    ['a conversion that was cut off', {}],
-    ['a conversion that failed', { before: '15' }],
-    ['a rollback', { before: '17', '17/global/pg_control': 'shut down' }],
-  ] as const
-).map(
-  ([what, notes]) =>
-    [
-      `a standby that has copied 15 after ${what}`,
-      { ...standby, ...notes, copying: '15', '15/postmaster.opts': '' },
-    ] as const,
-);
+const copiedAnew = Object.entries<Record<string, string>>({
+  'a conversion that was cut off': {},
+  'a conversion that failed': { before: '15' },
+  'a rollback': { before: '17', '17/global/pg_control': 'shut down' },
+}).map(([what, notes]): [string, Record<string, string>] => [
+  `a standby that has copied 15 after ${what}`,
+  { ...standby, ...notes, copying: '15', '15/postmaster.opts': '' },
+]);
 
 test('before PostgreSQL 17 has led, a standby goes on with 15, and 17 can never lead', () => {
   using member = new Member(standby, waiting);
@@ -33,7 +28,7 @@ test('before PostgreSQL 17 has led, a standby goes on with 15, and 17 can never 
 });
 
 // Safety rule: the volume of the member that converted has the only copy of the newest writes.
-test.each([
+test.each<[string, Record<string, string>]>([
   ['a standby', standby],
   ['a standby that copies', { ...standby, major: '17', copying: '17', before: '15' }],
   [
@@ -63,7 +58,7 @@ test.each([
 });
 
 // Safety rule: the only version that has the data is never given up.
-test.each([
+test.each<[string, Record<string, string>]>([
   ...copiedAnew,
   [
     'a standby that still copies 15 after a conversion that failed',

@@ -29,11 +29,30 @@ test('a shallow clone is told how to get the released commit', async () => {
   }
 });
 
-test('packages are shared as long as this checkout has each in the same version', () => {
-  const own = { 'packages/a': { version: '0.1.0', link: false }, 'node_modules/@x/a': { link: true } };
-  const zod = (version: string) => ({ 'node_modules/zod': { version, link: false } });
-  const more = { 'node_modules/new': { version: '1.0.0', link: false } };
-  expect(isCovered({ ...own, ...zod('4.0.0') }, { ...more, ...zod('4.0.0') })).toBe(true);
-  expect(isCovered({ ...own, ...zod('4.0.0') }, { ...more, ...zod('4.0.1') })).toBe(false);
-  expect(isCovered({ ...own, ...zod('4.0.0') }, more)).toBe(false);
+const released = {
+  '': { dependencies: { prettier: '*' } },
+  tools: { dependencies: { publint: '*' } },
+  'packages/a': { version: '0.1.0', dependencies: { execa: '*', '@x/b': '*' } },
+  'node_modules/@x/b': { link: true },
+  'node_modules/execa': { version: '9.0.0', dependencies: { figures: '*', 'path-key': '*' } },
+  'node_modules/execa/node_modules/path-key': { version: '4.0.0' },
+  'node_modules/figures': { version: '6.0.0' },
+  'node_modules/path-key': { version: '3.0.0' },
+  'node_modules/prettier': { version: '3.0.0' },
+  'node_modules/publint': { version: '0.3.0' },
+};
+
+test.each([
+  ['node_modules/execa', false],
+  ['node_modules/figures', false],
+  ['node_modules/execa/node_modules/path-key', false],
+  ['node_modules/path-key', true],
+  ['node_modules/prettier', true],
+  ['node_modules/publint', true],
+  ['node_modules/@x/b', true],
+  ['packages/a', true],
+])('only run-time dependencies must match: with %s changed or removed, covered is %s', (path, covered) => {
+  const removed = Object.fromEntries(Object.entries(released).filter(([other]) => other !== path));
+  expect(isCovered(released, removed)).toBe(covered);
+  expect(isCovered(released, { ...released, [path]: { version: '99.0.0' } })).toBe(covered);
 });

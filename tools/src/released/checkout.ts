@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rename, rm, symlink } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { mkdir, readFile, readlink, rename, rm, symlink } from 'node:fs/promises';
+import { dirname, join, posix } from 'node:path';
 import { execa } from 'execa';
 import { z } from 'zod';
 
@@ -11,13 +11,17 @@ export interface Checkout {
   readonly program: (of: string) => readonly string[];
 }
 
+const rangesSchema = z.record(z.string(), z.string()).optional();
 const lockSchema = z.object({
   packages: z.record(
     z.string(),
     z.object({
       version: z.string().optional(),
       resolved: z.string().optional(),
-      link: z.boolean().default(false),
+      link: z.boolean().optional(),
+      dependencies: rangesSchema,
+      optionalDependencies: rangesSchema,
+      peerDependencies: rangesSchema,
     }),
   ),
 });
@@ -73,22 +77,48 @@ async function lockOf(folder: string): Promise<Locked> {
   return lockSchema.parse(JSON.parse(text)).packages;
 }
 
-/** Whether every package of a lock file stands in another one, at the same place and in the same version. Pure. */
+/** Workspaces that no released program loads. The root's packages are development tools. */
+const developmentWorkspaces = ['', 'e2e', 'packages/site', 'tools'];
+
+/** Whether today's lock file has every run-time dependency of the released programs, at the same path and version. Pure. */
 export function isCovered(released: Locked, today: Locked): boolean {
-  return Object.entries(released).every(
-    ([path, { version, link }]) =>
-      link || !path.includes('node_modules/') || today[path]?.version === version,
+  return runtimePackages(released).every((path) => today[path]?.version === released[path]?.version);
+}
+
+/** Paths of the third-party packages that the workspaces depend on, directly or indirectly. */
+function runtimePackages(locked: Locked): readonly string[] {
+  const isWorkspace = (path: string): boolean => !path.includes('node_modules/');
+  const reached = new Set(
+    Object.keys(locked).filter((path) => isWorkspace(path) && !developmentWorkspaces.includes(path)),
   );
+  // Iteration over a Set also visits the entries that are added meanwhile.
+  for (const path of reached) {
+    const { dependencies, optionalDependencies, peerDependencies } = locked[path] ?? {};
+    for (const name of Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies })) {
+      const resolved = resolvePackage(locked, path, name);
+      if (resolved !== undefined) reached.add(resolved);
+    }
+  }
+  return [...reached].filter((path) => !isWorkspace(path) && locked[path]?.link !== true);
+}
+
+/** Node.js's resolution: the nearest `node_modules` at or above `from` that has the package. */
+function resolvePackage(locked: Locked, from: string, name: string): string | undefined {
+  const path = posix.join(from, 'node_modules', name);
+  if (path in locked) return path;
+  return from === '.' ? undefined : resolvePackage(locked, posix.dirname(from), name);
 }
 
 /** Its own packages are those of the released commit, all others those of this checkout. */
 async function linkPackages(released: Locked, root: string, folder: string): Promise<void> {
   for (const [path, { link, resolved = '' }] of Object.entries(released)) {
     const isInAnother = path.indexOf('node_modules/') !== path.lastIndexOf('node_modules/');
-    const target = link ? join(folder, resolved) : join(root, path);
+    const target = link === true ? join(folder, resolved) : join(root, path);
     // Packages for other systems stand in the lock file, and nowhere else.
     if (!path.includes('node_modules/') || isInAnother || !existsSync(target)) continue;
     const place = join(folder, path);
+    // Another test may be running programs from this checkout, so a correct link stays in place.
+    if ((await readlink(place).catch(() => undefined)) === target) continue;
     await mkdir(dirname(place), { recursive: true });
     await rm(place, { force: true });
     await symlink(target, place);

@@ -1,22 +1,22 @@
-import { readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { execa } from 'execa';
-import { expect, test } from 'vitest';
-import { brokenCommands, type Commands, commandsSchema } from './commands.js';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { fixture, releasedCommits, root } from './baseline.js';
+import { brokenCommands, type Commands, commandsSchema, readCommands } from './commands.js';
 
-const root = resolve(import.meta.dirname, '../../..');
-const released = commandsSchema.parse(
-  JSON.parse(readFileSync(join(root, 'tools/testdata/released/b7c8857/commands.json'), 'utf8')),
-);
+const commandsOf = (commit: string): Commands =>
+  commandsSchema.parse(JSON.parse(fixture(commit, 'commands.json')));
+const released = commandsOf('b7c8857');
 
-test('every released command takes what it took, with the same defaults', async () => {
-  const reader = join(import.meta.dirname, 'read-commands.ts');
-  const { stdout } = await execa(process.execPath, [
-    ...['--conditions=@moult/source', '--import', 'tsx', reader, root],
-  ]);
-  expect(brokenCommands(released, commandsSchema.parse(JSON.parse(stdout)))).toEqual([]);
-  // It loads every program, on a machine that may have other work.
-}, 300_000);
+describe('released commands accept the same flags and variables, with the same defaults', () => {
+  let today: Commands;
+  beforeAll(async () => {
+    today = await readCommands(root);
+    // It loads every program, on a machine that may have other work.
+  }, 300_000);
+
+  test.each(releasedCommits)('%s', (commit) => {
+    expect(brokenCommands(commandsOf(commit), today)).toEqual([]);
+  });
+});
 
 /** The released commands, but for one option of one of them. */
 const changed = (command: string, option: string, now: Commands[string][string] | undefined): Commands => {

@@ -1,3 +1,5 @@
+import { join } from 'node:path';
+import { execa } from 'execa';
 import { z } from 'zod';
 
 /** What follows a flag, or what an argument stands for. */
@@ -21,6 +23,14 @@ export type Commands = Readonly<Record<string, Readonly<Record<string, CommandOp
 
 /** Reads what `read-commands.ts` prints, and what was kept of a released commit. */
 export const commandsSchema: z.ZodType<Commands> = z.record(z.string(), z.record(z.string(), optionSchema));
+
+/** Reads the commands of the checkout in `folder`. The reader patches Commander, so it runs in a child process. */
+export async function readCommands(folder: string): Promise<Commands> {
+  const reader = join(import.meta.dirname, 'read-commands.ts');
+  const args = ['--conditions=@moult/source', '--import', 'tsx', reader, folder];
+  const { stdout } = await execa(process.execPath, args);
+  return commandsSchema.parse(JSON.parse(stdout));
+}
 
 /** What a script that was written for the released commands would stumble over today, a sentence each. Pure. */
 export function brokenCommands(released: Commands, today: Commands): readonly string[] {

@@ -104,7 +104,9 @@ function note(program: Program, typed: string): void {
     const takes = one.variadic ? 'several' : 'one';
     return [`argument ${String(at + 1)}`, { takes, ...valuesOf(one), mandatory: one.required || undefined }];
   });
-  read[typed] = Object.fromEntries([...options, ...given]);
+  // Two packages have a program named `moult`: keep the flags of both.
+  const flags = Object.entries(read[typed] ?? {}).filter(([name]) => name.startsWith('-'));
+  read[typed] = Object.fromEntries([...flags, ...options, ...given]);
   for (const sub of program.commands) {
     for (const name of [sub.name(), ...sub.aliases()]) note(sub, `${typed} ${name}`);
   }

@@ -1,6 +1,9 @@
 import type { KeptSnapshot } from '@moult/aws';
+import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { keptLine, prunableSnapshots } from './kept-snapshots.js';
+import { clusterTags, recordedSession } from '../testing/recorded-session.js';
+import { journalAt } from './current-run.js';
+import { keptLine, prunableSnapshots, pruneSnapshots } from './kept-snapshots.js';
 
 const day = 86_400_000;
 const snapshot = (id: string, keepUntil: number | null, plan = 'p'): KeptSnapshot => ({
@@ -29,4 +32,39 @@ test('only what has an end, and is past it, is removed', () => {
 test('what a run under way may still need is kept, however old', () => {
   const all = [snapshot('needed', day, 'halted'), snapshot('old', day)];
   expect(ids(prunableSnapshots(all, 20 * day, new Set(['halted'])))).toEqual(['old']);
+});
+
+/** Prunes two expired snapshots of `staging`, one of which belongs to its unfinished run, and returns the write requests. */
+async function pruneDuringRun({ dryRun }: { readonly dryRun: boolean }) {
+  const plan = await new Scenario({ seed: 1, nodes: 3 }).mustPlan('upgrade', '2');
+  const expired = (SnapshotId: string, hash: string) => ({
+    SnapshotId,
+    Tags: clusterTags({ environment: 'staging', plan: hash, 'keep-until': '2020-01-01T00:00:00Z' }),
+  });
+  const Snapshots = [expired('snap-needed', plan.hash), expired('snap-old', 'earlier-plan')];
+  const { session, store, writes } = recordedSession({ DescribeSnapshotsCommand: { Snapshots } });
+  // The session is for `prod`: pruning has to read the journal of the snapshot's own environment.
+  const place = { bucket: session.stateBucket, prefix: 'moult/staging/consul/' };
+  const run = {
+    run: 'run-a',
+    intent: 'upgrade',
+    release: 'infra-v2',
+    by: 'ada',
+    since: '2020-01-01T00:00:00Z',
+  };
+  store.objects.set(`${place.prefix}current.json`, JSON.stringify(run));
+  const journal = journalAt({ s3: session.clients.s3, place }, run.run);
+  await journal.append({ seq: 0, id: 'one', at: 0, by: 'ada', fact: { kind: 'plan-accepted', plan } });
+  await pruneSnapshots(session, { dryRun });
+  return writes;
+}
+
+test('pruning keeps the expired snapshots of an unfinished run', async () => {
+  expect(await pruneDuringRun({ dryRun: false })).toEqual([
+    { name: 'DeleteSnapshot', input: { SnapshotId: 'snap-old' } },
+  ]);
+});
+
+test('a dry run of pruning deletes no snapshot', async () => {
+  expect(await pruneDuringRun({ dryRun: true })).toEqual([]);
 });

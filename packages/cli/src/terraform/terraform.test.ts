@@ -14,6 +14,7 @@ describe('the guard', () => {
   const needed = [
     'aws_ebs_volume',
     'aws_ec2_subnet_cidr_reservation',
+    'aws_network_interface',
     'aws_subnet',
     'aws_vpc',
     'aws_security_group',

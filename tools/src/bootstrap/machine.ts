@@ -9,6 +9,7 @@ export async function readMachine(stateDir: string): Promise<Machine> {
     platform: process.platform,
     arch: process.arch,
     stateDir,
+    systemRoot: '/',
     dockerSocket: '/var/run/docker.sock',
     packageLists: '/var/lib/apt/lists',
     keyrings: '/usr/share/keyrings',

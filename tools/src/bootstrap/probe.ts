@@ -53,6 +53,8 @@ export interface Machine {
   readonly arch: string;
   /** Folder for what bootstrap makes itself (inside the checkout, ignored by git). */
   readonly stateDir: string;
+  /** The folder below which system-wide provider mirrors are searched: `/`. */
+  readonly systemRoot: string;
   /** Where the engine answers unless `DOCKER_HOST` says otherwise. */
   readonly dockerSocket: string;
   /** Where apt keeps the package lists that it has read. */

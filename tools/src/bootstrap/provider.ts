@@ -3,6 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { answered, answeredLately } from './answered.js';
+import { condaFolder, type CondaPackage, findMicromamba, installFromCondaForge } from './conda-forge.js';
 import { isReachable } from './download.js';
 import type { Found, Machine, Probe } from './probe.js';
 import { makerOf, platformOf } from './terraform.js';
@@ -12,54 +13,78 @@ const name = 'AWS provider';
 const version = '5.100.0';
 const provider = 'hashicorp/aws';
 
+/** The fallback where the registry is unreachable. Its `plugins` folder is a filesystem mirror of Terraform's registry. */
+const condaPackage: CondaPackage = {
+  name: 'terraform-provider-aws',
+  version,
+  build: 'h520bb56_0',
+  sha256: 'c38b4cb0e755103ffc7aacc88ea3afa914aaf12389fa672843f524587f494dd4',
+};
+
 /** Where `hashicorp/aws` is looked for: OpenTofu has a registry of its own, and a mirror of the other is none to it. */
 const registries = { Terraform: 'registry.terraform.io', OpenTofu: 'registry.opentofu.org' } as const;
 type Registry = (typeof registries)[keyof typeof registries];
 
-/** A filesystem mirror on this machine where there is one, the public registry otherwise. */
+/** A filesystem mirror on this machine where there is one, else the public registry, else a mirror from conda-forge. */
 export async function probeProvider(machine: Machine): Promise<Probe> {
   const maker = await makerOf(machine);
   const registry = registries[maker];
   const mirror = findMirror(machine, registry, await mirrorCandidates(machine));
-  if (mirror !== undefined) {
-    const file = join(machine.stateDir, 'terraform.rc');
-    return {
-      ...found(`mirror ${mirror}`),
-      environment: { MOULT_TF_CLI_CONFIG_FILE: file },
-      files: { [file]: cliConfiguration(mirror, registry) },
-    };
-  }
+  if (mirror !== undefined) return foundInMirror(machine, mirror, registry);
   const onFirstUse = found(`${registry}, on first use`);
   if (!machine.offline && (await answeredLately(machine, 'registry', registry))) return onFirstUse;
   if (!machine.offline && (await isReachable(machine, `https://${registry}/.well-known/terraform.json`)))
     return { ...onFirstUse, files: answered(machine, 'registry', registry) };
+  // conda-forge's mirror is of no use to OpenTofu.
+  const micromamba = maker === 'Terraform' ? await findMicromamba(machine) : undefined;
+  if (micromamba !== undefined) {
+    const what = `${version} from conda-forge`;
+    return { kind: 'installable', name, what, install: () => installWithMicromamba(machine, micromamba) };
+  }
   const reason = `provider hashicorp/aws ${version} of ${registry} is in no mirror on this machine, and the registry does not answer.`;
   const command = maker === 'OpenTofu' ? 'tofu' : 'terraform';
   const next = `on a machine with a network: ${command} providers mirror DIR; then copy DIR to ~/.terraform.d/plugins here`;
   return { kind: 'missing', name, reason, next };
 }
 
+const condaMirror = (machine: Machine): string => join(condaFolder(machine, condaPackage), 'plugins');
+
+async function installWithMicromamba(machine: Machine, micromamba: string): Promise<Found> {
+  await installFromCondaForge(machine, micromamba, condaPackage);
+  return foundInMirror(machine, condaMirror(machine), registries.Terraform);
+}
+
+function foundInMirror({ stateDir }: Machine, mirror: string, registry: Registry): Found {
+  const file = join(stateDir, 'terraform.rc');
+  return {
+    ...found(`mirror ${mirror}`),
+    environment: { MOULT_TF_CLI_CONFIG_FILE: file },
+    files: { [file]: cliConfiguration(mirror, registry) },
+  };
+}
+
 function found(from: string): Found {
   return { kind: 'found', name, detail: `${version} (${from})` };
 }
 
-/** Terraform's implied mirrors, then one level below the places where software is put by hand. */
+/** Terraform's implied mirrors, the one from conda-forge, then one level below the places where software is put by hand. */
 async function mirrorCandidates(machine: Machine): Promise<string[]> {
   const home = machine.env['HOME'] ?? homedir();
+  const system = (path: string): string => join(machine.systemRoot, path);
   const implied = [
     machine.env['TF_PLUGIN_CACHE_DIR'],
     join(home, '.terraform.d/plugins'),
     join(home, '.local/share/terraform/plugins'),
-    '/usr/local/share/terraform/plugins',
-    '/usr/share/terraform/plugins',
+    system('usr/local/share/terraform/plugins'),
+    system('usr/share/terraform/plugins'),
   ].filter((path) => path !== undefined);
-  const parents = ['/opt', '/srv', '/usr/local/share', '/var/lib'];
+  const parents = ['opt', 'srv', 'usr/local/share', 'var/lib'].map(system);
   const children = await Promise.all(
     parents.map(async (parent) =>
       (await readdir(parent).catch(() => [])).map((child) => join(parent, child)),
     ),
   );
-  return [...implied, ...children.flat()];
+  return [...implied, condaMirror(machine), ...children.flat()];
 }
 
 /** The first folder that holds the pinned provider for this platform, unpacked or as the archive it came in. */

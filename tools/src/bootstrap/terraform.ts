@@ -3,6 +3,7 @@ import { chmod, mkdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { unzipSync } from 'fflate';
+import { condaFolder, type CondaPackage, findMicromamba, installFromCondaForge } from './conda-forge.js';
 import { download, isReachable } from './download.js';
 import { onPath } from './on-path.js';
 import type { Found, Machine, Probe } from './probe.js';
@@ -21,6 +22,14 @@ const archives: Readonly<Record<string, string>> = {
   darwin_arm64: '867e0808fa971217043e25b7a792b10720c79b1546f8a68479b74f138be73e18',
 };
 
+/** The fallback where HashiCorp's releases are unreachable. */
+const condaPackage: CondaPackage = {
+  name: 'terraform',
+  version: '1.11.2',
+  build: 'h76a2195_0',
+  sha256: '7c671f95d7dda7e554aae1584a190df4500755b1002455700ae50082e8ebb553',
+};
+
 /** A binary that does what Terraform does. */
 export interface Binary {
   readonly path: string;
@@ -29,22 +38,31 @@ export interface Binary {
   readonly version: string;
 }
 
-/** Terraform or OpenTofu from the PATH, the copy downloaded earlier, or a pinned download. */
+/** Terraform or OpenTofu from the PATH, the copy downloaded earlier, or a pinned download from HashiCorp or else conda-forge. */
 export async function probeTerraform(machine: Machine): Promise<Probe> {
   const binaries = await binariesOf(machine);
   const fit = binaries.find(isNewEnough);
   if (fit !== undefined) return found(fit);
   const platform = platformOf(machine);
-  const next = `install Terraform ${pinned} (developer.hashicorp.com/terraform/install)`;
-  if (machine.offline || !(await releasesReachable(machine, platform))) {
-    return { kind: 'missing', name, reason: unfit(binaries), next };
+  if (!machine.offline && (await releasesReachable(machine, platform))) {
+    const what = `${pinned} from HashiCorp's releases`;
+    return { kind: 'installable', name, what, install: () => install(machine, platform) };
   }
-  return {
-    kind: 'installable',
-    name,
-    what: `${pinned} from HashiCorp's releases`,
-    install: () => install(machine, platform),
-  };
+  const micromamba = await findMicromamba(machine);
+  if (micromamba !== undefined) {
+    const what = `${condaPackage.version} from conda-forge`;
+    return { kind: 'installable', name, what, install: () => installWithMicromamba(machine, micromamba) };
+  }
+  const next = `install Terraform ${pinned} (developer.hashicorp.com/terraform/install)`;
+  return { kind: 'missing', name, reason: unfit(binaries), next };
+}
+
+const condaBinary = (machine: Machine): string =>
+  join(condaFolder(machine, condaPackage), 'bin', 'terraform');
+
+async function installWithMicromamba(machine: Machine, micromamba: string): Promise<Found> {
+  await installFromCondaForge(machine, micromamba, condaPackage);
+  return found({ path: condaBinary(machine), maker: 'Terraform', version: condaPackage.version });
 }
 
 /** Whose binary the stacks will be given to: what is downloaded where there is none is Terraform. */
@@ -56,7 +74,7 @@ export async function makerOf(machine: Machine): Promise<Binary['maker']> {
 async function binariesOf(machine: Machine): Promise<Binary[]> {
   const downloaded = join(machine.stateDir, 'bin', 'terraform');
   const onIt = await Promise.all([onPath(machine, 'terraform'), onPath(machine, 'tofu')]);
-  const candidates = [...onIt, downloaded].filter((path) => path !== undefined);
+  const candidates = [...onIt, downloaded, condaBinary(machine)].filter((path) => path !== undefined);
   const answers = await Promise.all(candidates.map((path) => ask(path, machine)));
   return answers.filter((binary) => binary !== undefined);
 }

@@ -8,6 +8,7 @@ export function machine(changes: Partial<Machine> = {}): Machine {
     platform: 'linux',
     arch: 'x64',
     stateDir: '/nowhere',
+    systemRoot: '/nowhere',
     dockerSocket: '/nowhere/docker.sock',
     packageLists: '/nowhere/lists',
     keyrings: '/nowhere/keyrings',

@@ -1,0 +1,56 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { releasedCommits, root } from './baseline.js';
+import { checkOut } from './checkout.js';
+import { entryPoints } from './exports.js';
+import { incompatibleExports } from './signatures.js';
+
+/** Exports whose type changed in a way that the compiler rejects but that breaks no program. Each entry needs its reason. */
+const acceptedChanges: Readonly<Record<string, readonly string[]>> = {};
+
+// Some unions grew between b7c8857 and the next released commit. The program in `b7c8857/program` checks its signatures instead.
+const commits = releasedCommits.filter((commit) => commit !== 'b7c8857');
+
+test.each(commits)('every value that %s exported has a compatible type today', async (commit) => {
+  const { folder } = await checkOut(root, commit);
+  const current = entryPoints(root);
+  const pairs = [...entryPoints(folder)]
+    .filter(([, file]) => file.endsWith('.ts'))
+    .map(([specifier, released]) => ({ specifier, released, today: current.get(specifier) ?? specifier }));
+  expect(incompatibleExports(pairs)).toEqual(acceptedChanges[commit] ?? []);
+});
+
+test('breaking changes of a signature are reported, and compatible ones are not', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'moult-signatures-'));
+  try {
+    const [released, today] = [join(folder, 'released.ts'), join(folder, 'today.ts')];
+    await writeFile(
+      released,
+      `export class Kept { #a = 1; private b = 1; run(): void {} }
+       export class LostMethod { run(): void {} }
+       export function optionalParameter(a: Kept): void {}
+       export function requiredParameter(a: string): void {}
+       export function requiredField(a: { x: string }): void {}
+       export function widerResult(): string { return ''; }`,
+    );
+    await writeFile(
+      today,
+      `export class Kept { #c = 1; private b = 1; run(): void {} }
+       export class LostMethod {}
+       export function optionalParameter(a: Kept, b?: string): void {}
+       export function requiredParameter(a: string, b: string): void {}
+       export function requiredField(a: { x: string; y: string }): void {}
+       export function widerResult(): string | null { return null; }`,
+    );
+    expect(incompatibleExports([{ specifier: 'm', released, today }]).toSorted()).toEqual([
+      'm: LostMethod',
+      'm: requiredField',
+      'm: requiredParameter',
+      'm: widerResult',
+    ]);
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+});

@@ -1,12 +1,19 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { outcomeSchema } from './outcome-schema.js';
 
-const released = join(import.meta.dirname, '../../../tools/testdata/released/b7c8857');
+const released = join(import.meta.dirname, '../../../tools/testdata/released');
+
+const stored = (commit: string): object =>
+  JSON.parse(readFileSync(join(released, commit, 'outcome.json'), 'utf8')) as object;
+
+test.each(readdirSync(released))('the outcome that %s printed is read without losing a field', (commit) => {
+  expect(outcomeSchema.parse(stored(commit))).toMatchObject(stored(commit));
+});
 
 test('what a released rehearsal printed for programs is read', () => {
-  const outcome = outcomeSchema.parse(JSON.parse(readFileSync(join(released, 'outcome.json'), 'utf8')));
+  const outcome = outcomeSchema.parse(stored('b7c8857'));
   expect(outcome).toMatchObject({ outcome: 'told', left: { kind: 'nothing' }, longestGapMs: null });
   expect(outcome.outcome === 'told' ? outcome.phases.map(({ part }) => part) : []).toEqual([
     undefined,

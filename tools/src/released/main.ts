@@ -1,19 +1,36 @@
 /**
- * Records the exports and commands of a commit that counts as released: `npx tsx tools/src/released/main.ts COMMIT`.
- * It reads that commit's own sources and never overwrites a fixture.
+ * Records a commit that counts as released, from that commit's own sources. Existing fixtures are never overwritten.
+ *
+ *   record COMMIT          its exports and commands
+ *   checkout COMMIT        prints the folder of its sources; for tests in other projects
+ *   record-adopted COMMIT  what it stored in the local cloud at AWS_ENDPOINT_URL; for the test of an adopted cluster
+ *
+ * The two upgrade tests record the stored formats when they run with `MOULT_RECORD=COMMIT`.
  */
-import { execa } from 'execa';
+import { closeClients, newClients } from '@moult/aws';
 import { recordFixture, root } from './baseline.js';
 import { checkOut } from './checkout.js';
 import { readCommands } from './commands.js';
 import { readExports } from './exports.js';
+import { recordCloud } from './record-cloud.js';
 
-const [commit] = process.argv.slice(2);
-if (commit === undefined || !/^[0-9a-f]{7,40}$/.test(commit)) {
-  process.stderr.write('Usage: npx tsx tools/src/released/main.ts ABBREVIATED_COMMIT_HASH\n');
-  process.exit(2);
+const [command, commit = ''] = process.argv.slice(2);
+const isHash = /^[0-9a-f]{7,40}$/.test(commit);
+const endpoint = process.env['AWS_ENDPOINT_URL'];
+
+if (isHash && command === 'record') {
+  const { folder } = await checkOut(root, commit);
+  recordFixture(commit, 'exports.json', readExports(folder));
+  recordFixture(commit, 'commands.json', await readCommands(folder));
+} else if (isHash && command === 'checkout') {
+  process.stdout.write((await checkOut(root, commit)).folder);
+} else if (isHash && command === 'record-adopted' && endpoint !== undefined) {
+  const clients = newClients({ endpoint, region: 'us-east-1' });
+  await recordCloud(clients, commit, 'adopted-');
+  closeClients(clients);
+} else {
+  process.stderr.write(
+    'Usage: npx tsx --conditions=@moult/source tools/src/released/main.ts record SHORT_HASH\n',
+  );
+  process.exitCode = 2;
 }
-const { stdout: hash } = await execa('git', ['rev-parse', '--verify', `${commit}^{commit}`], { cwd: root });
-const { folder } = await checkOut(root, hash);
-recordFixture(commit, 'exports.json', readExports(folder));
-recordFixture(commit, 'commands.json', await readCommands(folder));

@@ -4,6 +4,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   rmSync,
   writeFileSync,
@@ -104,9 +105,10 @@ test('the volume is told by its identity, whose first line for a thing counts', 
   expect(status('').volume).toEqual({ kind: 'mounted', environment: 'prod', cluster: 'kv', node: 'kv-1' });
 });
 
-test('the identity that a released image has written is read', () => {
-  const released = join(import.meta.dirname, '../../../../../tools/testdata/released/b7c8857/identity');
-  copyFileSync(released, join(folder, 'data/identity'));
+const released = join(import.meta.dirname, '../../../../../tools/testdata/released');
+
+test.each(readdirSync(released))('the identity that an image of %s wrote is read', (commit) => {
+  copyFileSync(join(released, commit, 'identity'), join(folder, 'data/identity'));
   expect(status('').volume).toEqual({
     kind: 'mounted',
     environment: 'dev',

@@ -102,6 +102,11 @@ export class Member {
     for (const [path, text] of Object.entries(data)) this.#write(`data/postgres/${path}`, text);
   }
 
+  /** Replaces a program on the member's PATH with these shell commands. */
+  replaceProgram(name: string, commands: string): void {
+    this.#write(`bin/${name}`, `#!/bin/sh\n${commands}\n`, 0o755);
+  }
+
   /** Runs a script of the image. */
   run(
     script: string,

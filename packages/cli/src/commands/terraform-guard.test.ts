@@ -1,8 +1,12 @@
+import { ownerOf } from '@moult/aws';
 import { expect, test } from 'vitest';
+import { recordsLocation } from '../session/cluster-session.js';
+import { noteOwner } from '../stack/terraform-owner.js';
 import { fakeTerraform } from '../testing/fake-terraform.js';
 import { clusterTags, recordedSession, stateKey } from '../testing/recorded-session.js';
 import { instances } from '../testing/test-session.js';
 import { applyStack } from './apply-stack.js';
+import { destroy } from './destroy.js';
 import { plan } from './plan.js';
 
 const changes = [{ type: 'aws_ebs_volume', action: 'replace' }] as const;
@@ -37,4 +41,26 @@ test('the plan command refuses changes that an upgrade would refuse', async () =
   const config = { ...session.config, operatorCidr: '10.7.0.9/32' };
   await expect(plan({ ...session, config }, () => undefined)).rejects.toMatchObject({ exitCode: 4 });
   expect(commands()).toEqual(['init', 'plan']);
+});
+
+/** A cluster whose previous runner has lost its lease, but left a Terraform process running. */
+async function withRunningTerraform() {
+  const LaunchTemplates = [{ LaunchTemplateId: 'lt-0a', Tags: clusterTags() }];
+  const { session, writes } = recordedSession({ DescribeLaunchTemplatesCommand: { LaunchTemplates } });
+  const owner = { holder: 'grace', processes: [ownerOf(process.ppid)], lock: null };
+  await noteOwner(session.clients.s3, recordsLocation(session), owner);
+  return { ...fakeTerraform(session), writes };
+}
+
+test('no stack is applied while the Terraform process of another run is alive', async () => {
+  const { session, commands, writes } = await withRunningTerraform();
+  await expect(applyStack(session)).rejects.toMatchObject({ exitCode: 3 });
+  expect([commands(), writes]).toEqual([[], []]);
+});
+
+test('nothing is destroyed while the Terraform process of another run is alive', async () => {
+  const { session, commands, writes } = await withRunningTerraform();
+  const request = { deleteData: false, confirm: () => Promise.resolve(true) };
+  await expect(destroy(session, request)).rejects.toMatchObject({ exitCode: 3 });
+  expect([commands(), writes]).toEqual([[], []]);
 });

@@ -41,3 +41,13 @@ test.each<[string, HeldLock | null]>([
 ])('a state lock is not removed: one that %s', async (_, lock) => {
   expect(await planWhileLocked(lock)).toMatchObject({ error: { exitCode: 3 }, commands: ['init', 'plan'] });
 });
+
+test('Terraform is not started after the lease was lost', async () => {
+  const { session, folder, commands } = fakeTerraform(recordedSession().session);
+  const lost = new Error('the lease was lost');
+  const signals = { leave: session.interrupts.first, stop: session.interrupts.second };
+  await expect(Stack.open({ session, signals, still: () => Promise.reject(lost) }, folder)).rejects.toBe(
+    lost,
+  );
+  expect(commands()).toEqual([]);
+});

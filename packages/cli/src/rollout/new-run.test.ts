@@ -1,0 +1,38 @@
+import type { Entry } from '@moult/rolling-upgrade';
+import { Scenario } from '@moult/rolling-upgrade/simulator';
+import { expect, test } from 'vitest';
+import { recordedSession } from '../testing/recorded-session.js';
+import { description } from '../testing/test-session.js';
+import { currentRun, recordsOf } from './current-run.js';
+import { newRun, startRollout } from './run-rollout.js';
+
+test('only the first of two runs that were planned from the same state begins', async () => {
+  const { session } = recordedSession();
+  const plan = await new Scenario({ seed: 1, nodes: 3 }).mustPlan('upgrade', '2');
+  const entry: Entry = { seq: 0, id: 'one', at: 0, by: 'ada', fact: { kind: 'plan-accepted', plan } };
+  const planRun = async (second: number) => {
+    const request = { intent: 'upgrade', release: 'infra-v2', after: await currentRun(session) } as const;
+    return newRun({ ...session, now: () => new Date(second * 1_000) }, recordsOf(session), request);
+  };
+  await (await planRun(0)).journal.append(entry);
+  const [first, second] = [await planRun(1), await planRun(2)];
+
+  expect(await first.journal.append(entry)).toBe('appended');
+  await expect(second.journal.append(entry)).rejects.toMatchObject({ exitCode: 3 });
+  expect(await second.journal.read(0)).toEqual([]);
+  expect((await currentRun(session)).pointer.record?.run).toBe(first.run);
+});
+
+test('a rollout does not begin if another run began after it was planned', async () => {
+  const { session, store, writes } = recordedSession();
+  const plan = await new Scenario({ seed: 1, nodes: 3 }).mustPlan('upgrade', '2');
+  const after = await currentRun(session);
+  const other = { run: 'run-a', intent: 'upgrade', release: 'infra-v2', by: 'grace', since: '2026-01-01' };
+  store.objects.set('moult/prod/consul/current.json', JSON.stringify(other));
+  const onEvent = (): never => {
+    throw new Error('the run has begun');
+  };
+  const request = { intent: 'upgrade', description, plan, after } as Parameters<typeof startRollout>[1];
+  await expect(startRollout({ ...session, onEvent }, request)).rejects.toMatchObject({ exitCode: 3 });
+  expect(writes).toEqual([]);
+});

@@ -1,9 +1,9 @@
-import type { Rule } from './rule.js';
+import type { Mutation } from '../mutation.js';
 
 const tests = 'proof/conversion.test.ts';
 
 /** What must hold where the data of a cluster is converted for another version. */
-export const dataRules: readonly Rule[] = [
+export const dataRules: readonly Mutation[] = [
   {
     rule: 'a run is never left while members have unlike data',
     file: 'decide/active.ts',

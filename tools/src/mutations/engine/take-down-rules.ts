@@ -1,10 +1,10 @@
-import type { Rule } from './rule.js';
+import type { Mutation } from '../mutation.js';
 
 const file = 'decide/steps/move-state.ts';
 const tests = 'proof/take-down-rules.test.ts';
 
 /** What must hold before a node goes down. */
-export const takeDownRules: readonly Rule[] = [
+export const takeDownRules: readonly Mutation[] = [
   {
     rule: 'the rest of the cluster holds the quorum, each member asked itself',
     file,

@@ -1,9 +1,9 @@
-import type { Rule } from './rule.js';
+import type { Mutation } from '../mutation.js';
 
 const tests = 'plan/plan-upgrade.test.ts';
 
 /** What the planner refuses, and the order it keeps. */
-export const planRules: readonly Rule[] = [
+export const planRules: readonly Mutation[] = [
   ...refusal('evenCount', 'an even count is refused', 'when the count is even'),
   ...refusal('tooManyAtOnce', 'more than one at a time is refused', 'when more than one node may be out'),
   ...refusal('imageNotReleasable', 'a revoked or untested image is refused', 'when the image was revoked'),
@@ -75,6 +75,6 @@ export const planRules: readonly Rule[] = [
   },
 ];
 
-function refusal(check: string, rule: string, name: string): readonly Rule[] {
+function refusal(check: string, rule: string, name: string): readonly Mutation[] {
   return [{ rule, file: 'plan/checks.ts', find: ` ${check},`, put: ' ', test: [tests, name] }];
 }

@@ -1,4 +1,4 @@
-import type { Rule } from './rule.js';
+import type { Mutation } from '../mutation.js';
 
 const stories = 'proof/story-rules.test.ts';
 const interrupts = 'proof/interrupt-rules.test.ts';
@@ -7,7 +7,7 @@ const waits = 'proof/endless-waits.test.ts';
 const journals = 'journal/advance.test.ts';
 
 /** What holds for a run as a whole, and for its journal. */
-export const runRules: readonly Rule[] = [
+export const runRules: readonly Mutation[] = [
   {
     rule: 'an intention is durable before its effect',
     file: 'perform/run.ts',

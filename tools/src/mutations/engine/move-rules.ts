@@ -1,4 +1,4 @@
-import type { Rule } from './rule.js';
+import type { Mutation } from '../mutation.js';
 
 const file = 'decide/steps/move-state.ts';
 const after = 'decide/steps/after.ts';
@@ -6,7 +6,7 @@ const tests = 'proof/move-rules.test.ts';
 const proofs = 'proof/prove-rules.test.ts';
 
 /** What must hold while volume and address move, and before the node counts as back. */
-export const moveRules: readonly Rule[] = [
+export const moveRules: readonly Mutation[] = [
   {
     rule: 'no volume is attached while another instance may write',
     file,

@@ -1,4 +1,4 @@
-import type { Rule } from './rule.js';
+import type { Mutation } from '../mutation.js';
 
 const gates = 'decide/gates/root.ts';
 const steps = 'decide/steps/root.ts';
@@ -7,7 +7,7 @@ const stories = 'proof/root-stories.test.ts';
 const plans = 'plan/root-volumes.test.ts';
 
 /** What must hold where the root volume of a node is replaced, beside what holds for every strategy. */
-export const rootRules: readonly Rule[] = [
+export const rootRules: readonly Mutation[] = [
   {
     rule: 'root volumes are replaced only where the node stays the same one, and that can be proved',
     file: 'plan/checks.ts',

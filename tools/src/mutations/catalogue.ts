@@ -1,0 +1,62 @@
+import { addressInvariants } from './data/addresses.js';
+import { adoptionInvariants } from './data/adoption.js';
+import { leaseInvariants } from './data/leases.js';
+import { postgresInvariants } from './data/postgres.js';
+import { removalInvariants } from './data/removal.js';
+import { secretInvariants } from './data/secrets.js';
+import { terraformInvariants } from './data/terraform.js';
+import { volumeInvariants } from './data/volumes.js';
+import { dataRules } from './engine/data-rules.js';
+import { moveRules } from './engine/move-rules.js';
+import { planRules } from './engine/plan-rules.js';
+import { rootRules } from './engine/root-rules.js';
+import { runRules } from './engine/run-rules.js';
+import { takeDownRules } from './engine/take-down-rules.js';
+import type { DataInvariant, Mutation } from './mutation.js';
+
+const engineSources = 'packages/rolling-upgrade/src';
+
+/** The engine's rules, in the order of its `docs/invariants.md`. Their paths are relative to the engine's `src`. */
+export const engineRules: readonly Mutation[] = [
+  ...planRules,
+  ...takeDownRules,
+  ...moveRules,
+  ...rootRules,
+  ...dataRules,
+  ...runRules,
+];
+
+/** The data invariants of ARCHITECTURE.md. */
+export const dataInvariants: readonly DataInvariant[] = [
+  ...terraformInvariants,
+  ...volumeInvariants,
+  ...removalInvariants,
+  ...leaseInvariants,
+  ...secretInvariants,
+  ...addressInvariants,
+  ...adoptionInvariants,
+  ...postgresInvariants,
+];
+
+/** Every mutation, with its rule prefixed by `engine: ` or `data/ID: `. */
+export const allMutations: readonly Mutation[] = [
+  ...engineRules.map((mutation): Mutation => ({
+    ...mutation,
+    rule: `engine: ${mutation.rule}`,
+    file: `${engineSources}/${mutation.file}`,
+    test: [`${engineSources}/${mutation.test[0]}`, mutation.test[1]],
+  })),
+  ...dataInvariants.flatMap(({ id, rules, callSites }) =>
+    [...rules, ...callSites].map((mutation) => ({ ...mutation, rule: `data/${id}: ${mutation.rule}` })),
+  ),
+];
+
+/** Selects the mutations of `group` whose rule contains any of `filters`. Omit either to select all. */
+export function selectMutations(
+  mutations: readonly Mutation[],
+  { group, filters = [] }: { readonly group?: string | undefined; readonly filters?: readonly string[] },
+): readonly Mutation[] {
+  return mutations
+    .filter(({ rule }) => group === undefined || rule.split(/[/:]/)[0] === group)
+    .filter(({ rule }) => filters.length === 0 || filters.some((filter) => rule.includes(filter)));
+}

@@ -1,0 +1,111 @@
+import type { DataInvariant } from '../mutation.js';
+import { aws, cli } from './files.js';
+
+/** Invariants that keep the addresses by which members know each other. */
+export const addressInvariants: readonly DataInvariant[] = [
+  {
+    id: 'kept-addresses',
+    rules: [
+      {
+        rule: 'a node gets its previous address',
+        file: cli.chooseAddresses,
+        find: 'if (use === undefined || isOurs) addresses[name] = address;',
+        put: 'if (use === undefined || isOurs) continue;',
+        test: [cli.chooseAddressesTest, 'a node comes back under its address'],
+      },
+      {
+        rule: 'an address that data needs is not substituted',
+        file: cli.chooseAddresses,
+        find: "kept?.hold === 'data'",
+        put: 'false',
+        test: [cli.chooseAddressesTest, 'an address that data needs'],
+      },
+      {
+        rule: 'a new VPC gets the block of the kept data',
+        file: cli.choosePlacement,
+        find: '?? known ??',
+        put: '??',
+        test: [cli.keptDataTest, 'reuses kept volumes'],
+      },
+      {
+        rule: 'data from a dedicated VPC is not moved to existing subnets',
+        file: cli.choosePlacement,
+        find: 'kept.places === undefined && kept.block !== null',
+        put: 'false',
+        test: [cli.serviceAddressesTest, 'data from a dedicated VPC'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'findNetwork passes the kept addresses',
+        file: cli.findNetwork,
+        find: 'uses, kept, whose:',
+        put: 'uses, kept: null, whose:',
+        test: [cli.serviceAddressesTest, 'is created with the addresses of its kept data'],
+      },
+      {
+        rule: 'findNetwork refuses an address that is in use',
+        file: cli.findNetwork,
+        find: 'chosen.taken.length > 0',
+        put: 'false',
+        test: [cli.findNetworkTest, 'an address of data that somebody has'],
+      },
+      {
+        rule: 'choosePlacement passes the kept addresses',
+        file: cli.choosePlacement,
+        find: 'kept: kept.places ?? null',
+        put: 'kept: null',
+        test: [cli.serviceAddressesTest, 'is created with the addresses of its kept data'],
+      },
+      {
+        rule: 'applyStack passes the kept data',
+        file: cli.applyStack,
+        find: 'kept ?? undefined',
+        put: 'undefined',
+        test: [cli.keptDataTest, 'reuses kept volumes'],
+      },
+    ],
+  },
+  {
+    id: 'foreign-addresses',
+    rules: [
+      {
+        rule: 'an address in another environment is reported',
+        file: aws.heldAddresses,
+        find: 'use.environment !== site.environment ||',
+        put: '',
+        test: [aws.heldAddressesTest, 'is taken, and goes to nobody'],
+      },
+      {
+        rule: 'an address in another cluster is reported',
+        file: aws.heldAddresses,
+        find: '|| use.cluster !== site.cluster',
+        put: '',
+        test: [aws.heldAddressesTest, 'is taken, and goes to nobody'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'an address that is in use stops the command',
+        file: cli.holdAddresses,
+        find: 'taken.length > 0',
+        put: 'false',
+        test: [cli.serviceAddressesTest, 'applying a stack fails if'],
+      },
+      {
+        rule: 'applyStack checks the addresses',
+        file: cli.applyStack,
+        find: 'await holdServiceAddresses(',
+        put: 'void (',
+        test: [cli.serviceAddressesTest, 'applying a stack fails if'],
+      },
+      {
+        rule: 'resumeRun checks the addresses',
+        file: cli.resumeRun,
+        find: 'await holdServiceAddresses(',
+        put: 'void (',
+        test: [cli.serviceAddressesTest, 'a run is not resumed if'],
+      },
+    ],
+  },
+];

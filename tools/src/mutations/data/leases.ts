@@ -1,0 +1,234 @@
+import type { DataInvariant } from '../mutation.js';
+import { aws, cli } from './files.js';
+
+/** Replaces `withClusterLease`: runs the work without taking the lease. */
+const withoutLease =
+  '((session, work) => work({ session, signals: { leave: session.interrupts.first, stop: session.interrupts.second }, still: async () => {} }))';
+
+/** Invariants that allow only one runner at a time to change a cluster. */
+export const leaseInvariants: readonly DataInvariant[] = [
+  {
+    id: 'lease',
+    rules: [
+      {
+        rule: 'work stops when the lease is lost',
+        file: cli.heldLease,
+        find: 'this.#lose(answer.by);',
+        put: ';',
+        test: [cli.heldLeaseTest, 'who slept past the end of the lease'],
+      },
+      {
+        rule: 'an expired lease is renewed before the next request',
+        file: cli.heldLease,
+        find: 'if (this.#hasRunOut()) await this.#renew();',
+        put: '',
+        test: [cli.heldLeaseTest, 'who slept past the end of the lease'],
+      },
+      {
+        rule: 'each request waits for the lease check',
+        file: aws.gated,
+        find: 'await gate();',
+        put: '',
+        test: [aws.gatedTest, 'a call waits for the gate'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'withClusterLease gates the clients',
+        file: cli.withClusterLease,
+        find: 'gated(session.clients, still)',
+        put: 'session.clients',
+        test: [cli.withClusterLeaseTest, 'the clients of who has lost the lease'],
+      },
+      {
+        rule: 'withAdoptedLease gates the clients',
+        file: cli.withAdoptedLease,
+        find: 'gated(clients, still)',
+        put: 'clients',
+        test: [cli.withAdoptedLeaseTest, 'whoever has lost the lease'],
+      },
+      {
+        rule: 'Terraform checks the lease before it starts',
+        file: cli.stack,
+        find: 'mayStart: still,',
+        put: '',
+        test: [cli.stackTest, 'after the lease was lost'],
+      },
+      {
+        rule: 'applyStack takes the lease',
+        file: cli.applyStack,
+        find: 'await withClusterLease(',
+        put: `await ${withoutLease}(`,
+        test: [cli.leaseCallsTest, 'does nothing while another runner holds the lease'],
+      },
+      {
+        rule: 'planStack takes the lease',
+        file: cli.applyStack,
+        find: 'return withClusterLease(',
+        put: `return ${withoutLease}(`,
+        test: [cli.leaseCallsTest, 'does nothing while another runner holds the lease'],
+      },
+      {
+        rule: 'destroy takes the lease',
+        file: cli.destroy,
+        find: 'withClusterLease(session, (leased) => takeDown(',
+        put: `${withoutLease}(session, (leased) => takeDown(`,
+        test: [cli.leaseCallsTest, 'does nothing while another runner holds the lease'],
+      },
+      {
+        rule: 'clearing the run pointer takes the lease',
+        file: cli.destroy,
+        find: 'await withClusterLease(',
+        put: `await ${withoutLease}(`,
+        test: [cli.leaseCallsTest, 'does nothing while another runner holds the lease'],
+      },
+      {
+        rule: 'ensureSecrets takes the lease',
+        file: cli.ensureSecrets,
+        find: 'withClusterLease(',
+        put: `${withoutLease}(`,
+        test: [cli.leaseCallsTest, 'does nothing while another runner holds the lease'],
+      },
+      {
+        rule: 'restoreSharedSecret takes the lease',
+        file: cli.restoreSharedSecret,
+        find: 'withClusterLease(',
+        put: `${withoutLease}(`,
+        test: [cli.leaseCallsTest, 'does nothing while another runner holds the lease'],
+      },
+      {
+        rule: 'writeSecrets takes the lease',
+        file: cli.writeSecrets,
+        find: 'withClusterLease(',
+        put: `${withoutLease}(`,
+        test: [cli.leaseCallsTest, 'does nothing while another runner holds the lease'],
+      },
+      {
+        rule: 'renewPasswords takes the lease',
+        file: cli.renewPasswords,
+        find: 'withClusterLease(',
+        put: `${withoutLease}(`,
+        test: [cli.renewPasswordsTest, 'passwords are renewed under the lease'],
+      },
+      {
+        rule: 'moveRootData takes the lease',
+        file: cli.moveRootData,
+        find: 'withAdoptedLease(',
+        put: '((account, _, work) => work(account, () => Promise.reject(new Error())))(',
+        test: [cli.adoptedSafetyTest, 'while another runner holds the lease'],
+      },
+      {
+        rule: 'checkImage takes the lease',
+        file: cli.checkImage,
+        find: 'withAdoptedLease(',
+        put: '((account, _, work) => work(account))(',
+        test: [cli.withAdoptedLeaseTest, 'of two who try an image'],
+      },
+    ],
+  },
+  {
+    id: 'single-writer',
+    rules: [
+      {
+        rule: 'a new object is written only if it is absent',
+        file: aws.objects,
+        find: "{ IfNoneMatch: '*' }",
+        put: '{}',
+        test: [aws.conditionalWritesTest, 'append the same journal entry'],
+      },
+      {
+        rule: 'an object is replaced only if it is unchanged',
+        file: aws.objects,
+        find: '{ IfMatch: condition.etag }',
+        put: '{}',
+        test: [aws.leaseTest, 'of many that find a lease run out'],
+      },
+      {
+        rule: 'a lease is not taken before it expires',
+        file: aws.lease,
+        find: 'this.#leftOf(current, stored) > 0',
+        put: 'false',
+        test: [aws.leaseTest, 'a holder stops believing'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'the journal reports a lost race',
+        file: aws.journal,
+        find: "outcome === 'failed'",
+        put: 'false',
+        test: [aws.conditionalWritesTest, 'append the same journal entry'],
+      },
+      {
+        rule: 'the lease reports a lost race',
+        file: aws.lease,
+        find: "outcome === 'written'",
+        put: 'true',
+        test: [aws.leaseTest, 'of many that find a lease run out'],
+      },
+      {
+        rule: 'only the holder renews a lease',
+        file: aws.lease,
+        find: 'if (!isFor(current, held)) return this.#taken(current, stored);',
+        put: '',
+        test: [aws.conditionalWritesTest, 'a former holder'],
+      },
+      {
+        rule: 'only the holder releases a lease',
+        file: aws.lease,
+        find: 'if (!isFor(current, held)) return;',
+        put: '',
+        test: [aws.conditionalWritesTest, 'a former holder'],
+      },
+    ],
+  },
+  {
+    id: 'single-run',
+    rules: [
+      {
+        rule: 'the pointer moves only by compare-and-set',
+        file: aws.currentRun,
+        find: "written === 'written'",
+        put: 'true',
+        test: [cli.newRunTest, 'only the first of two runs'],
+      },
+      {
+        rule: 'a run that lost the race writes no entry',
+        file: cli.currentRun,
+        find: "(await begin()) === 'taken'",
+        put: "(await begin()) === 'never'",
+        test: [cli.newRunTest, 'only the first of two runs'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'a new journal moves the pointer first',
+        file: cli.currentRun,
+        find: 'return onceBegun(',
+        put: 'return ((journal) => journal)(',
+        test: [cli.newRunTest, 'only the first of two runs'],
+      },
+      {
+        rule: 'a run of an adopted cluster uses that journal',
+        file: cli.adoptedRun,
+        find: 'rulesOf(cluster, plan)), journal }',
+        put: 'rulesOf(cluster, plan)) }',
+        test: [cli.adoptedSafetyTest, 'does not begin if another one began'],
+      },
+      {
+        rule: 'a rollout uses that journal',
+        file: cli.runRollout,
+        find: 'journal === undefined ? ports : { ...ports, journal }',
+        put: 'ports',
+        test: [cli.newRunTest, 'a rollout does not begin if'],
+      },
+      {
+        rule: 'newRun compares with the pointer that was read for the plan',
+        file: cli.runRollout,
+        find: 'after: after.pointer',
+        put: 'after: { record: null, etag: null }',
+        test: [cli.newRunTest, 'only the first of two runs'],
+      },
+    ],
+  },
+];

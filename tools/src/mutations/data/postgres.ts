@@ -1,0 +1,167 @@
+import type { DataInvariant } from '../mutation.js';
+import { cli } from './files.js';
+
+const scripts = 'images/postgres/shared-1/files/lib';
+const script = `${scripts}/go-back.sh`;
+const convert = `${scripts}/convert-data`;
+const configure = `${scripts}/postgres-configure`;
+const tests = 'images/postgres/src/go-back.test.ts';
+const callTests = 'images/postgres/src/go-back-calls.test.ts';
+
+/** Invariants that protect acknowledged writes when PostgreSQL's data is converted or rolled back. */
+export const postgresInvariants: readonly DataInvariant[] = [
+  {
+    id: 'write-loss-confirmation',
+    rules: [
+      {
+        rule: 'a rollback that loses writes needs confirmation',
+        file: cli.confirmWriteLoss,
+        find: "conversion?.way !== 'back'",
+        put: 'true',
+        test: [cli.confirmWriteLossTest, 'no run that gives up writes'],
+      },
+      {
+        rule: 'only a yes confirms',
+        file: cli.confirmWriteLoss,
+        find: '=== true',
+        put: '!== undefined',
+        test: [cli.confirmWriteLossTest, 'no run that gives up writes'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'startRollout asks for confirmation',
+        file: cli.runRollout,
+        find: 'await confirmWriteLoss(',
+        put: 'void (',
+        test: [cli.confirmWriteLossTest, 'no run that gives up writes'],
+      },
+    ],
+  },
+  {
+    id: 'postgres-one-version',
+    rules: [
+      {
+        rule: 'a version with a leader is not abandoned',
+        file: script,
+        find: '[ -z "$leader" ] ||',
+        put: 'true ||',
+        test: [tests, 'nobody goes on with 15'],
+      },
+      {
+        rule: 'a version with a paused Patroni is not abandoned',
+        file: script,
+        find: "jq -r '.pause')\" != true ]",
+        put: "jq -r '.pause')\" != never ]",
+        test: [tests, 'nobody goes on with 15'],
+      },
+      {
+        rule: 'an abandoned version is marked in etcd',
+        file: script,
+        find: '"put $key/initialize $given_up"',
+        put: "''",
+        test: [tests, '17 can never lead'],
+      },
+      {
+        rule: 'a returning member discards abandoned data',
+        file: script,
+        find: 'take_up "$other"',
+        put: ':',
+        test: [tests, 'after the others have gone on with 15'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'a standby checks for a leader',
+        file: script,
+        find: 'refuse_while_led "$1"',
+        put: ':',
+        test: [tests, 'nobody goes on with 15'],
+      },
+      {
+        rule: 'the converting member checks for a leader',
+        file: script,
+        find: 'refuse_while_led "$old"',
+        put: ':',
+        test: [callTests, 'keeps its data while another member leads'],
+      },
+      {
+        rule: 'a waiting standby marks the new version as abandoned',
+        file: script,
+        find: 'give_up "$major"',
+        put: ':',
+        test: [tests, '17 can never lead'],
+      },
+      {
+        rule: 'a copying standby marks the new version as abandoned',
+        file: script,
+        find: 'give_up "$old"',
+        put: ':',
+        test: [tests, 'does not go on without its writes'],
+      },
+      {
+        rule: 'the converting member marks the new version as abandoned',
+        file: script,
+        find: 'give_up "$1"',
+        put: ':',
+        test: [callTests, 'marks PostgreSQL 17 as abandoned'],
+      },
+      {
+        rule: 'every start checks for abandoned data',
+        file: configure,
+        find: '|| /usr/lib/moult/convert-data settle',
+        put: '|| :',
+        test: [callTests, 'discards abandoned data'],
+      },
+    ],
+  },
+  {
+    id: 'postgres-sole-copy',
+    rules: [
+      {
+        rule: 'a standby discards writes only if the operator names the version',
+        file: script,
+        find: '[ "$2" = "$1" ] ||',
+        put: 'true ||',
+        test: [tests, 'does not go on without its writes'],
+      },
+      {
+        rule: 'a timeline history shows that the data took writes',
+        file: script,
+        find: "-name '*.history'",
+        put: "-name '*.never'",
+        test: [tests, 'converted data that PostgreSQL has started'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'a waiting standby checks for writes',
+        file: script,
+        find: 'refuse_loss "$major" "$1"',
+        put: ':',
+        test: [tests, 'does not go on without its writes'],
+      },
+      {
+        rule: 'a copying standby checks for writes',
+        file: script,
+        find: 'refuse_loss "$old" "$1"',
+        put: ':',
+        test: [tests, 'does not go on without its writes'],
+      },
+      {
+        rule: 'the converting member checks for writes',
+        file: script,
+        find: '! may_have_written "$old"',
+        put: 'true',
+        test: [tests, 'converted data that PostgreSQL has started'],
+      },
+      {
+        rule: 'a failed start checks for writes before it rolls back',
+        file: convert,
+        find: '&& ! may_have_written "$new"',
+        put: '',
+        test: [callTests, 'is not rolled back automatically'],
+      },
+    ],
+  },
+];

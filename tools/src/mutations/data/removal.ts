@@ -1,0 +1,223 @@
+import type { DataInvariant } from '../mutation.js';
+import { aws, cli } from './files.js';
+
+/** Invariants that limit what Moult deletes or terminates. */
+export const removalInvariants: readonly DataInvariant[] = [
+  {
+    id: 'sweep',
+    rules: [
+      {
+        rule: 'the expiry time must have passed',
+        file: cli.sweep,
+        find: 'last < now.getTime()',
+        put: 'true',
+        test: [cli.sweepTest, 'deletes the volumes of expired environments only'],
+      },
+      {
+        rule: 'the latest expiry time counts',
+        file: cli.sweep,
+        find: 'Math.max(...ends)',
+        put: 'Math.min(...ends)',
+        test: [cli.sweepTest, 'an environment stays when'],
+      },
+      {
+        rule: 'a resource without an expiry time keeps its environment',
+        file: cli.sweep,
+        find: "Date.parse(expires ?? '')",
+        put: "Date.parse(expires ?? '1970-01-01')",
+        test: [cli.sweepTest, 'an environment stays when'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'sweep removes only expired environments',
+        file: cli.sweep,
+        find: 'expiredEnvironments(things, now)',
+        put: 'things',
+        test: [cli.sweepTest, 'deletes the volumes of expired environments only'],
+      },
+      {
+        rule: 'the command passes the current time',
+        file: cli.sweep,
+        find: 'now: session.now(),',
+        put: "now: new Date('9999-01-01'),",
+        test: [cli.expiryTest, 'a dry run of the sweep command'],
+      },
+      {
+        rule: 'the command passes --dry-run to the sweep',
+        file: cli.sweep,
+        find: 'dryRun, signal:',
+        put: 'dryRun: false, signal:',
+        test: [cli.expiryTest, 'a dry run of the sweep command'],
+      },
+      {
+        rule: 'the command passes --dry-run to snapshot pruning',
+        file: cli.sweep,
+        find: 'pruneSnapshots(session, { dryRun })',
+        put: 'pruneSnapshots(session, { dryRun: false })',
+        test: [cli.expiryTest, 'a dry run of the sweep command'],
+      },
+      {
+        rule: 'a dry run removes no environment',
+        file: cli.sweep,
+        find: 'if (!dryRun) await removeEnvironment(',
+        put: 'await removeEnvironment(',
+        test: [cli.sweepTest, 'a dry run of a sweep'],
+      },
+    ],
+  },
+  {
+    id: 'run-snapshots',
+    rules: [
+      {
+        rule: 'snapshots of an unfinished run are kept',
+        file: cli.keptSnapshots,
+        find: '&& !plansUnderWay.has(plan)',
+        put: '',
+        test: [cli.keptSnapshotsTest, 'what a run under way may still need'],
+      },
+      {
+        rule: 'snapshots are kept until they expire',
+        file: cli.keptSnapshots,
+        find: '&& keepUntil < now',
+        put: '',
+        test: [cli.keptSnapshotsTest, 'only what has an end'],
+      },
+      {
+        rule: 'snapshots without an expiry time are kept',
+        file: cli.keptSnapshots,
+        find: 'keepUntil !== null &&',
+        put: '',
+        test: [cli.keptSnapshotsTest, 'only what has an end'],
+      },
+      {
+        rule: 'an adopted node’s rollback snapshot is kept',
+        file: cli.oldSnapshots,
+        find: 'snapshot === id',
+        put: 'false',
+        test: [cli.oldSnapshotsTest, 'a snapshot by which a node goes back'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'pruneSnapshots passes the unfinished plans',
+        file: cli.keptSnapshots,
+        find: 'new Set(plans.flat())',
+        put: 'new Set()',
+        test: [cli.keptSnapshotsTest, 'pruning keeps the expired snapshots'],
+      },
+      {
+        rule: 'pruneSnapshots reads the journal of each snapshot’s environment',
+        file: cli.keptSnapshots,
+        find: '{ ...session.config, environment }',
+        put: 'session.config',
+        test: [cli.keptSnapshotsTest, 'pruning keeps the expired snapshots'],
+      },
+      {
+        rule: 'a dry run deletes no snapshot',
+        file: cli.keptSnapshots,
+        find: 'if (!dryRun) await removeResource(',
+        put: 'await removeResource(',
+        test: [cli.keptSnapshotsTest, 'a dry run of pruning'],
+      },
+      {
+        rule: 'pruneAdopted skips rollback snapshots',
+        file: cli.oldSnapshots,
+        find: 'notWayBack(old, roots)',
+        put: 'old',
+        test: [cli.adoptedSafetyTest, 'pruning deletes only'],
+      },
+      {
+        rule: 'pruneAdopted checks the expiry time',
+        file: cli.oldSnapshots,
+        find: 'const old = prunableSnapshots(',
+        put: 'const old = ((all) => all)(',
+        test: [cli.adoptedSafetyTest, 'pruning deletes only'],
+      },
+    ],
+  },
+  {
+    id: 'iam-conditions',
+    rules: [
+      {
+        rule: 'the condition names the environment',
+        file: aws.policy,
+        find: '[`${key}/${tagKeys.environment}`]: environment,',
+        put: '',
+        test: [aws.policyTest, ': its own alone'],
+      },
+      {
+        rule: 'the condition names the cluster',
+        file: aws.policy,
+        find: '[`${key}/${tagKeys.cluster}`]: cluster',
+        put: '',
+        test: [aws.policyTest, ': its own alone'],
+      },
+      {
+        rule: 'statements keep their conditions',
+        file: aws.policy,
+        find: 'Condition === undefined ? {} : { Condition }',
+        put: '{}',
+        test: [aws.policyTest, ': its own alone'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'actions on existing resources require the cluster’s tags',
+        file: aws.policy,
+        find: 'used, all, owned)',
+        put: 'used, all)',
+        test: [aws.policyTest, ': its own alone'],
+      },
+      {
+        rule: 'tags cannot be added to other resources',
+        file: aws.policy,
+        find: "Null: { 'ec2:CreateAction': 'false' },",
+        put: '',
+        test: [aws.policyTest, 'tags are given while it is made'],
+      },
+    ],
+  },
+  {
+    id: 'client-agents',
+    rules: [
+      {
+        rule: 'an instance with a client agent is recognised',
+        file: aws.tags,
+        find: 'export function isClientAgent(tags: readonly Tag[] | undefined): boolean {',
+        put: 'export function isClientAgent(tags) { return false;',
+        test: [aws.clientAgentsTest, 'is no node, whatever tags'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'clusterInstances skips client agents',
+        file: aws.clusterInstances,
+        find: '!isClientAgent(tags)',
+        put: 'true',
+        test: [aws.clientAgentsTest, 'is no node, whatever tags'],
+      },
+      {
+        rule: 'listResources skips client agents',
+        file: aws.resources,
+        find: '&& isOwn(Tags)',
+        put: '',
+        test: [aws.clientAgentsTest, 'is no node, whatever tags'],
+      },
+      {
+        rule: 'the engine does not observe client agents',
+        file: aws.cloud,
+        find: '|| isClientAgent(tags)',
+        put: '',
+        test: [aws.clientAgentsTest, 'is no node, whatever tags'],
+      },
+      {
+        rule: 'a client agent counts as a foreign user of the VPC',
+        file: aws.foreignResources,
+        find: '!isClientAgent(tags)',
+        put: 'true',
+        test: [aws.clientAgentsTest, 'it keeps the VPC of its cluster in use'],
+      },
+    ],
+  },
+];

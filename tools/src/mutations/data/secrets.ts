@@ -1,0 +1,174 @@
+import type { DataInvariant } from '../mutation.js';
+import { cli, consul, etcd } from './files.js';
+
+/** Invariants that protect secrets which cannot be recreated. */
+export const secretInvariants: readonly DataInvariant[] = [
+  {
+    id: 'etcd-secrets',
+    rules: [
+      {
+        rule: 'a complete set is never deleted',
+        file: etcd.ensureSecrets,
+        find: 'present.length === 0 || present.includes(unfinished)',
+        put: 'true',
+        test: [etcd.ensureSecretsTest, 'keeps all others without its'],
+      },
+      {
+        rule: 'a lost set is not recreated while instances exist',
+        file: cli.ensureSecrets,
+        find: 'if (machines.length === 0) return;',
+        put: 'return;',
+        test: [cli.ensureSecretsTest, 'secrets that are all gone'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'ensureEtcdSecrets checks whether the set is in use',
+        file: etcd.ensureSecrets,
+        find: 'if (!isNew) {',
+        put: 'if (false) {',
+        test: [etcd.ensureSecretsTest, 'keeps all others without its'],
+      },
+      {
+        rule: 'ensureSecrets checks for a lost set',
+        file: cli.ensureSecrets,
+        find: 'await refuseForgotten(session, secrets);',
+        put: '',
+        test: [cli.ensureSecretsTest, 'secrets that are all gone'],
+      },
+      {
+        rule: 'PostgreSQL’s passwords are part of the set',
+        file: cli.postgresService,
+        find: 'await etcd.ensureSecrets(secrets, nodes, now, beside);',
+        put: 'await etcd.ensureSecrets(secrets, nodes, now); for (const name of beside.names) await secrets.ensure(name, beside.make);',
+        test: [cli.lostSecretsTest, 'a lost PostgreSQL password'],
+      },
+    ],
+  },
+  {
+    id: 'etcd-password',
+    rules: [
+      {
+        rule: 'the new password is stored before etcd uses it',
+        file: etcd.passwords,
+        find: 'await operators.replace(nextPassword(name), password);',
+        put: '',
+        test: [etcd.passwordsTest, 'killed anywhere'],
+      },
+      {
+        rule: 'an interrupted rotation continues with the same password',
+        file: etcd.passwords,
+        find: 'nextOf(user, stored) ?? newPassword()',
+        put: 'newPassword()',
+        test: [etcd.passwordsTest, 'killed anywhere'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'a login tries both stored passwords',
+        file: etcd.passwords,
+        find: 'next === null ? {} : { nextPassword: next }',
+        put: '{}',
+        test: [etcd.passwordsTest, 'killed anywhere'],
+      },
+    ],
+  },
+  {
+    id: 'consul-tokens',
+    rules: [
+      {
+        rule: 'a lost secret is refused',
+        file: consul.secrets,
+        find: 'lost.length === 0 || !wereMade',
+        put: 'true',
+        test: [consul.accessTest, 'are never made anew one by one'],
+      },
+      {
+        rule: 'the operators’ CA proves that the secrets existed',
+        file: consul.secrets,
+        find: 'present.operators.includes(name)',
+        put: 'false',
+        test: [consul.accessTest, 'are not made anew when all are gone'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'ensureAccessSecrets checks for lost secrets',
+        file: consul.secrets,
+        find: 'refuseLost(lasting,',
+        put: 'void (lasting,',
+        test: [consul.accessTest, 'are never made anew one by one'],
+      },
+      {
+        rule: 'readAccessMode checks for lost secrets',
+        file: consul.secrets,
+        find: 'refuseLost([mode, rpcTls],',
+        put: 'void ([mode, rpcTls],',
+        test: [consul.accessTest, 'do not count as off'],
+      },
+      {
+        rule: 'ensureSecrets reports running instances',
+        file: cli.ensureSecrets,
+        find: "existing.length === 0 ? 'none' : 'running'",
+        put: "'none'",
+        test: [cli.ensureSecretsTest, 'the service is told whether machines exist'],
+      },
+      {
+        rule: 'the Consul service passes on that instances are running',
+        file: cli.consulForClients,
+        find: "part.machines ?? 'running'",
+        put: "'none'",
+        test: [cli.consulForClientsTest, 'a lost token is made anew'],
+      },
+    ],
+  },
+  {
+    id: 'gossip-key',
+    rules: [
+      {
+        rule: 'a lost key that no server returns stops the command',
+        file: cli.restoreSharedSecret,
+        find: 'if (isStored) return null;',
+        put: 'return null;',
+        test: [cli.restoreSharedSecretTest, 'where no server tells it'],
+      },
+      {
+        rule: 'a lost key is restored from the servers',
+        file: cli.restoreSharedSecret,
+        find: 'await secrets.replace(sharedSecret.name, wrong.members);',
+        put: '',
+        test: [cli.restoreSharedSecretTest, 'a gossip key that is gone is stored again'],
+      },
+      {
+        rule: 'only a server that sees a majority is trusted',
+        file: cli.sharedGossipKey,
+        find: 'alive * 2 > reach.nodes.length',
+        put: 'true',
+        test: [cli.sharedGossipKeyTest, 'does not see most of the others'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'the key is restored before missing secrets are created',
+        file: cli.applyStack,
+        find: 'await restoreSharedSecret(',
+        put: 'void (',
+        test: [cli.lostSecretsTest, 'a lost gossip key'],
+      },
+      {
+        rule: 'the key is restored before a rollout',
+        file: cli.rollOut,
+        find: 'await restoreSharedSecret(',
+        put: 'void (',
+        test: [cli.restoreSharedSecretTest, 'from another address than before'],
+      },
+      {
+        rule: 'the key is compared when a creation finishes',
+        file: cli.finishCreation,
+        find: 'await restoreSharedSecret(',
+        put: 'void (',
+        test: [cli.restoreSharedSecretTest, 'is compared when its creation ends'],
+      },
+    ],
+  },
+];

@@ -1,0 +1,132 @@
+import type { DataInvariant } from '../mutation.js';
+import { cli, stacks } from './files.js';
+
+/** Invariants that keep data volumes, and the tags that a later `create` needs. */
+export const volumeInvariants: readonly DataInvariant[] = [
+  {
+    id: 'protected-volumes',
+    rules: [
+      {
+        rule: 'volumes have prevent_destroy',
+        file: stacks.dataVolumes,
+        find: 'preventDestroy: protect',
+        put: 'preventDestroy: false',
+        test: [stacks.synthesiseTest, 'protects data volumes'],
+      },
+      {
+        rule: 'volumes are encrypted',
+        file: stacks.dataVolumes,
+        find: 'encrypted: true',
+        put: 'encrypted: false',
+        test: [stacks.synthesiseTest, 'encrypts root and data'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'the stack protects the volumes of a lasting environment',
+        file: stacks.clusterStack,
+        find: "const protect = spec.lifetime.kind === 'lasting';",
+        put: 'const protect = false;',
+        test: [stacks.synthesiseTest, 'protects data volumes'],
+      },
+    ],
+  },
+  {
+    id: 'destroy-keeps-data',
+    rules: [
+      {
+        rule: 'a node’s volume counts as data',
+        file: cli.clusterResources,
+        find: "|| (kind === 'volume' && node !== undefined)",
+        put: '',
+        test: [cli.keptDataTest, 'destroy keeps volumes'],
+      },
+      {
+        rule: 'a snapshot counts as data',
+        file: cli.clusterResources,
+        find: "kind === 'snapshot' ||",
+        put: '',
+        test: [cli.keptDataTest, 'destroy keeps volumes'],
+      },
+      {
+        rule: 'an environment with a lasting resource is not a throwaway',
+        file: cli.lifetime,
+        find: 'deciding.some(({ expires }) => expires === undefined)',
+        put: 'false',
+        test: [cli.lifetimeTest, 'data that was kept is to last'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'data is deleted only on request',
+        file: cli.destroy,
+        find: "request.deleteData || session.lifetime.kind === 'throwaway'",
+        put: 'true',
+        test: [cli.keptDataTest, 'destroy keeps volumes'],
+      },
+      {
+        rule: 'the session takes the lifetime from existing resources',
+        file: cli.openSession,
+        find: 'await lifetimeOf(clients, clusterId(parts), config.expires)',
+        put: "{ kind: 'throwaway', expires: config.expires }",
+        test: [cli.expiryTest, 'does not make a lasting environment'],
+      },
+      {
+        rule: 'the final clean-up skips data',
+        file: cli.destroy,
+        find: 'things.filter((one) => !holdsData(one))',
+        put: 'things',
+        test: [cli.keptDataTest, 'destroy keeps volumes'],
+      },
+      {
+        rule: 'volumes are removed from the state before Terraform destroys it',
+        file: cli.destroy,
+        find: 'await stack.forget([...volumesIn(state).keys()]);',
+        put: ';',
+        test: [cli.destroyTest, 'Terraform plans before a machine ends'],
+      },
+    ],
+  },
+  {
+    id: 'volume-block',
+    rules: [
+      {
+        rule: 'a wrong block tag is corrected',
+        file: cli.existingVolumes,
+        find: 'tagOf(Tags, tagKeys.block) !== cidr',
+        put: 'false',
+        test: [cli.existingVolumesTest, 'names another block is corrected'],
+      },
+      {
+        rule: 'a reused volume is tagged',
+        file: cli.existingVolumes,
+        find: '...Object.values(adopt),',
+        put: '',
+        test: [cli.existingVolumesTest, 'a volume that is taken over says'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'applyStack tags the volumes',
+        file: cli.applyStack,
+        find: 'await tagVolumesWithBlock(',
+        put: 'void (',
+        test: [cli.keptDataTest, 'applying a stack corrects the block tag'],
+      },
+      {
+        rule: 'destroy tags the volumes that it keeps',
+        file: cli.destroy,
+        find: 'await tagVolumesWithBlock(',
+        put: 'void (',
+        test: [cli.keptDataTest, 'destroy corrects the block tag'],
+      },
+      {
+        rule: 'applyStack tags the volumes with their subnet and address',
+        file: cli.applyStack,
+        find: 'await tagVolumesWithPlacements(',
+        put: 'void (',
+        test: [cli.serviceAddressesTest, 'a reused volume is tagged'],
+      },
+    ],
+  },
+];

@@ -1,0 +1,45 @@
+/** The result of running the selected tests of one file. */
+export type TestRun =
+  | { readonly kind: 'timed-out' }
+  /** The file did not load, or its worker crashed. */
+  | { readonly kind: 'broken'; readonly error: string }
+  | {
+      readonly kind: 'finished';
+      readonly passed: readonly string[];
+      readonly failures: readonly TestFailure[];
+    };
+
+/** The first error of a failed test. */
+export interface TestFailure {
+  /** The error's class, such as `AssertionError`. */
+  readonly name: string;
+  readonly message: string;
+}
+
+/** Only `killed` shows that a test protects the rule. `invalid` means that the mutation or its test needs repair. */
+export interface Verdict {
+  readonly kind: 'killed' | 'survived' | 'invalid';
+  readonly detail: string;
+}
+
+/** Explains why a run without a mutation is no baseline for the test `name`, or returns null if it is one. */
+export function findBaselineProblem(run: TestRun, name: string): string | null {
+  if (run.kind === 'timed-out') return 'the tests time out without the mutation';
+  if (run.kind === 'broken') return `the tests do not run without the mutation: ${run.error}`;
+  const [failure] = run.failures;
+  if (failure !== undefined) return `a test fails without the mutation: ${failure.message}`;
+  return run.passed.some((passed) => passed.includes(name)) ? null : `no test is named "${name}"`;
+}
+
+/** Judges the run of a mutant whose tests pass without the mutation. */
+export function judgeMutant(run: TestRun): Verdict {
+  // Some rules bound a loop, so their tests never finish without them.
+  if (run.kind === 'timed-out') return { kind: 'killed', detail: 'the test did not finish' };
+  if (run.kind === 'broken') return { kind: 'invalid', detail: run.error };
+  // A mutation that uses a renamed identifier would fail any test.
+  const stale = run.failures.find(({ name }) => name === 'ReferenceError');
+  if (stale !== undefined) return { kind: 'invalid', detail: stale.message };
+  const [failure] = run.failures;
+  if (failure !== undefined) return { kind: 'killed', detail: `${failure.name}: ${failure.message}` };
+  return { kind: 'survived', detail: `${String(run.passed.length)} passed` };
+}

@@ -41,7 +41,8 @@ export async function accountParts({
 }: WayToAccount): Promise<AccountParts & { readonly account: string }> {
   const { account } = await callerIdentity(clients.sts).catch((error: unknown) => {
     const because = errorMessage(error);
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'authentication-failed',
       1,
       `AWS authentication failed: ${because}. Renew the credentials, or leave --cloud aws out.`,
       'aws sts get-caller-identity',

@@ -44,7 +44,8 @@ export async function confirmCost(
     }
     const [first] = refused;
     if (first !== undefined)
-      throw new CommandFailed(
+      throw CommandFailed.of(
+        'account-not-ready',
         4,
         `This account cannot run a rehearsal yet: ${refused.map(({ subject }) => subject).join(', ')}.`,
         first.next,
@@ -52,7 +53,7 @@ export async function confirmCost(
     const next = `${commandOf(request)} --yes`;
     const confirm = confirmer({ yes: request.yes, next }, terminalOf(interrupts.first));
     if (!(await confirm('Create all of this, and remove it at the end?')))
-      throw new CommandFailed(1, 'Nothing was made.');
+      throw CommandFailed.of('declined', 1, 'Nothing was made.');
   });
 }
 

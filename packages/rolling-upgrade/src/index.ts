@@ -43,7 +43,8 @@ export type { Ruling, ServiceRules, WayBack } from './plan/service-rules.js';
 
 export type { Effect, Result, RootSource } from './journal/effect.js';
 export type { Entry, Fact } from './journal/fact.js';
-export type { Halt, NextCommand } from './journal/halt.js';
+export { type Halt, type HaltCause, haltCause, type NextCommand } from './journal/halt.js';
+export type { GateName } from './model/gate-name.js';
 export type { Evidence, Verdict } from './journal/verdict.js';
 export { advance, replay } from './journal/advance.js';
 export { guardLeft } from './journal/guard-left.js';

@@ -74,7 +74,10 @@ test('after a yes there is a record by ids, and the host keys that held, by root
 
 // Safety rule: what stands in the way of an upgrade is never overridden by a yes.
 test('with anything refused, nothing is asked and nothing written', async () => {
-  const ill: ClusterSurvey = { ...healthy, findings: [{ kind: 'refused', says: 'c knows no leader.' }] };
+  const ill: ClusterSurvey = {
+    ...healthy,
+    findings: [{ kind: 'refused', reason: 'data-on-root', says: 'c knows no leader.' }],
+  };
   const { code, store } = await adopted({
     survey: () => Promise.resolve(ill),
     confirm: () => Promise.reject(new Error('it was asked')),

@@ -10,7 +10,7 @@ import {
   readAdopted,
   writeAdopted,
 } from './cluster/record.js';
-import { type Finding, findingLines } from './survey/finding.js';
+import { type Finding, findingLines, obstacleReasons } from './survey/finding.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
 import { surveyLines } from './survey/survey-lines.js';
 import {
@@ -21,6 +21,7 @@ import {
   type TerraformSeen,
 } from './survey/terraform-state.js';
 import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { sayReasons } from '../program/reason.js';
 
 /** What was typed after `moult adopt`. */
 export interface AdoptRequest {
@@ -67,6 +68,7 @@ export async function adopt(
     answer({ adopted, cluster, members: survey.members, findings });
   if (survey.found === null || findings.some(({ kind }) => kind === 'refused')) {
     say('nothing was written: fix what is marked ✗, and adopt it again');
+    sayReasons(account, ...obstacleReasons(findings));
     end(null, false);
     return 4;
   }
@@ -78,6 +80,7 @@ export async function adopt(
   const cluster = adoptedSchema.parse({ version: 1, name, ...survey.found, terraform });
   if (!(await request.confirm(`Adopt these ${String(cluster.nodes.length)} nodes as ${name}?`))) {
     say('nothing was written');
+    sayReasons(account, 'declined');
     end(cluster, false);
     return 1;
   }
@@ -113,7 +116,8 @@ export async function checkBeforeMove(
   const further = await furtherFindings(account, survey, request.state, attached);
   const terraform = await terraformOf(account, request);
   if (terraform !== 'none' && request.state === null)
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'terraform-state-required',
       1,
       'Terraform manages the instances, and would replace those that have an ebs_block_device and get another volume. Say --terraform-state FILE, with what terraform state pull prints.',
       account.typed.again,
@@ -125,9 +129,18 @@ export async function checkBeforeMove(
 async function freeName({ clients, stateBucket, typed }: Account, text: string): Promise<string> {
   const parsed = clusterName.safeParse(text);
   if (!parsed.success)
-    throw new CommandFailed(1, `${text}: ${parsed.error.issues[0]?.message ?? 'is no name'}.`);
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      `${text}: ${parsed.error.issues[0]?.message ?? 'is no name'}.`,
+    );
   if ((await readAdopted(clients.s3, stateBucket, parsed.data)) === null) return parsed.data;
-  throw new CommandFailed(4, `There is an adopted cluster ${parsed.data} already.`, typed.other('status'));
+  throw CommandFailed.of(
+    'already-adopted',
+    4,
+    `There is an adopted cluster ${parsed.data} already.`,
+    typed.other('status'),
+  );
 }
 
 /** What neither the machines nor EC2 tell. */
@@ -159,6 +172,7 @@ function takenBy(other: AdoptedCluster | null, instances: readonly string[]): re
     : [
         {
           kind: 'refused',
+          reason: 'already-adopted',
           says: `${taken.map(({ instance }) => instance).join(', ')} belong to the adopted cluster ${other.name}.`,
         },
       ];
@@ -167,7 +181,13 @@ function takenBy(other: AdoptedCluster | null, instances: readonly string[]): re
 function evenCount(count: number): readonly Finding[] {
   if (count === 0 || count % 2 === 1) return [];
   const tolerance = toleranceOf(count);
-  return [{ kind: 'refused', says: describeRefusal({ kind: 'even-count', count, tolerance }) }];
+  return [
+    {
+      kind: 'refused',
+      reason: 'even-count',
+      says: describeRefusal({ kind: 'even-count', count, tolerance }),
+    },
+  ];
 }
 
 /**
@@ -182,7 +202,7 @@ async function terraformOf(
   if (ask === null) {
     const says =
       'Does Terraform manage the instances? Say --terraform none, or --terraform ignores-ami once they have ignore_changes = [ami, root_block_device].';
-    throw new CommandFailed(1, says, typed.again);
+    throw CommandFailed.of('terraform-use-unknown', 1, says, typed.again);
   }
   if (state === null && !(await ask('Does Terraform manage these instances?'))) return 'none';
   const resources = [...(state?.instances.values() ?? [])].join(', ');
@@ -194,7 +214,12 @@ async function terraformOf(
     'Data volumes must be resources of their own (aws_ebs_volume, aws_volume_attachment), no ebs_block_device.',
   );
   if (await ask(`Is that so${resources === '' ? '' : ` for ${resources}`}?`)) return 'ignores-ami';
-  throw new CommandFailed(4, 'Nothing was written: Terraform would replace the nodes.', typed.again);
+  throw CommandFailed.of(
+    'terraform-would-replace',
+    4,
+    'Nothing was written: Terraform would replace the nodes.',
+    typed.again,
+  );
 }
 
 /** How Terraform learns of the volumes that data was moved to. `before`: its state from before they were made. Pure. */

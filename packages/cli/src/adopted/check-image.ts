@@ -15,6 +15,7 @@ import type { Account } from './cluster/account.js';
 import { machineSessions } from './machine-sessions.js';
 import type { AdoptedCluster } from './cluster/record.js';
 import { withAdoptedLease } from './with-adopted-lease.js';
+import { sayReasons } from '../program/reason.js';
 
 /** What is left of a trial that was killed may be removed by whoever sweeps after this time (ms). */
 const lifeMs = 2 * 3_600_000;
@@ -58,7 +59,9 @@ async function checkAlone(account: Account, cluster: AdoptedCluster, image: Imag
     });
     const seen = await watch(account, cluster, { ...node, ...machine, name: 'trial' });
     say(seen.says);
-    return seen.isFit ? 0 : 4;
+    if (seen.isFit) return 0;
+    sayReasons(account, 'image-check-failed');
+    return 4;
   } finally {
     await removeTrial(account, trial);
   }
@@ -84,7 +87,9 @@ async function watch(
     ({ kind }) => kind === 'done' || kind === 'refused',
     { what: unit, everyMs, deadlineMs: patienceMs, signal: interrupts.first },
   ).catch((error: unknown) => {
-    throw interrupts.first.aborted ? new CommandFailed(130, 'Stopped; the machine is removed.') : error;
+    throw interrupts.first.aborted
+      ? CommandFailed.of('interrupted', 130, 'Stopped; the machine is removed.')
+      : error;
   });
   return outcome.kind === 'done'
     ? { isFit: true, says: `✓ ${unit} comes up on the data that it finds` }

@@ -45,7 +45,7 @@ export async function adoptedCluster(account: Account, name: string): Promise<Ad
   if (found !== null) return found;
   const names = await listAdopted(clients.s3, stateBucket);
   const known = names.length === 0 ? 'none is adopted here' : `there are ${names.join(', ')}`;
-  throw new CommandFailed(1, `There is no adopted cluster ${name}: ${known}.`);
+  throw CommandFailed.of('not-adopted', 1, `There is no adopted cluster ${name}: ${known}.`);
 }
 
 /** Says what an upgrade would do, in which order and why. Changes nothing. 2 when something would change. */
@@ -123,7 +123,8 @@ export async function controlAdopted(
   const last = await currentRunAt(records);
   const record = runUnderWay(last);
   if (record === null)
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'no-run',
       1,
       `No run is under way: there is nothing to ${what.kind}.`,
       account.typed.other('status'),
@@ -210,7 +211,11 @@ async function targetOf(
   wanted: AdoptedUpgrade,
 ): Promise<RolloutTarget> {
   if (wanted.image === undefined)
-    throw new CommandFailed(1, 'Which image? Give --image with an id, a name or an SSM parameter.');
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      'Which image? Give --image with an id, a name or an SSM parameter.',
+    );
   const image = await imageFor(account, cluster, wanted.image);
   return { image, ...(wanted.serviceVersion === undefined ? {} : { serviceVersion: wanted.serviceVersion }) };
 }
@@ -270,5 +275,5 @@ function underWayError(
   next: string = typed.other('status'),
 ): CommandFailed {
   const { intent, release, since } = pointer.record ?? { intent: 'A run', release: '', since: '' };
-  return new CommandFailed(4, `${intent} to ${release}, begun ${since}, is under way.`, next);
+  return CommandFailed.of('under-way', 4, `${intent} to ${release}, begun ${since}, is under way.`, next);
 }

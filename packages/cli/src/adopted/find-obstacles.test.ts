@@ -24,7 +24,11 @@ test('a member is stopped only while its user data is harmless, however often so
   } as unknown as Guests;
   let changed = true;
   const obstacles = () =>
-    Promise.resolve(changed ? [{ kind: 'refused', says: 'user data formats a disk.' } as const] : []);
+    Promise.resolve(
+      changed
+        ? [{ kind: 'refused', reason: 'user-data-destroys-data', says: 'user data formats a disk.' } as const]
+        : [],
+    );
   const run = (intent: 'rollback' | 'upgrade') =>
     refusingChangedUserData(guests, { intent, obstacles, cluster });
   const refusal = { kind: 'refused', because: '✗ user data formats a disk.' };

@@ -27,7 +27,8 @@ export async function moveNode(
     await at.still();
     const outcome = await moveData(at, { ...node, volume });
     if (outcome.kind === 'done') return;
-    if (outcome.kind === 'refused') throw new CommandFailed(3, `${node.name}: ${outcome.because}`);
+    if (outcome.kind === 'refused')
+      throw CommandFailed.of('data-move-failed', 3, `${node.name}: ${outcome.because}`);
     // What was begun goes on by itself: an interrupt only ends the waiting.
     interrupts.second.throwIfAborted();
     await sleep(everyMs);

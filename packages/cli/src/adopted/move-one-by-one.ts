@@ -35,7 +35,11 @@ export async function moveOneByOne(order: readonly string[], turns: MoveSteps): 
     await turns.move(node);
     const is = memberOf(await allHealthy(turns), node);
     if (is === undefined || was !== is)
-      throw new CommandFailed(3, `${node} came back as member ${is ?? '?'}, and was ${was ?? '?'}.`);
+      throw CommandFailed.of(
+        'member-changed',
+        3,
+        `${node} came back as member ${is ?? '?'}, and was ${was ?? '?'}.`,
+      );
   }
 }
 
@@ -63,7 +67,7 @@ async function allHealthy({ look, all, stop }: MoveSteps): Promise<readonly Memb
   if (row === passes) return members;
   const because =
     row > 0 ? 'Members have only just become healthy' : `${unhealthy.join(', ')} are not healthy`;
-  throw new CommandFailed(3, `${because}, so no other member is stopped.`);
+  throw CommandFailed.of('member-unhealthy', 3, `${because}, so no other member is stopped.`);
 }
 
 function memberOf(members: readonly MemberSeen[], name: string): string | undefined {

@@ -6,9 +6,10 @@ import { moveOneByOne } from './move-one-by-one.js';
 import { moveNode } from './move-node.js';
 import { openAdopted } from './open-adopted.js';
 import type { AdoptedCluster, MemberNode } from './cluster/record.js';
-import { findingLines } from './survey/finding.js';
+import { findingLines, obstacleReasons } from './survey/finding.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
 import { withAdoptedLease } from './with-adopted-lease.js';
+import { sayReasons } from '../program/reason.js';
 
 /** What was seen of a cluster some of whose data is on root volumes, and who is asked whether to move it. */
 export interface MoveAsked {
@@ -31,6 +32,7 @@ export async function moveRootData(
   if (found === null || findings.some(({ kind }) => kind === 'refused')) {
     for (const line of findingLines(findings)) account.say(line);
     account.say('nothing was moved: fix what is marked ✗ first');
+    sayReasons(account, ...obstacleReasons(findings));
     return 4;
   }
   const cluster: AdoptedCluster = { version: 1, name, ...found, terraform: 'none' };
@@ -40,7 +42,10 @@ export async function moveRootData(
     return 0;
   }
   const question = `Stop ${String(nodes.length)} members, one after the other, and move their data to new volumes?`;
-  if (!(await confirm(question))) return 1;
+  if (!(await confirm(question))) {
+    sayReasons(account, 'declined');
+    return 1;
+  }
   await pinHostKeys(account, name, survey);
   const leads = (node: MemberNode): boolean =>
     members.some((one) => one.name === node.name && one.role === 'leader');

@@ -21,7 +21,7 @@ import { findObstacles } from './find-obstacles.js';
 import { rulesFor } from './cluster/members.js';
 import type { SeenAdopted } from './open-adopted.js';
 import type { AdoptedCluster } from './cluster/record.js';
-import { findingLines } from './survey/finding.js';
+import { findingLines, obstacleReasons } from './survey/finding.js';
 
 /** What the nodes are to run: an image, and the version that the members must report then. */
 export interface RolloutTarget {
@@ -48,9 +48,9 @@ export async function imageFor({ clients }: Account, cluster: AdoptedCluster, sa
     imageNamed(clients, said),
     instancesFit(clients.ec2Reads, cluster),
   ]);
-  if (found.kind === 'none') throw new CommandFailed(1, found.because);
+  if (found.kind === 'none') throw CommandFailed.of('image-not-found', 1, found.because);
   const unfit = unfitFor(found, instances);
-  if (unfit.length > 0) throw new CommandFailed(4, unfit);
+  if (unfit.length > 0) throw CommandFailed.of('image-incompatible', 4, unfit);
   return found.image;
 }
 
@@ -64,13 +64,19 @@ export function previousTarget({ plan }: Progress): Required<RolloutTarget> {
   );
   const [first] = before;
   if (plan === null || first === undefined)
-    throw new CommandFailed(4, 'No upgrade is on record here that could be taken back.');
+    throw CommandFailed.of(
+      'nothing-to-roll-back',
+      4,
+      'No upgrade is on record here that could be taken back.',
+    );
   // What ran before that is what was gone back from.
-  if (plan.intent === 'rollback') throw new CommandFailed(4, 'The last run went back already.');
+  if (plan.intent === 'rollback')
+    throw CommandFailed.of('nothing-to-roll-back', 4, 'The last run went back already.');
   const { image, version: serviceVersion } = first;
   const images = [...new Set(before.map((one) => one.image))];
   if (images.length > 1) {
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'previous-images-differ',
       4,
       `Before the last upgrade the nodes ran different images: ${images.join(', ')}. Name the one that all are to have with upgrade --image.`,
     );
@@ -127,7 +133,12 @@ export async function planAdoptedRollout(
         cautions: planned.cautions ?? [],
       };
     case 'refused':
-      throw new CommandFailed(4, planned.refusals.map(describeRefusal), account.typed.other('status'));
+      throw CommandFailed.of(
+        planned.refusals.map(({ kind }) => kind),
+        4,
+        planned.refusals.map(describeRefusal),
+        account.typed.other('status'),
+      );
   }
 }
 
@@ -138,7 +149,8 @@ export async function planAdoptedRollout(
 export function refuseWithoutOldRoot({ moves, image }: Pick<Plan, 'image' | 'moves'>): void {
   const nodes = moves.flatMap(({ node, was }) => (was?.snapshot === undefined ? [node] : []));
   if (nodes.length === 0) return;
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'previous-root-missing',
     4,
     `Of ${nodes.join(', ')} there is no old root volume to go back to. Fix that first, or give all nodes the image anew: upgrade --image ${image.id}.`,
   );
@@ -147,7 +159,7 @@ export function refuseWithoutOldRoot({ moves, image }: Pick<Plan, 'image' | 'mov
 /** @throws {CommandFailed} (4) with what the owner has to mend first. */
 async function refuseChanged(account: Account, cluster: AdoptedCluster): Promise<void> {
   const obstacles = await findObstacles(account, cluster);
-  if (obstacles.length > 0) throw new CommandFailed(4, findingLines(obstacles));
+  if (obstacles.length > 0) throw CommandFailed.of(obstacleReasons(obstacles), 4, findingLines(obstacles));
 }
 
 /** The one version that all members report. */
@@ -161,5 +173,9 @@ function versionOf({ service }: Observation): string {
     only === undefined
       ? 'No member says which version it runs'
       : `The members run ${[...versions].join(' and ')}`;
-  throw new CommandFailed(1, `${said}: give the version of the image with --service-version.`);
+  throw CommandFailed.of(
+    'service-version-required',
+    1,
+    `${said}: give the version of the image with --service-version.`,
+  );
 }

@@ -38,6 +38,7 @@ function judgeNode(cluster: string, node: MemberNode, instance: InstanceSurvey):
       : [
           {
             kind: 'refused',
+            reason: 'unrecorded-scaling-group',
             says: `the Auto Scaling group ${group} has the instance, and had not when ${cluster} was adopted: it would replace a node that reboots.`,
             next: `Let Moult know it: moult cluster release ${cluster}, then adopt it again.`,
           },

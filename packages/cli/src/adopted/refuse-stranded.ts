@@ -21,7 +21,8 @@ export async function refuseStranded(
     answer.kind === 'answered' && answer.healthy ? [] : [node],
   );
   if (stopped.length === 0) return;
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'member-stopped',
     4,
     `The member of ${stopped.join(', ')} is stopped, and its root volume is not replaced yet: there is nothing to go back to before that is done. Resume the upgrade, or mount its data and start it by hand first.`,
     typed.other('resume', reasonPlaceholder),

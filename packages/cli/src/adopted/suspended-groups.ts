@@ -21,7 +21,7 @@ export async function suspendGroups(account: Account, cluster: AdoptedCluster): 
   using groups = new GroupSuspension(account.cloud.client);
   const noted = await readNote(account, cluster);
   const found = await groups.toHold(names);
-  if (found.kind === 'refused') throw new CommandFailed(4, found.because);
+  if (found.kind === 'refused') throw CommandFailed.of('shared-scaling-group', 4, found.because);
   const all = merged(noted, found.groups);
   if (all.length > noted.length || found.groups.length > 0) await writeNote(account, cluster, all);
   await groups.hold(found.groups);

@@ -6,7 +6,7 @@ test('what a schema refuses is a sentence that names the field', () => {
   const { error } = z.object({ settings: z.object({ bakeMs: z.number() }) }).safeParse({ settings: {} });
   expect(reportOf(error)).toEqual({
     exitCode: 1,
-    lines: ['settings.bakeMs: Invalid input: expected number, received undefined.'],
+    lines: ['settings.bakeMs: Invalid input: expected number, received undefined.', 'reason: invalid-input'],
   });
 });
 
@@ -15,5 +15,9 @@ test('a certificate of an unknown authority is told with what to do, whichever c
     code: 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
   });
   const { lines } = reportOf(new Error('fetch failed', { cause }));
-  expect(lines).toEqual(['fetch failed', expect.stringMatching(/^next: set AWS_CA_BUNDLE to /)]);
+  expect(lines).toEqual([
+    'fetch failed',
+    'reason: unexpected-error',
+    expect.stringMatching(/^next: set AWS_CA_BUNDLE to /),
+  ]);
 });

@@ -5,6 +5,7 @@ import { ConfigUnreadable } from '../config/load.js';
 import { TerraformFailed } from '../terraform/terraform.js';
 import { CommandFailed, type ExitCode } from '../program/command-failed.js';
 import { say } from '../program/say.js';
+import { type Reason, reasonLines } from '../program/reason.js';
 
 /** Says what went wrong, and gives the exit code. */
 export function sayError(error: unknown): ExitCode {
@@ -20,23 +21,48 @@ export function sayError(error: unknown): ExitCode {
 export function reportOf(error: unknown): { readonly exitCode: ExitCode; readonly lines: readonly string[] } {
   if (error instanceof CommandFailed) {
     const next = error.next === undefined ? [] : [`next: ${error.next}`];
-    return { exitCode: error.exitCode, lines: [...error.sentences, ...next] };
+    return {
+      exitCode: error.exitCode,
+      lines: [...error.sentences, ...reasonLines(...error.reasons), ...next],
+    };
   }
   if (error instanceof TerraformFailed) {
     return {
       exitCode: 1,
-      lines: [`terraform: ${error.message}`, error.advice, `log:  ${error.log}`],
+      lines: [
+        `terraform: ${error.message}`,
+        error.advice,
+        `log:  ${error.log}`,
+        ...reasonLines('terraform-failed'),
+      ],
     };
   }
   if (error instanceof Error && error.name === 'AbortError') {
-    return { exitCode: 130, lines: [`${error.message}; to resume, run the same command again.`] };
+    return {
+      exitCode: 130,
+      lines: [`${error.message}; to resume, run the same command again.`, ...reasonLines('interrupted')],
+    };
   }
-  if (error instanceof z.ZodError) return { exitCode: 1, lines: sentencesOf(error) };
-  if (!(error instanceof Error)) return { exitCode: 1, lines: [String(error)] };
+  if (error instanceof z.ZodError)
+    return { exitCode: 1, lines: [...sentencesOf(error), ...reasonLines('invalid-input')] };
+  if (!(error instanceof Error))
+    return { exitCode: 1, lines: [String(error), ...reasonLines('unexpected-error')] };
   const plain = error instanceof ConfigUnreadable || error instanceof BuildRefused || error.name === 'Error';
   const advice = certificateAdvice(error);
   const next = advice === null ? [] : [`next: ${advice}`];
-  return { exitCode: 1, lines: [plain ? error.message : `${error.name}: ${error.message}`, ...next] };
+  return {
+    exitCode: 1,
+    lines: [
+      plain ? error.message : `${error.name}: ${error.message}`,
+      ...reasonLines(reasonOf(error)),
+      ...next,
+    ],
+  };
+}
+
+function reasonOf(error: Error): Reason {
+  if (error instanceof BuildRefused) return error.kind;
+  return error instanceof ConfigUnreadable ? 'invalid-input' : 'unexpected-error';
 }
 
 /** Whatever a schema refuses, each sentence naming its field. */

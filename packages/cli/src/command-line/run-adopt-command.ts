@@ -86,19 +86,27 @@ export function instanceSelection({
   ];
   const [first, second] = [instances, names, tag].filter((one) => one !== undefined);
   if (first === undefined || second !== undefined)
-    throw new CommandFailed(1, 'Name the instances with one of --instances, --names and --tag.');
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      'Name the instances with one of --instances, --names and --tag.',
+    );
   if (tag !== undefined) {
     const [, key, value] = /^\s*([^=]+?)\s*=(.*)$/.exec(tag) ?? [];
     if (key === undefined || value === undefined)
-      throw new CommandFailed(1, `--tag: ${tag} is not a tag like Role=etcd.`);
+      throw CommandFailed.of('invalid-input', 1, `--tag: ${tag} is not a tag like Role=etcd.`);
     return { by: 'tag', key, value: value.trim() };
   }
   const named = list(first);
-  if (named.length === 0) throw new CommandFailed(1, 'No instance is named.');
+  if (named.length === 0) throw CommandFailed.of('invalid-input', 1, 'No instance is named.');
   if (instances === undefined) return { by: 'name', names: named };
   const wrong = named.find((id) => !/^i-[0-9a-z-]+$/.test(id));
   if (wrong === undefined) return { by: 'id', ids: named };
-  throw new CommandFailed(1, `--instances: ${wrong} is not an instance id like i-0123456789abcdef0.`);
+  throw CommandFailed.of(
+    'invalid-input',
+    1,
+    `--instances: ${wrong} is not an instance id like i-0123456789abcdef0.`,
+  );
 }
 
 async function stateIn(path: string | undefined): Promise<TerraformSeen | null> {
@@ -107,7 +115,7 @@ async function stateIn(path: string | undefined): Promise<TerraformSeen | null> 
     return readTerraformState(await readSaved(path, longestState));
   } catch (error) {
     const because = errorMessage(error);
-    throw new CommandFailed(1, `--terraform-state: ${because}.`);
+    throw CommandFailed.of('invalid-input', 1, `--terraform-state: ${because}.`);
   }
 }
 

@@ -77,7 +77,7 @@ const readerOf = ({ json }: Options): ((data: unknown) => void) =>
 
 const works: Readonly<Record<ClusterCommandName, Does>> = {
   'check-image': async (account, cluster, { image }) => {
-    if (image === undefined) throw new CommandFailed(1, 'Which image? Give --image.');
+    if (image === undefined) throw CommandFailed.of('invalid-input', 1, 'Which image? Give --image.');
     return checkImage(account, cluster, await imageFor(account, cluster, image));
   },
   plan: (account, cluster, options) => planAdopted(account, cluster, options, readerOf(options)),

@@ -20,7 +20,8 @@ export async function runSetupCommand(typed: SetupOptions, given: NodeJS.Process
   const [region, stateBucket, boundary] = [typed.region, typed.stateBucket, typed.permissionsBoundary].map(
     (value) => savedValue(value ?? '') || undefined,
   );
-  if (region === undefined) throw new CommandFailed(1, 'region is not set: give --region or AWS_REGION.');
+  if (region === undefined)
+    throw CommandFailed.of('invalid-input', 1, 'region is not set: give --region or AWS_REGION.');
   using interrupts = onSignals(say);
   return await setup({
     cloud: accessFrom(environment, region),
@@ -36,7 +37,8 @@ export async function runSetupCommand(typed: SetupOptions, given: NodeJS.Process
 function boundaryOf(text: string): string {
   const { success, error } = boundarySchema.safeParse(text);
   if (success) return text;
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'invalid-input',
     1,
     `--permissions-boundary or MOULT_PERMISSIONS_BOUNDARY: ${error.issues[0]?.message ?? text}.`,
   );

@@ -13,5 +13,5 @@ test.each(['', '\r', '""'])('a region that is %j is none, and nobody is asked', 
   vi.stubEnv('AWS_ENDPOINT_URL', 'http://127.0.0.1:9');
   vi.stubEnv('AWS_REGION', region);
   expect(await setupProgram(['create'])).toBe(1);
-  expect(lines).toEqual(['region is not set: give --region or AWS_REGION.\n']);
+  expect(lines).toEqual(['region is not set: give --region or AWS_REGION.\n', 'reason: invalid-input\n']);
 });

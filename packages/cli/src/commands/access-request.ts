@@ -36,26 +36,33 @@ export function accessRequest(words: readonly string[], options: AccessOptions):
     case 'issue':
       return { does, wanted: { name: nameIn(does, names), ...wantedBy(options) }, folder: options.out };
     default:
-      throw new CommandFailed(1, `access ${does}: must be issue NAME, list, end NAME or enable.`);
+      throw CommandFailed.of(
+        'invalid-input',
+        1,
+        `access ${does}: must be issue NAME, list, end NAME or enable.`,
+      );
   }
 }
 
 function refuseMore(does: string, more: readonly string[]): void {
-  if (more.length > 0) throw new CommandFailed(1, `access ${does} does not take ${more.join(' ')}.`);
+  if (more.length > 0)
+    throw CommandFailed.of('invalid-input', 1, `access ${does} does not take ${more.join(' ')}.`);
 }
 
 function wantedBy({ prefix, days }: AccessOptions): Omit<AccessWanted, 'name'> {
-  if (prefix === '') throw new CommandFailed(1, '--prefix: must not be empty: every key begins so.');
+  if (prefix === '')
+    throw CommandFailed.of('invalid-input', 1, '--prefix: must not be empty: every key begins so.');
   return { prefix: prefix ?? null, days: daysOf(days), ...(days === undefined ? {} : { daysSaid: true }) };
 }
 
 function nameIn(does: string, [name, ...more]: readonly string[]): string {
   if (name === undefined) {
-    throw new CommandFailed(1, `access ${does}: give the name of the application.`);
+    throw CommandFailed.of('invalid-input', 1, `access ${does}: give the name of the application.`);
   }
   refuseMore(does, more);
   if (/^[a-z][a-z0-9-]{0,39}$/.test(name)) return name;
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'invalid-input',
     1,
     `${name}: must be 1 to 40 lower-case letters, digits and dashes, a letter first.`,
   );
@@ -65,5 +72,5 @@ function daysOf(text: string | undefined): number {
   if (text === undefined) return defaultDays;
   const days = Number(text);
   if (Number.isInteger(days) && days >= 1 && days <= mostDays) return days;
-  throw new CommandFailed(1, `--days: must be a whole number from 1 to ${String(mostDays)}.`);
+  throw CommandFailed.of('invalid-input', 1, `--days: must be a whole number from 1 to ${String(mostDays)}.`);
 }

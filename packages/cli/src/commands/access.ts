@@ -17,6 +17,7 @@ import type {
 import { accessPlace, operatorSecrets } from '../stack/cluster-secrets.js';
 import type { AccessRequest } from './access-request.js';
 import { isPortOpen } from './outputs.js';
+import { sayReasons } from '../program/reason.js';
 
 /** How a command that gives access talks to whoever typed it. */
 export interface AccessDialog {
@@ -41,13 +42,17 @@ export async function access(
   const { service } = session.release;
   const given = service.access;
   if (given === undefined) {
-    throw new CommandFailed(1, `Moult issues nothing to applications of ${service.name} yet.`);
+    throw CommandFailed.of(
+      'not-supported',
+      1,
+      `Moult issues nothing to applications of ${service.name} yet.`,
+    );
   }
   if (request.does === 'list') return list(session, given, talk);
   const { situation } = await observeSituation(session);
   if (!('description' in situation) || situation.kind === 'no-machines') {
     const because = `No cluster runs in ${session.config.environment}.`;
-    throw new CommandFailed(4, because, session.typed.other('create'));
+    throw CommandFailed.of('no-cluster', 4, because, session.typed.other('create'));
   }
   await using opened = await openObservedCluster(session, situation.description);
   const at = { session, given, place: accessPlace(session, situation.description, opened.reach) };
@@ -109,7 +114,11 @@ async function intoNewFolder(
   } catch (error) {
     const isThere = error instanceof Error && 'code' in error && error.code === 'EEXIST';
     const why = isThere ? 'it exists already' : errorMessage(error);
-    throw new CommandFailed(1, `--out: the files need a new folder, and ${folder} cannot be made: ${why}.`);
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      `--out: the files need a new folder, and ${folder} cannot be made: ${why}.`,
+    );
   }
   try {
     const { files, addresses } = await give();
@@ -171,6 +180,7 @@ async function enable({ session, given, place }: At, { confirm }: AccessDialog):
 
 function unchanged(session: ClusterSession): ExitCode {
   session.say('nothing was changed');
+  sayReasons(session, 'declined');
   return 1;
 }
 
@@ -179,5 +189,10 @@ export function accessFailure(
   { typed }: Pick<ClusterSession, 'typed'>,
   { because, next }: AccessRefused,
 ): CommandFailed {
-  return new CommandFailed(4, because, next === undefined ? undefined : typed.other(next.command, next.args));
+  return CommandFailed.of(
+    'access-refused',
+    4,
+    because,
+    next === undefined ? undefined : typed.other(next.command, next.args),
+  );
 }

@@ -188,7 +188,8 @@ function refuseStrays(spec: ChosenSpec['spec'], volumes: Readonly<Record<string,
   const names = new Set(planAddresses(spec).nodes.map(({ name }) => name));
   const strays = Object.keys(volumes).filter((node) => !names.has(node));
   if (strays.length === 0) return;
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'extra-volumes',
     4,
     `There are volumes of ${strays.join(', ')}, which a cluster of ${String(spec.nodes)} does not have: give --nodes 5.`,
   );

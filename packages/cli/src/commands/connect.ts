@@ -22,13 +22,14 @@ export async function connect(
 ): Promise<number> {
   const { release, clients, typed, say, interrupts } = session;
   const { client, name } = release.service;
-  if (client === undefined) throw new CommandFailed(1, `${name} has no command line that connect knows.`);
+  if (client === undefined)
+    throw CommandFailed.of('not-supported', 1, `${name} has no command line that connect knows.`);
   if (request.page === 'shown' && client.page === undefined)
-    throw new CommandFailed(1, `${name} has no page for a browser.`);
+    throw CommandFailed.of('not-supported', 1, `${name} has no page for a browser.`);
   const { environment, cluster } = clusterId(session);
   const description = (await readStackState(clients.s3, stateLocation(session)))?.lastKnown ?? null;
   if (description === null)
-    throw new CommandFailed(1, `There is no cluster in ${environment}.`, typed.other('create'));
+    throw CommandFailed.of('no-cluster', 1, `There is no cluster in ${environment}.`, typed.other('create'));
   await using opened = await openObservedCluster(session, description);
   const { reach } = opened;
   await enter(reach, { port: client.port, description, next: typed.other('status') });
@@ -74,7 +75,8 @@ async function enter(
   }
   const block = at.description.choices?.operatorCidr;
   const open = block === undefined ? [] : [`SSH to the machines is open to ${block}.`];
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'ssh-failed',
     1,
     [...new Set(reasons.map((reason) => reason.replace(/\.?$/, '.'))), ...open],
     at.next,

@@ -33,5 +33,10 @@ export async function recordControl(
 ): Promise<void> {
   const asked = await ask({ journal, clock: runnerClock() }, { ...what, by: holder });
   if (asked.kind === 'recorded') return;
-  throw new CommandFailed(1, `${what.kind} is not possible: ${asked.because}.`, typed.other('status'));
+  throw CommandFailed.of(
+    'request-rejected',
+    1,
+    `${what.kind} is not possible: ${asked.because}.`,
+    typed.other('status'),
+  );
 }

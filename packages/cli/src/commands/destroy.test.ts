@@ -64,7 +64,7 @@ test('nothing ends while others have something in the VPC, and each thing is nam
 test('what is the cluster’s own is in nobody’s way', async () => {
   const { session, said } = onAws(holding([own, { NetworkInterfaceId: 'eni-5', TagSet: Tags }]));
   expect(await destroy(session, refused)).toBe(1);
-  expect(said.at(-1)).toBe('nothing was changed');
+  expect(said.at(-1)).toBe('reason: declined');
 });
 
 // Safety rule: IAM deletes no role that has a policy, so Terraform would fail when the machines are gone.

@@ -37,6 +37,7 @@ import {
   splitForDestroy,
 } from './cluster-resources.js';
 import { removeEnvironment } from './remove-environment.js';
+import { sayReasons } from '../program/reason.js';
 
 /** What may go, and who was asked. */
 export interface DestroyRequest {
@@ -65,6 +66,7 @@ export async function destroy(session: ClusterSession, request: DestroyRequest):
   await refuseForeignResources(session, remains.things);
   if (!(await request.confirm(`Destroy ${environment}?`))) {
     session.say('nothing was changed');
+    sayReasons(session, 'declined');
     return 1;
   }
   await session.interrupts.until('before the next resource is removed', () =>
@@ -85,7 +87,8 @@ async function refuseForeignResources(session: ClusterSession, things: readonly 
   for (const { id } of things.filter(({ kind }) => kind === 'vpc')) {
     const others = await foreignResourcesInVpc(session.clients.ec2Reads, id, owner);
     if (others.length === 0) continue;
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'vpc-in-use',
       4,
       `${id} holds what does not belong to this cluster: ${others.join(', ')}. AWS deletes no VPC that is in use: remove it first. Nothing was changed.`,
       session.typed.again,
@@ -96,7 +99,8 @@ async function refuseForeignResources(session: ClusterSession, things: readonly 
   const groups = things.filter(({ kind }) => kind === 'security-group').map(({ id }) => id);
   const users = await foreignUsersOfGroups(session.clients.ec2Reads, groups, owner);
   if (users.length === 0) return;
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'security-group-in-use',
     4,
     `${users.join(', ')} uses a security group of this cluster (${groups.join(', ')}). AWS deletes no group that is in use: take it off first. Nothing was changed.`,
     session.typed.again,

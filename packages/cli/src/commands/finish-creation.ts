@@ -17,7 +17,7 @@ export async function finishCreation(
   await withdraw(session);
   await using opened = await openObservedCluster(session, description);
   const refusal = await demandLogin(session, description, opened);
-  if (refusal !== null) throw new CommandFailed(3, refusal, session.typed.other('status'));
+  if (refusal !== null) throw CommandFailed.of('access-refused', 3, refusal, session.typed.other('status'));
   // Made before the first machine: on volumes that were kept, members may have another one.
   await restoreSharedSecret(session, description);
   // Before a value is written: a look opens the SSH sessions of all members side by side.
@@ -29,7 +29,8 @@ export async function finishCreation(
   await writeUntilTaken(members, values, patience);
   const unread = await readUntilThere(members, values, patience);
   if (unread.length > 0) {
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'value-not-readable',
       3,
       `A written value cannot be read back: ${unread.join(', ')}.`,
       session.typed.other('status'),

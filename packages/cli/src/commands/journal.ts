@@ -28,7 +28,12 @@ export async function journal(
   const runs = await listRuns(records.s3, { bucket, prefix: `${prefix}journal/` });
   if (run === undefined || !runs.includes(run)) {
     const known = runs.length === 0 ? 'no run was made yet' : `there are ${runs.join(', ')}`;
-    throw new CommandFailed(1, `There is no run ${run ?? 'to show'}: ${known}.`, typed.other('status'));
+    throw CommandFailed.of(
+      'no-run',
+      1,
+      `There is no run ${run ?? 'to show'}: ${known}.`,
+      typed.other('status'),
+    );
   }
   const asText = json === true ? spelledOut : terminalLine;
   const print = (line: string): void => void process.stdout.write(`${asText(line)}\n`);

@@ -106,7 +106,12 @@ export async function outputs(
   const description = (await currentStackState(session))?.description ?? null;
   if (description === null) {
     const { environment } = clusterId(session);
-    throw new CommandFailed(1, `There is no cluster in ${environment}.`, session.typed.other('create'));
+    throw CommandFailed.of(
+      'no-cluster',
+      1,
+      `There is no cluster in ${environment}.`,
+      session.typed.other('create'),
+    );
   }
   const found = await readOutputs(session, description);
   for (const line of outputLines(found)) session.say(line);

@@ -29,7 +29,11 @@ export async function policy(
 ): Promise<ExitCode> {
   const { config, release } = parts;
   if (given !== undefined && !/^\d{12}$/.test(given))
-    throw new CommandFailed(1, `--account: ${given} is not an account of AWS: it must be twelve digits.`);
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      `--account: ${given} is not an account of AWS: it must be twelve digits.`,
+    );
   const account = given ?? (await accountOf(parts));
   const { region, environment, keyPair, stateBucket = defaultStateBucket(account, region) } = config;
   const inside = networkScope(config, null, await vpcOf(parts));

@@ -18,6 +18,7 @@ import { type Finding, findingLine } from '../preflight/finding.js';
 import { type Need, needBeside, needHere } from '../preflight/need.js';
 import { accountFindings, asked } from '../preflight/account-findings.js';
 import type { ExitCode } from '../program/command-failed.js';
+import { sayReasons } from '../program/reason.js';
 
 /**
  * Reads an account and says, a line each, what a cluster of this release would miss there. Changes nothing. 4 when something would
@@ -32,7 +33,9 @@ export async function preflight(
     const findings = await findingsOf(parts, clients);
     for (const finding of findings) parts.say(findingLine(finding));
     answer(findings);
-    return findings.some(({ state }) => state === 'refused') ? 4 : 0;
+    if (!findings.some(({ state }) => state === 'refused')) return 0;
+    sayReasons(parts, 'account-not-ready');
+    return 4;
   } finally {
     closeClients(clients);
   }

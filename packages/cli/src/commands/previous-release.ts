@@ -48,7 +48,8 @@ async function fromFolder(
   const manifest = await readFile(join(home, 'package.json'), 'utf8').catch(() => null);
   if (manifest === null) {
     const next = packageCommand(name, process.env);
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'previous-release-unavailable',
       1,
       `${name}, which made the clusters before, is not in ${folder}.`,
       `${next} --help`,
@@ -84,7 +85,12 @@ async function fromRegistry(
     await rm(folder, { recursive: true, force: true });
     const said = installed.stderr.split('\n').find((line) => /^npm error (?!code)\S/.test(line));
     const because = said ?? installed.shortMessage;
-    throw new CommandFailed(1, `${what} cannot be installed: ${because}`, 'npm config get registry');
+    throw CommandFailed.of(
+      'previous-release-unavailable',
+      1,
+      `${what} cannot be installed: ${because}`,
+      'npm config get registry',
+    );
   }
   const home = join(folder, 'node_modules', packageName);
   const { bin } = packageSchema.parse(JSON.parse(await readFile(join(home, 'package.json'), 'utf8')));

@@ -65,7 +65,7 @@ function renewalFor(
   // Safety rule: its next stage would be taken for the end, with nodes that trust too little for what follows.
   if (current === undefined && !isSettled(note)) {
     const because = `A renewal is not finished that ${release.name} does not know: go on with the release that began it.`;
-    throw new CommandFailed(4, because);
+    throw CommandFailed.of('unknown-renewal', 4, because);
   }
   const { authority, renewal, rpcTls } = service;
   const undone = current === reread ? renewal : (current ?? renewal);
@@ -77,18 +77,19 @@ function renewalFor(
     undo: undone,
     'applications-ready': renewal,
   }[what];
-  if (wanted === undefined) throw new CommandFailed(1, `${service.name} of ${release.name} ${lacks(what)}.`);
+  if (wanted === undefined)
+    throw CommandFailed.of('not-supported', 1, `${service.name} of ${release.name} ${lacks(what)}.`);
   if (current === undefined && what === 'applications-ready') {
     const because = `No renewal of ${config.environment} waits for applications.`;
-    throw new CommandFailed(1, because, typed.other('status'));
+    throw CommandFailed.of('no-renewal', 1, because, typed.other('status'));
   }
   if (current === undefined && what === 'undo') {
     const because = `No renewal is under way in ${config.environment}: there is nothing to undo.`;
-    throw new CommandFailed(1, because, typed.other('status'));
+    throw CommandFailed.of('no-renewal', 1, because, typed.other('status'));
   }
   if (current === undefined || current === wanted) return wanted;
   const next = typed.other('renew-certificates', optionOf(service, current));
-  throw new CommandFailed(4, 'Another renewal is not finished.', next);
+  throw CommandFailed.of('renewal-under-way', 4, 'Another renewal is not finished.', next);
 }
 
 function lacks(what: Renewing): string {

@@ -15,12 +15,21 @@ export async function renewPasswords(from: ClusterSession): Promise<ExitCode> {
   const { environment, cluster } = clusterId(from);
   const renew = service.access?.renewPasswords;
   if (renew === undefined)
-    throw new CommandFailed(1, `${service.name} of ${name} has no passwords that this command renews.`);
+    throw CommandFailed.of(
+      'not-supported',
+      1,
+      `${service.name} of ${name} has no passwords that this command renews.`,
+    );
   const users = await from.interrupts.until('when the new passwords are stored', () =>
     withClusterLease(from, async ({ session }) => {
       const description = (await currentStackState(session))?.description ?? null;
       if (description === null)
-        throw new CommandFailed(1, `There is no cluster in ${environment}.`, session.typed.other('create'));
+        throw CommandFailed.of(
+          'no-cluster',
+          1,
+          `There is no cluster in ${environment}.`,
+          session.typed.other('create'),
+        );
       await using opened = await openObservedCluster(session, description);
       const answer = await renew(accessPlace(session, description, opened.reach));
       if (answer.kind === 'refused') throw accessFailure(session, answer);

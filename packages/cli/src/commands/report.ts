@@ -42,9 +42,9 @@ export async function compareReports(
 
 async function readReport(path: string): Promise<RunReport> {
   const text = await reportText(path).catch((error: unknown) => {
-    throw new CommandFailed(1, `${path} cannot be read: ${errorMessage(error)}.`);
+    throw CommandFailed.of('invalid-input', 1, `${path} cannot be read: ${errorMessage(error)}.`);
   });
   const parsed = parseReport(text);
   if (parsed.kind === 'report') return parsed.report;
-  throw new CommandFailed(1, `${path} is not a report: ${parsed.because}`);
+  throw CommandFailed.of('invalid-input', 1, `${path} is not a report: ${parsed.because}`);
 }

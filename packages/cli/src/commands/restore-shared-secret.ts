@@ -58,7 +58,8 @@ async function findWrong(
 }
 
 function secretUnavailable({ name, byHand }: SharedSecret, path: string, because: string): CommandFailed {
-  return new CommandFailed(
+  return CommandFailed.of(
+    'secret-missing',
     4,
     `${path}/${name} is missing in SSM, and it cannot be read from the running machines that use it (${because}). Run "${byHand}" on one of these machines, write the result to the file ${name}, and store it again.`,
     `aws ssm put-parameter --type SecureString --name ${path}/${name} --value file://${name}`,

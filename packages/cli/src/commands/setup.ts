@@ -131,7 +131,12 @@ async function apply(
     const holder = lockHolderIn(error);
     if (holder === undefined) throw error;
     // A setup is noted nowhere, so nobody can prove that the one before is dead: that is for a person.
-    throw new CommandFailed(3, lockedSentence(holder, { folder, now: new Date() }), again(parts));
+    throw CommandFailed.of(
+      'state-locked',
+      3,
+      lockedSentence(holder, { folder, now: new Date() }),
+      again(parts),
+    );
   }
   // What is in the bucket now must not be found in a folder again.
   if (init === 'migrate') {

@@ -32,7 +32,7 @@ async function endInstance(
     ({ kind }) => kind === 'done' || kind === 'refused',
     { what: `the end of ${id}`, everyMs: 1_000, deadlineMs: settledMs, signal },
   );
-  if (outcome.kind !== 'done') throw new CommandFailed(3, outcome.because);
+  if (outcome.kind !== 'done') throw CommandFailed.of('termination-failed', 3, outcome.because);
   await removeResource(session.clients.ec2Reads, { kind: 'instance', id }, signal);
   session.say(`${node ?? 'no node'}: instance ${id} has ended`);
 }

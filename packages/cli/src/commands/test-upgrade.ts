@@ -17,6 +17,7 @@ import { inThrowaway, type ThrowawayOptions } from './test-create.js';
 import type { Throwaway } from './throwaway.js';
 import { type Patience, readUntilThere, writeUntilTaken } from './trial-value.js';
 import { upgrade } from './upgrade.js';
+import { sayReasons } from '../program/reason.js';
 
 /** Values put in before the upgrade and looked for after it, on every member. */
 const values: ReadonlyMap<string, string> = new Map(
@@ -30,22 +31,30 @@ const values: ReadonlyMap<string, string> = new Map(
 export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptions): Promise<ExitCode> {
   const { previous, name } = parts.release;
   if (previous === undefined)
-    throw new CommandFailed(1, `${name} is the first release: there is nothing before it.`);
+    throw CommandFailed.of('first-release', 1, `${name} is the first release: there is nothing before it.`);
   await refuseUnsupportedVersions(parts, previous);
   await using installed = await installRelease(previous, (line) => parts.say(`  ${previous.name}: ${line}`));
   parts.say(`installed ${installed.what}`);
   return await inThrowaway(parts, options, async (throwaway) => {
     const { session } = throwaway;
     const code = await createBy((command, env) => installed.run(command, env, parts.interrupts), throwaway);
-    if (parts.interrupts.wish() !== 'none') return 130;
+    if (parts.interrupts.wish() !== 'none') {
+      sayReasons(parts, 'interrupted');
+      return 130;
+    }
     if (code !== 0)
-      throw new CommandFailed(3, `${installed.what} did not create the cluster (exit code ${String(code)}).`);
+      throw CommandFailed.of(
+        'previous-release-failed',
+        3,
+        `${installed.what} did not create the cluster (exit code ${String(code)}).`,
+      );
     await withMembers(session, (members, patience) => writeUntilTaken(members, values, patience));
     session.say(`${String(values.size)} values written`);
     const upgraded = await upgrade(session);
     if (upgraded !== 0) return upgraded;
     const missing = await withMembers(session, (members, clock) => readUntilThere(members, values, clock));
-    if (missing.length > 0) throw new CommandFailed(3, `Lost in the upgrade: ${missing.join(', ')}.`);
+    if (missing.length > 0)
+      throw CommandFailed.of('values-lost', 3, `Lost in the upgrade: ${missing.join(', ')}.`);
     session.say(`${String(values.size)} values are there, on every member`);
     return 0;
   });
@@ -93,8 +102,9 @@ function refuseStep({
   const refusal = { ...ruling, kind: 'version-path', node, from, to } as const;
   const version = intermediateVersion({ release, typed }, [refusal], previous.name);
   if (version !== null)
-    throw new CommandFailed(4, [describeRefusal(refusal), version.sentence], version.next);
-  throw new CommandFailed(
+    throw CommandFailed.of(refusal.kind, 4, [describeRefusal(refusal), version.sentence], version.next);
+  throw CommandFailed.of(
+    refusal.kind,
     4,
     [
       describeRefusal(refusal),

@@ -85,7 +85,7 @@ export async function openThrowaway(
   const safePoint = `when everything of ${environment} is removed`;
   const throwaway: OpenThrowaway = {
     session,
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- Programs written for an earlier version read it.
+    // oxlint-disable-next-line typescript/no-deprecated -- Programs written for an earlier version read it.
     ground: session,
     login,
     keep: () => keep({ session, login }).finally(close),
@@ -147,7 +147,8 @@ async function leaveNothing(session: ClusterSession): Promise<void> {
     say(`no resources of ${environment} are left`);
     return;
   }
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'leftover-resources',
     3,
     `Leftover resources of ${environment}: ${left.join(', ')}.`,
     session.typed.other('sweep'),

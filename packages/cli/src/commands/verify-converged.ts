@@ -35,7 +35,8 @@ export async function verifyConverged(session: ClusterSession): Promise<ExitCode
     ...changes.map(({ action, address }) => `terraform would ${action} ${address}`),
     ...(rest.kind === 'planned' ? rest.plan.moves.map(({ node, because }) => `${node}: ${because}`) : []),
   ];
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'not-converged',
     3,
     `The roll is done, but the cluster has not converged: ${left.join('; ')}.`,
     session.typed.other('plan'),

@@ -79,5 +79,10 @@ async function writeStage(
 /** Whoever went on since this command looked has written a stage that not every node has read. */
 function refuseOvertaken({ typed }: ClusterSession, seen: SecretsNote, now: SecretsNote): void {
   if (JSON.stringify(seen) === JSON.stringify(now)) return;
-  throw new CommandFailed(3, 'Another command went on with this renewal meanwhile.', typed.other('status'));
+  throw CommandFailed.of(
+    'renewal-overtaken',
+    3,
+    'Another command went on with this renewal meanwhile.',
+    typed.other('status'),
+  );
 }

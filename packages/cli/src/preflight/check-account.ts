@@ -20,7 +20,8 @@ export async function checkAccount(session: ClusterSession, has: ClusterDescript
   const refused = against.filter(({ state }) => state === 'refused');
   for (const finding of against) if (finding.state === 'warning') session.say(findingLine(finding));
   if (refused.length > 0)
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'account-not-ready',
       4,
       refused.map((one) => findingLine(one)),
     );

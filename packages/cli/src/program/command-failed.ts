@@ -1,3 +1,5 @@
+import type { Reason } from './reason.js';
+
 /** 0 done, 1 usage or bug, 2 changes pending, 3 operator needed, 4 refused as unsafe, 130 interrupted. */
 export type ExitCode = 0 | 1 | 2 | 3 | 4 | 130;
 
@@ -8,12 +10,30 @@ export class CommandFailed extends Error {
   readonly next: string | undefined;
   /** The sentences, each for a line of its own. What is quoted in them may have line breaks. */
   readonly sentences: readonly string[];
+  /** Stable codes for scripts and tests. Empty only if another program constructed the error without them. */
+  readonly reasons: readonly Reason[];
 
-  constructor(exitCode: ExitCode, sentence: string | readonly string[], next?: string) {
+  /** A failure with its reason codes. Moult's own code uses this instead of the constructor, so that no code is omitted. */
+  static of(
+    reason: Reason | readonly Reason[],
+    exitCode: ExitCode,
+    sentence: string | readonly string[],
+    next?: string,
+  ): CommandFailed {
+    return new CommandFailed(exitCode, sentence, next, typeof reason === 'string' ? [reason] : reason);
+  }
+
+  constructor(
+    exitCode: ExitCode,
+    sentence: string | readonly string[],
+    next?: string,
+    reasons: readonly Reason[] = [],
+  ) {
     const sentences = typeof sentence === 'string' ? [sentence] : sentence;
     super(sentences.join('\n'));
     this.sentences = sentences;
     this.exitCode = exitCode;
     this.next = next;
+    this.reasons = reasons;
   }
 }

@@ -35,7 +35,12 @@ export function confirmer(
   return async (question) => {
     if (yes) return true;
     if (!terminal.answers) {
-      throw new CommandFailed(1, `${question} There is no terminal to answer on: add --yes.`, next);
+      throw CommandFailed.of(
+        'confirmation-required',
+        1,
+        `${question} There is no terminal to answer on: add --yes.`,
+        next,
+      );
     }
     return /^y(es)?$/i.test((await lineFrom(terminal, `${question} [y/N] `)).trim());
   };

@@ -1,5 +1,6 @@
-import { clockText, type Halt, type RunEnd } from '@moult/rolling-upgrade';
+import { clockText, type Halt, haltCause, type RunEnd } from '@moult/rolling-upgrade';
 import { reasonPlaceholder, type CommandHints } from './command-hints.js';
+import { type Reason, reasonLines } from '../program/reason.js';
 
 /** How the process ends: what is printed last, and its exit code. */
 export interface RunEnding {
@@ -29,6 +30,22 @@ export function isDone(end: RunEnd): boolean {
  * an abort has left out. Pure.
  */
 export function describeRunEnd(end: RunEnd, typed: CommandHints, wayOut: string): RunEnding {
+  const { lines, exitCode } = describeInWords(end, typed, wayOut);
+  const next = lines.findIndex((line) => line.startsWith('next: '));
+  const at = next === -1 ? lines.length : next;
+  return { lines: [...lines.slice(0, at), ...reasonLines(...reasonsOf(end)), ...lines.slice(at)], exitCode };
+}
+
+function reasonsOf(end: RunEnd): readonly Reason[] {
+  if (end.kind === 'halted') return [end.kind, haltCause(end.halt)];
+  if (end.kind === 'interrupted')
+    return [end.kind, end.at === 'safe-point' ? 'stopped-at-safe-point' : 'stopped-at-once'];
+  if (end.kind !== 'finished') return [end.kind];
+  if (end.outcome === 'done') return [];
+  return end.left.length === 0 ? ['aborted'] : ['aborted', 'aborted-incomplete'];
+}
+
+function describeInWords(end: RunEnd, typed: CommandHints, wayOut: string): RunEnding {
   switch (end.kind) {
     case 'finished':
       return end.outcome === 'done'

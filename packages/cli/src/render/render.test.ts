@@ -107,6 +107,8 @@ describe('the end of a run', () => {
       '  safe: consul-2 is out; no other node is touched until it is back.',
       '  resume: once the cause is fixed',
       '  abort: to end the run here',
+      'reason: halted',
+      'reason: deadline-exceeded',
       'next: npx nx run infra-v2:resume -- --because "…"',
       'also: npx nx run infra-v2:abort -- --because "…"',
     ]);

@@ -13,7 +13,7 @@ export async function confirmWriteLoss(
   confirm: Confirm | undefined,
 ): Promise<void> {
   if (conversion?.way !== 'back' || (await confirm?.(`${loss} Go back?`)) === true) return;
-  throw new CommandFailed(1, 'This was not confirmed: no node was changed.');
+  throw CommandFailed.of('declined', 1, 'This was not confirmed: no node was changed.');
 }
 
 /** Puts each question once, however often it comes up. */

@@ -105,7 +105,12 @@ export function onceBegun(journal: Journal, begin: () => Promise<'begun' | 'take
     read: (from) => journal.read(from),
     append: async (entry) => {
       if (entry.seq === 0 && !hasBegun && (await begin()) === 'taken') {
-        throw new CommandFailed(3, 'Another run has begun on this cluster since this one was planned.', next);
+        throw CommandFailed.of(
+          'other-plan',
+          3,
+          'Another run has begun on this cluster since this one was planned.',
+          next,
+        );
       }
       hasBegun = true;
       return journal.append(entry);

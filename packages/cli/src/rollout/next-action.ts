@@ -4,6 +4,7 @@ import type { ExitCode } from '../program/command-failed.js';
 import { reasonPlaceholder, type CommandHints } from '../render/command-hints.js';
 import { recoveryCommand } from './recovery-command.js';
 import { type OngoingRun, isOngoing, type Run, type Situation } from './situation.js';
+import type { Reason } from '../program/reason.js';
 
 /** The run in the journal, to its end. */
 type Resume = { readonly kind: 'resume'; readonly run: Run };
@@ -41,6 +42,7 @@ export type ActionCommand = keyof Actions;
 /** Why not, and the one command that helps. */
 export interface RefusedAction {
   readonly kind: 'refused';
+  readonly reason: Reason;
   readonly exitCode: ExitCode;
   readonly because: string;
   readonly next?: string;
@@ -102,12 +104,16 @@ function create(situation: Known, who: CommandContext): Actions['create'] | Refu
   const others = situation.releases.filter((one) => one !== who.release);
   if (others.length === 0) return { kind: 'make', has: situation.description, intent: 'heal' };
   const because = `${who.environment} exists and was made by ${others.join(' and ')}.`;
-  return refused(because, who.typed.other('upgrade'));
+  return refused('other-release', because, who.typed.other('upgrade'));
 }
 
 function upgrade(situation: Known, who: CommandContext): Actions['upgrade'] | RefusedAction {
   if (isBare(situation)) {
-    return refused(`There is no cluster in ${who.environment} to upgrade.`, who.typed.other('create'));
+    return refused(
+      'no-cluster',
+      `There is no cluster in ${who.environment} to upgrade.`,
+      who.typed.other('create'),
+    );
   }
   if (!isOngoing(situation)) return { kind: 'roll', description: situation.description };
   const { intent, release } = situation.record;
@@ -126,16 +132,29 @@ function renewCertificates(
   if (releases.every((one) => one === who.release)) return { kind: 'roll', description };
   const [only = '', ...more] = releases;
   const next = more.length === 0 ? who.typed.by(only, 'renew-certificates') : who.typed.other('upgrade');
-  return refused(`The machines of ${who.environment} are of ${releases.join(' and ')}.`, next);
+  return refused(
+    'other-release',
+    `The machines of ${who.environment} are of ${releases.join(' and ')}.`,
+    next,
+  );
 }
 
 function rollback(situation: Known, who: CommandContext): Actions['rollback'] | RefusedAction {
   const { previous, release, environment, typed } = who;
   if (previous === undefined) {
-    return refused(`${release} is the first release: there is nothing before it.`, undefined, 1);
+    return refused(
+      'first-release',
+      `${release} is the first release: there is nothing before it.`,
+      undefined,
+      1,
+    );
   }
   if (isBare(situation)) {
-    return refused(`There is no cluster in ${environment} to roll back.`, typed.by(previous, 'create'));
+    return refused(
+      'no-cluster',
+      `There is no cluster in ${environment} to roll back.`,
+      typed.by(previous, 'create'),
+    );
   }
   if (isOngoing(situation)) return rollbackDuring(situation, who);
   // What was never finished has no release to go back to.
@@ -152,7 +171,11 @@ function rollbackDuring(situation: OngoingRun, who: CommandContext): Actions['ro
   if (!isOurs) return underWay(record, who);
   // A runner may be at work: it is asked to stop where no node is out, and not overtaken.
   if (kind === 'under-way') {
-    return refused(`${describeRun(record)} is under way.`, who.typed.other('pause', reasonPlaceholder));
+    return refused(
+      'under-way',
+      `${describeRun(record)} is under way.`,
+      who.typed.other('pause', reasonPlaceholder),
+    );
   }
   return { kind: 'abort-and-roll', run: situation, wish: kind === 'aborting' ? 'recorded' : 'to-record' };
 }
@@ -162,7 +185,7 @@ function pause(situation: Known, who: CommandContext): Actions['pause'] | Refuse
   const { kind } = situation;
   if (kind === 'under-way' || kind === 'paused') return { kind: 'record', run: situation };
   const because = `The run is ${kind === 'aborting' ? 'being aborted' : 'halted'}: there is nothing to pause.`;
-  return refused(because, who.typed.other('status'), 1);
+  return refused('request-rejected', because, who.typed.other('status'), 1);
 }
 
 function wish(
@@ -175,6 +198,7 @@ function wish(
   // The run goes to a release that this command does not hold.
   if (record.release !== who.release && record.release !== who.previous) {
     return refused(
+      'under-way',
       `${describeRun(record)} is under way.`,
       who.typed.by(record.release, kind, reasonPlaceholder),
     );
@@ -200,11 +224,11 @@ function isMaking({ intent }: RunRecord): boolean {
 
 function noRun(kind: string, { environment, typed }: CommandContext): RefusedAction {
   const because = `No run is under way in ${environment}: there is nothing to ${kind}.`;
-  return refused(because, typed.other('status'), 1);
+  return refused('no-run', because, typed.other('status'), 1);
 }
 
 function underWay(record: RunRecord, who: CommandContext): RefusedAction {
-  return refused(`${describeRun(record)} is under way.`, wayOn(record, who));
+  return refused('under-way', `${describeRun(record)} is under way.`, wayOn(record, who));
 }
 
 /** What an aborted run has left out is brought back first. */
@@ -213,7 +237,7 @@ function leftOut(
   who: CommandContext,
 ): RefusedAction {
   const because = `${describeRun(record)} was aborted with ${left.join(', ')} still out.`;
-  return refused(because, recoveryCommand(record, who));
+  return refused('aborted-incomplete', because, recoveryCommand(record, who));
 }
 
 function describeRun({ intent, release, since }: RunRecord): string {
@@ -235,16 +259,18 @@ function lost(
 ): RefusedAction {
   if (instances.length > 0) {
     return refused(
+      'stack-lost',
       `${instances.join(', ')} of ${environment} run, and Terraform's state does not know their stack: bring back an earlier version of ${state}.`,
     );
   }
   const described = record === null ? 'A run' : describeRun(record);
   return refused(
+    'stack-lost',
     `${described} has not finished, and its stack was destroyed or its state is missing.`,
     typed.other('destroy'),
   );
 }
 
-function refused(because: string, next?: string, exitCode: ExitCode = 4): RefusedAction {
-  return { kind: 'refused', exitCode, because, ...(next === undefined ? {} : { next }) };
+function refused(reason: Reason, because: string, next?: string, exitCode: ExitCode = 4): RefusedAction {
+  return { kind: 'refused', reason, exitCode, because, ...(next === undefined ? {} : { next }) };
 }

@@ -45,6 +45,7 @@ export async function decideAction<Kind extends ActionCommand>(
     state: `s3://${bucket}/${key}`,
     typed,
   });
-  if (action.kind === 'refused') throw new CommandFailed(action.exitCode, action.because, action.next);
+  if (action.kind === 'refused')
+    throw CommandFailed.of(action.reason, action.exitCode, action.because, action.next);
   return { ...around, action };
 }

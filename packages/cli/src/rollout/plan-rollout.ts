@@ -127,9 +127,10 @@ function refused(
 ): CommandFailed {
   const { refusals } = seen.planned;
   const reasons = refusals.map(describeRefusal).join(' ');
+  const kinds = refusals.map(({ kind }) => kind);
   const version = intermediateVersion(session, refusals, has);
   if (version !== null && intent === 'upgrade' && !isAnyoneOut(seen.observation))
-    return new CommandFailed(4, [reasons, version.sentence], version.next);
+    return CommandFailed.of(kinds, 4, [reasons, version.sentence], version.next);
   const { record } = seen.run.pointer;
   const { phase } = seen.run.progress;
   const isLeftOut = record !== null && phase.kind === 'finished' && phase.left.length > 0;
@@ -137,7 +138,7 @@ function refused(
     isLeftOut && intent === 'upgrade'
       ? recoveryCommand(record, { release: session.release.name, typed: session.typed })
       : nextAfter(session, intent, seen);
-  return new CommandFailed(4, reasons, next);
+  return CommandFailed.of(kinds, 4, reasons, next);
 }
 
 function withCautions(seen: Observation, more: readonly string[]): Observation {

@@ -13,5 +13,10 @@ export function refuseHiddenRoll(
   next: string,
 ): void {
   if (refusals.length === 0 || !changes.some(({ type }) => type === 'aws_launch_template')) return;
-  throw new CommandFailed(4, refusals.map(describeRefusal), next);
+  throw CommandFailed.of(
+    refusals.map(({ kind }) => kind),
+    4,
+    refusals.map(describeRefusal),
+    next,
+  );
 }

@@ -18,5 +18,5 @@ export async function refuseUnreachable(
     ec2Reads,
     moves.flatMap(({ from }) => from ?? []),
   );
-  if (lost.length > 0) throw new CommandFailed(4, lost.map(describeLostAddress));
+  if (lost.length > 0) throw CommandFailed.of('no-public-address', 4, lost.map(describeLostAddress));
 }

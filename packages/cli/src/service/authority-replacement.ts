@@ -26,7 +26,8 @@ export function replaceAuthority(afterDeletionMs: number = deletedMs): SecretsRe
     check: async (secrets, step, place) => {
       const [first, ...more] = await outdated(await operatorsOf(secrets, place), step);
       if (first === undefined) return;
-      throw new CommandFailed(
+      throw CommandFailed.of(
+        'applications-not-ready',
         4,
         [
           `These applications have files of the other authority, and would lose the cluster in the next round: ${[first, ...more].join(', ')}.`,

@@ -67,7 +67,8 @@ async function refuseUnfinished(secrets: ClusterSecrets, { nodes }: ClusterDescr
     .secretsOf(nodes.map(({ name }) => name))
     .filter((one) => !present.includes(one));
   if (missing.length === 0) return;
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'secrets-access-denied',
     1,
     `You may not write below ${secrets.path}-access, where the authority for ${missing.join(', ')} is kept.`,
   );

@@ -66,7 +66,8 @@ export async function writeGossipStage(
 async function refuseAbsent(gossip: Gossip): Promise<void> {
   const away = (await gossip.members()).filter(({ status }) => status === 'failed').map(({ name }) => name);
   if (away.length === 0) return;
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'agent-unreachable',
     4,
     `${away.join(', ')} would not hear of the new gossip key: start the agent again, or, if its machine is gone, type on a server: consul force-leave ${away[0] ?? ''}`,
   );

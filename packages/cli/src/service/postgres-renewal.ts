@@ -34,7 +34,8 @@ function whyNot(step: RenewalStep, place: RenewalPlace): CommandFailed | null {
   const { environment, cluster } = description;
   const file = `/moult/${environment}/${parameterFolders(cluster).outputs}/authority`;
   if (step.from === 'both-trusted' && step.to === 'new-certificates' && applications !== 'ready')
-    return new CommandFailed(
+    return CommandFailed.of(
+      'applications-not-ready',
       4,
       [
         'Applications that know only the old authority would lose the cluster in the next round.',
@@ -44,7 +45,8 @@ function whyNot(step: RenewalStep, place: RenewalPlace): CommandFailed | null {
     );
   // From the third round on `outputs` names the new authority alone.
   if (step.from === 'new-trusted' && step.to === 'new-certificates')
-    return new CommandFailed(
+    return CommandFailed.of(
+      'too-late-to-undo',
       4,
       'The last round has begun, and applications may know only the new authority: there is no way back to the old one.',
       typed?.other('renew-certificates'),

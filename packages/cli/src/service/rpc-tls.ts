@@ -73,12 +73,14 @@ async function refuseUnread(wanted: RpcTls, { reach }: RenewalPlace): Promise<vo
   if (unfit.length === 0) return;
   const silent = unfit.filter(({ does }) => does === 'not-told').map(({ node }) => node);
   if (silent.length > 0)
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'rpc-tls-unknown',
       4,
       `Consul on ${silent.join(', ')} does not say how it uses TLS for RPC, so the other servers may refuse it. This version of Moult does not know that version of Consul: use a newer one of Moult.`,
     );
   const others = unfit.map(({ node }) => node);
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'image-lacks-rpc-tls',
     4,
     `The image of ${others.join(', ')} does not know TLS for RPC: build the image of this release again, then type this command again.`,
   );
@@ -93,7 +95,8 @@ async function refuseAgents(
   const applications = await consulAccess.list(await operatorsOf(secrets, place));
   const [one, ...more] = consulAccess.agentsWithoutCertificate(members, applications, place.now);
   if (one === undefined) return;
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'agent-without-certificate',
     4,
     `Servers would refuse these agents, which have no certificate: ${[one, ...more].join(', ')}. Type access issue for their applications, and start each agent with the new files; or stop the agents.`,
   );

@@ -49,7 +49,8 @@ export async function operatorsOf(
 ): Promise<ClusterSecrets> {
   const own = await operators?.();
   if (own !== undefined) return own;
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'secrets-access-denied',
     1,
     `You may not read below ${secrets.path}-access, where tokens and the authority for certificates are kept.`,
   );

@@ -29,7 +29,8 @@ export async function checkAwsRoute(
   const isShared = account !== undefined && ways.tables.some(({ OwnerId = account }) => OwnerId !== account);
   const unreachable = isShared ? [] : apart.filter(({ through }) => through === undefined);
   if (has === null && unreachable.length > 0)
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'no-route-to-aws',
       4,
       `Machines in ${namesOf(unreachable)} could not reach AWS (${missing}), from where they read their secrets. Give the subnets a default route to a NAT gateway, or their VPC interface endpoints of ${missing} with private DNS.`,
     );

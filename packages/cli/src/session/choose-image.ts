@@ -25,7 +25,7 @@ export async function chooseImage(
 ): Promise<ChosenImage> {
   const found = await findImage(clients.ec2Reads, release.image, id ?? undefined);
   if (found.kind === 'none') {
-    throw new CommandFailed(4, found.because, typed.build?.(release.image));
+    throw CommandFailed.of('image-not-found', 4, found.because, typed.build?.(release.image));
   }
   const serviceVersion = found.versions[release.service.name];
   const convertsFrom = found.versions[`${release.service.name}-before`];
@@ -39,7 +39,8 @@ export async function chooseImage(
       ...(rootDevice === undefined ? {} : { rootDevice }),
     };
   }
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'service-version-required',
     4,
     `Image ${found.image.id} does not say which version of ${release.service.name} it holds: build it with @moult/image-builder.`,
   );

@@ -38,7 +38,8 @@ export async function choosePlacement(
   const network = await findNetwork(session, { has, kept: kept.places ?? null, nodes });
   if (network === undefined) return { cidr: await chooseBlock(session, has, kept.block), cautions: [] };
   if (kept.places === undefined && kept.block !== null) {
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'data-in-other-network',
       4,
       `The data of ${config.environment} has the addresses of its members in ${kept.block}, a VPC of its own: leave out ${sources.subnets.flag}, or remove the data.`,
       typed.other('destroy', '--delete-data'),
@@ -61,7 +62,7 @@ async function chooseBlock(
   const has = existing?.cidr ?? known ?? own[0]?.blocks[0];
   if (has !== undefined) {
     if (config.cidr === undefined || config.cidr === has) return has;
-    throw new CommandFailed(4, movedBlock(environment, has, config.cidr));
+    throw CommandFailed.of('data-in-other-network', 4, movedBlock(environment, has, config.cidr));
   }
   const used = vpcs.flatMap(({ id, blocks }) => blocks.map((block) => ({ id, block })));
   if (config.cidr === undefined) {
@@ -69,12 +70,13 @@ async function chooseBlock(
     const here = session.cloud.kind === 'local' ? await machineBlocks() : [];
     const free = freeBlock([...used.map(({ block }) => block), ...here], Math.floor(Math.random() * 256));
     if (free !== null) return free;
-    throw new CommandFailed(1, 'No /16 of 10.0.0.0/8 is free in this region: give --cidr.');
+    throw CommandFailed.of('no-free-cidr', 1, 'No /16 of 10.0.0.0/8 is free in this region: give --cidr.');
   }
   const { cidr } = config;
   const taken = used.find(({ block }) => overlap(block, cidr));
   if (taken === undefined) return cidr;
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'cidr-overlaps',
     4,
     `${cidr} overlaps ${taken.block} of ${taken.id}: give another --cidr, or none, and a free one is taken.`,
   );

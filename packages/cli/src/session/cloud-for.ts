@@ -19,12 +19,14 @@ export async function cloudFor(
   const [only] = clouds;
   if (only !== undefined && clouds.length === 1) return accessTo(only);
   if (clouds.length === 0)
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'no-local-cloud',
       1,
       `No local cloud runs in ${region}.`,
       `${packageCommand('local-cloud', environment)} up`,
     );
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'several-local-clouds',
     1,
     `${String(clouds.length)} local clouds run in ${region}: set AWS_ENDPOINT_URL and the keys of the one that is meant, as \`${packageCommand('local-cloud', environment)} up\` printed them.`,
   );

@@ -63,10 +63,12 @@ async function newNetwork(
     ({ name, zone }) => ({ name, subnet: subnetOf(zone) }),
   );
   const chosen = chooseAddresses({ nodes: planned, subnets: spaces, uses, kept, whose: clusterId(session) });
-  if (chosen.taken.length > 0) throw new CommandFailed(4, takenSentences(chosen.taken), typed.again);
+  if (chosen.taken.length > 0)
+    throw CommandFailed.of('address-taken', 4, takenSentences(chosen.taken), typed.again);
   const full = planned.filter(({ name }) => chosen.addresses[name] === undefined);
   if (full.length > 0)
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'subnet-full',
       4,
       full.map(({ subnet, name }) => `${subnet} has no free address for ${name}.`),
     );
@@ -106,7 +108,8 @@ function subnetsFor(
   // Without data a volume may go anywhere in its zone.
   if (kept.hold === 'nothing' && asked !== undefined) return asked;
   const where = known.flatMap((id) => id ?? []).join(', ');
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'data-in-other-network',
     4,
     `Volumes of this cluster exist, whose nodes live in ${where}: give ${sources.subnets.flag} with ${ids.length < 3 ? 'these and as many others as are missing' : 'these'}, or remove the volumes.`,
     typed.other('destroy', '--delete-data'),
@@ -123,10 +126,18 @@ async function subnetsHere(
   const { flag } = sources.subnets;
   const missing = ids.filter((id) => !found.some((one) => one.id === id));
   if (first === undefined || missing.length > 0)
-    throw new CommandFailed(4, `${flag}: ${missing.join(', ')} does not exist in this region.`);
+    throw CommandFailed.of(
+      'invalid-subnets',
+      4,
+      `${flag}: ${missing.join(', ')} does not exist in this region.`,
+    );
   const where = found.map(({ id, vpc, zone }) => `${id} in ${vpc}, ${zone}`).join('; ');
   const isApart = new Set(found.map(({ zone }) => zone)).size === 3;
   if (!isApart || found.some(({ vpc }) => vpc !== first.vpc))
-    throw new CommandFailed(4, `${flag}: must be in three zones of one VPC; they are ${where}.`);
+    throw CommandFailed.of(
+      'invalid-subnets',
+      4,
+      `${flag}: must be in three zones of one VPC; they are ${where}.`,
+    );
   return [first, ...others];
 }

@@ -56,13 +56,14 @@ export function zonesForType(
   available: readonly string[],
 ): readonly string[] {
   const because = seen.type === 'unknown' ? null : unfit(name, seen.type, architecture);
-  if (because !== null) throw new CommandFailed(1, `--instance-type: ${because}`);
+  if (because !== null) throw CommandFailed.of('instance-type-unavailable', 1, `--instance-type: ${because}`);
   const having = seen.zones;
   const has = (zone: string): boolean => having === 'unknown' || having.includes(zone);
   const where = having === 'unknown' ? available : having;
   const missing = (zones ?? []).filter((zone) => !has(zone));
   if (missing.length > 0) {
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'instance-type-unavailable',
       1,
       `${missing.join(' and ')} has no instance type ${name}, which is in ${where.join(', ')}: give other --zones or another --instance-type.`,
     );
@@ -70,7 +71,8 @@ export function zonesForType(
   if (zones !== null) return zones;
   const free = available.filter(has);
   if (free.length >= 3) return free.slice(0, 3);
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'instance-type-unavailable',
     1,
     `Instance type ${name} is in ${String(free.length)} available zones of this region (${free.join(', ')}); a cluster needs three: give another --instance-type.`,
   );

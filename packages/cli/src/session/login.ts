@@ -22,7 +22,8 @@ export async function loginFor(
   const file = await identityOf(config, environment);
   const pair = await findKeyPair(clients.ec2Reads, config.keyPair);
   if (pair === null) {
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'key-pair-not-found',
       1,
       `EC2 has no key pair ${config.keyPair} in this region.`,
       `aws ec2 import-key-pair --key-name ${shellWord(config.keyPair)} --public-key-material fileb://KEY.pub`,
@@ -85,7 +86,7 @@ interface Wanted {
 async function identityIn(path: string): Promise<KeyFile> {
   return readKeyFile(path).catch((error: unknown) => {
     const because = errorMessage(error);
-    throw new CommandFailed(1, `The identity file cannot be read: ${because}.`);
+    throw CommandFailed.of('ssh-key-unusable', 1, `The identity file cannot be read: ${because}.`);
   });
 }
 
@@ -97,7 +98,8 @@ async function given(
 ): Promise<SshAuth> {
   const { publicHalf } = key;
   if (wanted !== null && publicHalf !== null && publicHalf !== wanted) {
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'ssh-key-mismatch',
       1,
       `${path} ${doesNotHold(keyPair)}; name the right file with ${typedIn('identityFile')}.`,
     );
@@ -111,7 +113,7 @@ async function given(
   const sockets = [own ?? [], (await sshKeyPaths(home)).agents].flat();
   const held = publicHalf === null ? null : await agentWith(publicHalf, sockets);
   if (held?.kind === 'held') return { ...held.auth, file: path };
-  throw new CommandFailed(1, `${path}: ${key.because}.`, wayIn(path, key));
+  throw CommandFailed.of('ssh-key-unusable', 1, `${path}: ${key.because}.`, wayIn(path, key));
 }
 
 /** The key of the pair, in an agent or a file that SSH itself would use. */
@@ -124,8 +126,9 @@ async function searched({ keyPair, wanted, own }: Wanted, home: string): Promise
   if (held?.kind === 'held') return held.auth;
   const inFile = await keyIn(files, { keyPair, wanted });
   if (inFile !== null) return inFile;
-  if (held?.because !== undefined) throw new CommandFailed(1, `${held.because}.`);
-  throw new CommandFailed(
+  if (held?.because !== undefined) throw CommandFailed.of('ssh-key-unusable', 1, `${held.because}.`);
+  throw CommandFailed.of(
+    socket === undefined ? 'no-ssh-key' : 'ssh-key-mismatch',
     1,
     socket === undefined
       ? 'There is no key to log in with: no SSH agent runs (SSH_AUTH_SOCK); start one and ssh-add the key, or give --identity-file.'
@@ -144,7 +147,7 @@ async function keyIn(
     if (wanted === null && key.kind !== 'private') continue;
     if (key.kind === 'private') return { kind: 'key', privateKey: key.privateKey, file: path };
     const where = `The key of key pair ${keyPair} is in ${path}`;
-    throw new CommandFailed(1, `${where}: ${key.because}.`, wayIn(path, key));
+    throw CommandFailed.of('ssh-key-unusable', 1, `${where}: ${key.because}.`, wayIn(path, key));
   }
   return null;
 }

@@ -54,7 +54,7 @@ export interface SessionOptions {
 export async function openSession(parts: SessionOptions): Promise<ClusterSession & AsyncDisposable> {
   const { config, cloud } = parts;
   const [problem] = settingsProblems(config.settings ?? {});
-  if (problem !== undefined) throw new CommandFailed(1, `settings: ${problem}.`);
+  if (problem !== undefined) throw CommandFailed.of('invalid-input', 1, `settings: ${problem}.`);
   const clients = newClients(cloud.client);
   if (cloud.notice !== undefined) parts.say(cloud.notice);
   const { account } = await callerIdentity(clients.sts).catch((error: unknown) => {
@@ -109,9 +109,10 @@ export function credentialsFailed(error: unknown, cloud: CloudAccess): CommandFa
   if (!isAboutCredentials(error)) {
     const advice = certificateAdvice(error);
     const next = advice === null ? '' : `; ${advice}`;
-    return new CommandFailed(1, `${where} cannot be reached: ${because}${next}.`);
+    return CommandFailed.of('endpoint-unreachable', 1, `${where} cannot be reached: ${because}${next}.`);
   }
-  return new CommandFailed(
+  return CommandFailed.of(
+    'authentication-failed',
     1,
     `Authentication with ${where} failed: ${because}; check the AWS credentials.`,
     'aws sts get-caller-identity',

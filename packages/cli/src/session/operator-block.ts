@@ -20,7 +20,8 @@ export async function operatorBlock(
     return '';
   });
   if (ipaddr.IPv4.isValidFourPartDecimal(answer.trim())) return `${answer.trim()}/32`;
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'operator-address-unknown',
     1,
     `${because}. Give --operator-cidr ADDRESS/32: the address from which your SSH reaches AWS, or that of your bastion.`,
   );

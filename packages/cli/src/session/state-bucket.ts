@@ -27,7 +27,8 @@ export async function requireBucket(
   }
   if (await isThere(s3, name)) return;
   const named = from === 'given' ? ` --state-bucket ${shellWord(name)}` : '';
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'no-state-bucket',
     1,
     `There is no bucket ${name}: this account is not set up in ${region}.`,
     `${packageCommand('infra-setup', process.env)} create --region ${region}${named}`,

@@ -5,7 +5,8 @@ import { CommandFailed } from '../program/command-failed.js';
 /** An error that knows nothing of the command line, with the command that goes on after it. Pure. */
 export function withNext(error: unknown, typed: CommandHints): unknown {
   if (error instanceof TerraformFailed) {
-    return new CommandFailed(
+    return CommandFailed.of(
+      'terraform-failed',
       1,
       [`terraform: ${error.message}`, error.advice, `log:  ${error.log}`],
       typed.again,
@@ -13,7 +14,7 @@ export function withNext(error: unknown, typed: CommandHints): unknown {
   }
   if (error instanceof Error && error.name === 'AbortError') {
     const sentence = `${error.message}; to resume, run the same command again.`;
-    return new CommandFailed(130, sentence, typed.again);
+    return CommandFailed.of('interrupted', 130, sentence, typed.again);
   }
   return error;
 }

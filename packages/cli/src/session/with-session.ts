@@ -81,7 +81,7 @@ export async function configOf({
   const file = await loadConfigFile(process.cwd());
   const merged = mergeConfig({ flags: { ...configFlags(options), ...fixed }, environment, file });
   if (merged.kind === 'config') return merged.config;
-  throw new CommandFailed(1, merged.problems);
+  throw CommandFailed.of('invalid-input', 1, merged.problems);
 }
 
 /** Credentials that last as long as a roll, or that are said to end before. */

@@ -49,7 +49,7 @@ export async function chooseSpec(
     seenFrom: await seenFrom(session, existing),
     expires: lifetime.kind === 'throwaway' ? lifetime.expires : null,
   });
-  if (refusals.length > 0) throw new CommandFailed(4, refusals);
+  if (refusals.length > 0) throw CommandFailed.of('setting-refused', 4, refusals);
   const image = await chooseImage(session, settled.imageId);
   const { instanceType, keyPair, nodes, dataVolumeGiB, strategy, operator } = settled;
   const { cautions, ...place } = await choosePlacement(session, { has: existing, kept, nodes });
@@ -100,7 +100,8 @@ async function newOperator(
   const place = placeOf(session);
   const isReached = place.kind === 'local' || place.via !== undefined || network?.publicAddresses !== 'no';
   if (isReached) return operatorBlock(place, cidr, session.seenAs);
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'operator-address-unknown',
     1,
     `Machines without public addresses are reached through a bastion or a VPN: name the bastion with ${sources.via.flag}, or give ${sources.operatorCidr.flag} with the address block that the VPC sees.`,
   );
@@ -156,7 +157,7 @@ function refuseMalformed(spec: ClusterSpec): void {
     const where = name in sources ? typedIn(name as keyof Config) : name;
     return `${[where, ...rest].join('.')}: ${message}.`;
   });
-  throw new CommandFailed(1, sentences);
+  throw CommandFailed.of('invalid-input', 1, sentences);
 }
 
 /** A type that is new to the cluster is looked at first; one that its machines have has shown that it fits. */

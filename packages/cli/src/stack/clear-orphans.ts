@@ -35,7 +35,8 @@ export async function findReclaimable(
   const things = listed.filter((one) => one.cluster === cluster);
   const verdict = judgeOrphans(things, state?.ids ?? new Set());
   if (verdict.kind === 'lost-state') {
-    throw new CommandFailed(
+    throw CommandFailed.of(
+      'stack-lost',
       4,
       `${verdict.instances.join(', ')} of ${environment} run, but Terraform's state does not know their network: the state was lost; bring back an earlier version of s3://${session.stateBucket}/terraform/${environment}/${cluster}.`,
     );

@@ -27,7 +27,7 @@ export async function ensureSecrets(from: ClusterSession, description: ClusterDe
     // A cluster that exists goes on without; a new one would be open to everybody who gets in.
     if (operators === undefined && access === 'tokens' && (await secrets.list()).length === 0) {
       const because = `You may not write below ${secrets.path}-access, where the keys and passwords of a new cluster are kept.`;
-      throw new CommandFailed(1, because, session.typed.other('policy'));
+      throw CommandFailed.of('secrets-access-denied', 1, because, session.typed.other('policy'));
     }
     await service.ensureSecrets(secrets, description, now);
   });
@@ -55,7 +55,8 @@ async function refuseForgotten(
   if (session.release.service.operatorSecrets.length === 0 || (await secrets.list()).length > 0) return;
   const machines = await clusterInstances(session.clients.ec2Reads, clusterId(session));
   if (machines.length === 0) return;
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'secret-missing',
     4,
     `All secrets below ${secrets.path} are gone, and machines run that use them. Each of them has its own in /run/etcd/secrets: store them again from there.`,
   );

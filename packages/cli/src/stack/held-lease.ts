@@ -48,7 +48,7 @@ export async function withLease<Value>(
   const answer = await lease.acquire(who.holder, leaseMs);
   if (answer.kind === 'taken') {
     if (await waitForStaleLease(answer, who.say, who.signal)) return withLease(lease, who, work);
-    throw new CommandFailed(3, takenLine(answer), who.again);
+    throw CommandFailed.of('busy', 3, takenLine(answer), who.again);
   }
   const holding = new Holding(lease, answer.held, who);
   const beating = holding.beat();
@@ -131,6 +131,8 @@ class Holding {
   #lose(by: string): void {
     const whom =
       by === 'nobody' ? 'the lease ended here, and another run may have taken over' : `${by} took over`;
-    this.#lost.abort(new CommandFailed(3, `${whom}; this command changes nothing more.`, this.#who.look));
+    this.#lost.abort(
+      CommandFailed.of('overtaken', 3, `${whom}; this command changes nothing more.`, this.#who.look),
+    );
   }
 }

@@ -14,5 +14,5 @@ export async function holdServiceAddresses(
 ): Promise<void> {
   if (description.network === undefined) return;
   const taken = await holdAddresses(clients.ec2Reads, description);
-  if (taken.length > 0) throw new CommandFailed(4, takenSentences(taken), typed.again);
+  if (taken.length > 0) throw CommandFailed.of('address-taken', 4, takenSentences(taken), typed.again);
 }

@@ -11,7 +11,8 @@ export function refuseForbidden(changes: readonly PlannedChange[], spec: Pick<Cl
   const forbidden = forbiddenChanges(changes, spec);
   if (forbidden.length === 0) return;
   const list = forbidden.map(({ change, because }) => `${change.action} ${change.address} (${because})`);
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'destructive-change',
     4,
     `Terraform would ${list.join('; ')}. Nothing was changed: take the change of configuration back that causes it.`,
   );

@@ -10,7 +10,8 @@ export async function refuseRunningTerraform(session: ClusterSession): Promise<v
   const owner = await readOwner(session.clients.s3, recordsLocation(session));
   const others = owner?.processes.filter(({ pid }) => pid !== process.pid) ?? [];
   if (owner === null || stateOfOwner({ processes: others }) !== 'alive') return;
-  throw new CommandFailed(
+  throw CommandFailed.of(
+    'terraform-running',
     3,
     `Terraform of ${owner.holder} still works on this cluster: wait until it has ended.`,
     session.typed.again,

@@ -140,7 +140,7 @@ export class Stack implements AsyncDisposable {
       return;
     }
     const sentence = lockedSentence(holder, { folder: this.#terraform.folder, now: now() });
-    throw new CommandFailed(3, sentence, typed.again);
+    throw CommandFailed.of('state-locked', 3, sentence, typed.again);
   }
 }
 

@@ -21,7 +21,7 @@ export async function runInside(
   try {
     return await new Promise((resolve, reject) => {
       child.once('error', (error) =>
-        reject(new CommandFailed(1, `${program} cannot be started: ${error.message}.`)),
+        reject(CommandFailed.of('program-not-started', 1, `${program} cannot be started: ${error.message}.`)),
       );
       child.once('exit', (code, signal) =>
         resolve(code ?? 128 + (signal === null ? 0 : constants.signals[signal])),

@@ -21,7 +21,7 @@ test('the first Ctrl-C undoes what was made, a second one leaves it to the next 
   expect(heardAt().signal.aborted).toBe(false);
   expect(heardAt(1000).said).toEqual(['interrupted']);
   expect(heardAt(1000).signal.aborted).toBe(true);
-  expect(heardAt(1000, 3000).said).toEqual(['interrupted', 'left as it is', 'exit']);
+  expect(heardAt(1000, 3000).said).toEqual(['interrupted', 'left as it is', 'reason', 'reason', 'exit']);
 });
 
 test('one Ctrl-C that is heard twice, as under npx, is one wish', () => {

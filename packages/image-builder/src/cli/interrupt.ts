@@ -20,6 +20,8 @@ export function interruptible(
   const wished = (): void => {
     if (controller.signal.aborted) {
       say('left as it is: the next build removes what this one made');
+      say('reason: interrupted');
+      say('reason: stopped-at-once');
       leave();
       return;
     }

@@ -23,6 +23,7 @@ export async function program(args: readonly string[], given: NodeJS.ProcessEnv)
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode;
     say(error instanceof BuildRefused ? error.message : `moult-image: ${unexpected(error)}`);
+    say(`reason: ${error instanceof BuildRefused ? error.kind : 'unexpected-error'}`);
     const advice = certificateAdvice(error);
     if (advice !== null) say(`next: ${advice}`);
     return signal.aborted ? 130 : 1;

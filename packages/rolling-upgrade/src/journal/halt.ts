@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { type StepName, stepNames, type Subject } from '../model/step-name.js';
 import { type Verdict, verdictSchema } from './verdict.js';
+import { gateNames } from '../model/gate-name.js';
 
 /** What an operator may do next, as data; a CLI renders it in its own syntax. */
 export interface NextCommand {
@@ -16,6 +17,17 @@ export interface Halt {
   readonly evidence: readonly Verdict[];
   readonly safe: readonly string[];
   readonly next: readonly NextCommand[];
+}
+
+/** Why a run halted, as a stable code. */
+export type HaltCause = 'check-failed' | 'call-refused' | 'deadline-exceeded' | 'attempts-exhausted';
+
+/** The cause of a halt. It is derived from the evidence, so it also works for journals of earlier versions. */
+export function haltCause({ evidence }: Halt): HaltCause {
+  if (evidence.some(({ kind }) => kind === 'reopen')) return 'attempts-exhausted';
+  const denial = evidence.find(({ kind }) => kind === 'no');
+  if (denial === undefined) return 'deadline-exceeded';
+  return gateNames.some((gate) => gate === denial.on) ? 'check-failed' : 'call-refused';
 }
 
 /** Reads a halt from a journal. */

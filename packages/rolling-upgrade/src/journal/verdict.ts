@@ -1,5 +1,7 @@
 import { z } from 'zod';
 import { type StepName, stepNames } from '../model/step-name.js';
+import type { GateName } from '../model/gate-name.js';
+import type { Effect } from './effect.js';
 
 /** Numbers and names a verdict rests on. */
 export type Evidence = Readonly<Record<string, string | number | readonly string[]>>;
@@ -35,22 +37,25 @@ export const verdictSchema: z.ZodType<Verdict> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('reopen'), ...common, from: z.enum(stepNames) }),
 ]);
 
+/** A gate, or the call or step that was refused. */
+type VerdictSource = GateName | Effect['kind'] | StepName;
+
 /** It is so. */
-export function holds(on: string, says: string, evidence: Evidence = {}): Verdict {
+export function holds(on: VerdictSource, says: string, evidence: Evidence = {}): Verdict {
   return { kind: 'holds', on, says, evidence };
 }
 
 /** It may become so; wait. */
-export function notYet(on: string, says: string, evidence: Evidence = {}): Verdict {
+export function notYet(on: VerdictSource, says: string, evidence: Evidence = {}): Verdict {
   return { kind: 'not-yet', on, says, evidence };
 }
 
 /** It will not become so by waiting. */
-export function no(on: string, says: string, evidence: Evidence = {}): Verdict {
+export function no(on: VerdictSource, says: string, evidence: Evidence = {}): Verdict {
   return { kind: 'no', on, says, evidence };
 }
 
 /** An earlier step has come undone and must be taken again. */
-export function reopen(on: string, from: StepName, says: string): Verdict & { kind: 'reopen' } {
+export function reopen(on: VerdictSource, from: StepName, says: string): Verdict & { kind: 'reopen' } {
   return { kind: 'reopen', on, says, evidence: {}, from };
 }

@@ -56,7 +56,7 @@ export async function memberAccess(
   }
   if ((tls.cert === undefined) !== (tls.key === undefined)) {
     const { cert, key } = tlsVariables[service];
-    throw new CommandFailed(1, `${cert} and ${key} go together: one of them is missing.`);
+    throw CommandFailed.of('invalid-input', 1, `${cert} and ${key} go together: one of them is missing.`);
   }
   if (service === 'consul') {
     const token = await secretOf(service, account);
@@ -89,7 +89,11 @@ async function secretOf(
     return withoutLineEnd(await readParameter(clients, name));
   } catch (error) {
     const because = errorMessage(error);
-    throw new CommandFailed(1, `${parameter}: the SSM parameter ${name} cannot be read: ${because}.`);
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      `${parameter}: the SSM parameter ${name} cannot be read: ${because}.`,
+    );
   }
 }
 
@@ -105,7 +109,11 @@ async function loginOf(account: Pick<Account, 'clients' | 'environment'>): Promi
   const colon = user.indexOf(':');
   const password = colon < 0 ? await secretOf('etcd', account) : user.slice(colon + 1);
   if (password === undefined)
-    throw new CommandFailed(1, 'ETCDCTL_USER names a user without a password: set ETCDCTL_PASSWORD too.');
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      'ETCDCTL_USER names a user without a password: set ETCDCTL_PASSWORD too.',
+    );
   return newLogin({ name: colon < 0 ? user : user.slice(0, colon), password });
 }
 
@@ -115,6 +123,6 @@ async function fileOf(name: string, environment: Environment): Promise<string | 
   try {
     return await readSaved(path, longest);
   } catch (error) {
-    throw new CommandFailed(1, `${name}: ${errorMessage(error)}.`);
+    throw CommandFailed.of('invalid-input', 1, `${name}: ${errorMessage(error)}.`);
   }
 }

@@ -123,7 +123,7 @@ export async function writeAdopted(s3: S3Client, bucket: string, cluster: Adopte
     await s3.send(new PutObjectCommand(write));
   } catch (error) {
     if (!(error instanceof Error && error.name === 'PreconditionFailed')) throw error;
-    throw new CommandFailed(4, `There is an adopted cluster ${cluster.name} already.`);
+    throw CommandFailed.of('already-adopted', 4, `There is an adopted cluster ${cluster.name} already.`);
   }
 }
 

@@ -8,6 +8,7 @@ import type { ServiceSeen } from '@moult/rolling-upgrade';
 import { consulMember, driverFor, etcdMember, type MemberReach, rulesFor } from '../cluster/members.js';
 import type { Finding } from './finding.js';
 import { isWithoutGateway, reasonOf } from './member-api.js';
+import type { Reason } from '../../program/reason.js';
 
 type Service = 'consul' | 'etcd';
 
@@ -42,8 +43,9 @@ export function notAnswered(
   error: unknown,
   { node, configuration }: { readonly node: string; readonly configuration: readonly string[] },
 ): Finding {
-  const refused = (says: string, next?: string): Finding => ({
+  const refused = (reason: Reason, says: string, next?: string): Finding => ({
     kind: 'refused',
+    reason,
     node,
     says,
     ...(next === undefined ? {} : { next }),
@@ -51,6 +53,7 @@ export function notAnswered(
   if (isWithoutGateway(error)) {
     const file = configuration.find((one) => /\.(ya?ml|conf)$/.test(one)) ?? 'its configuration file';
     return refused(
+      'no-json-gateway',
       'etcd has no JSON gateway, by which Moult asks it.',
       `Write enable-grpc-gateway: true into ${file}, and restart one member after the other.`,
     );
@@ -58,11 +61,14 @@ export function notAnswered(
   const heard = error instanceof Error && 'heard' in error ? error.heard : undefined;
   if (heard === 'learner')
     return refused(
+      'learner',
       'it is a learner, which has no vote.',
       'Promote it or remove it: etcdctl member promote ID.',
     );
   const says = `its member does not report its identity: ${reasonOf(error)}.`;
-  return heard === 'no-rights' ? refused(says, rights[service]) : refused(says);
+  return heard === 'no-rights'
+    ? refused('not-let-in', says, rights[service])
+    : refused('member-unidentified', says);
 }
 
 /** A member as it was seen. */
@@ -134,6 +140,7 @@ export function memberFindings(
       ? [
           {
             kind: 'refused',
+            reason: 'not-let-in',
             node,
             says: `its data cannot be read: ${answer.because}.`,
             next: rights[service],
@@ -142,11 +149,14 @@ export function memberFindings(
       : [],
   );
   return [
-    ...reasons.map((reason): Finding => ({ kind: 'refused', says: `${reason}.` })),
+    ...reasons.map(
+      (reason): Finding => ({ kind: 'refused', reason: 'member-unhealthy', says: `${reason}.` }),
+    ),
     ...shut,
     ...unsafe.map(
       ({ node, setting, value, because }): Finding => ({
         kind: 'refused',
+        reason: 'unsafe-setting',
         node,
         says: `${setting} is ${value}: ${because}.`,
       }),

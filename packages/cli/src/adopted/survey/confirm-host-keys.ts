@@ -29,6 +29,7 @@ export async function confirmHostKeys(
 ): Promise<{ readonly confirmed: readonly ConfirmedMachine[]; readonly findings: readonly Finding[] }> {
   const refused = ({ instance, target }: UnknownMachine): Finding => ({
     kind: 'refused',
+    reason: 'host-key-unknown',
     node: instanceLabel(instance),
     says: 'its host key is in no known_hosts file and not on its console.',
     next: `Log in once, and compare the fingerprint: ssh ${user ?? 'USER'}@${target.host}`,

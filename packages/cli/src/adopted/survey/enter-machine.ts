@@ -56,5 +56,11 @@ const advice = {
 /** Why a machine could not be logged in to. Pure. */
 export function notOpened(instance: Pick<InstanceSurvey, 'id' | 'tags'>, error: Error): Finding {
   const next = error instanceof SshFailed ? { next: advice[error.failure] } : {};
-  return { kind: 'refused', node: instanceLabel(instance), says: error.message, ...next };
+  return {
+    kind: 'refused',
+    reason: 'ssh-failed',
+    node: instanceLabel(instance),
+    says: error.message,
+    ...next,
+  };
 }

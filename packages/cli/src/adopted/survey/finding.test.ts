@@ -6,8 +6,8 @@ test('what stands in the way comes first, what nodes have in common is said once
   expect(
     findingLines([
       { kind: 'warning', says: 'is slow.' },
-      { kind: 'refused', node: 'a', says: 'is stopped.', next },
-      { kind: 'refused', node: 'b', says: 'is stopped.', next },
+      { kind: 'refused', reason: 'data-on-root', node: 'a', says: 'is stopped.', next },
+      { kind: 'refused', reason: 'data-on-root', node: 'b', says: 'is stopped.', next },
     ]),
   ).toEqual(['✗ a, b: is stopped.', '    Start it.', '    Then wait.', '! is slow.']);
 });

@@ -1,13 +1,21 @@
-/** Something that a look at a cluster found out, and that decides whether Moult can upgrade it. */
-export interface Finding {
-  /** `refused`: it stands in the way. `warning`: the operator has to judge it. */
-  readonly kind: 'fact' | 'refused' | 'warning';
+import type { Reason } from '../../program/reason.js';
+
+/** Something that a look at a cluster found out, and that decides whether Moult can upgrade it. `refused` blocks the upgrade; the operator has to judge a `warning`. */
+export type Finding = FindingText &
+  ({ readonly kind: 'fact' | 'warning' } | { readonly kind: 'refused'; readonly reason: Reason });
+
+interface FindingText {
   /** Absent: it is about the cluster. */
   readonly node?: string;
   /** A sentence. */
   readonly says: string;
   /** How to mend it: a sentence, or lines to write. */
   readonly next?: string;
+}
+
+/** The reason codes of the findings that block the upgrade. */
+export function obstacleReasons(findings: readonly Finding[]): readonly Reason[] {
+  return findings.flatMap((finding) => (finding.kind === 'refused' ? [finding.reason] : []));
 }
 
 const marks = { refused: '✗', warning: '!', fact: '·' } as const;

@@ -1,6 +1,7 @@
 import { type InstanceSelection, type InstanceSurvey, tagKeys, tagOf } from '@moult/aws';
 import { shellWord } from '../../render/shell-word.js';
 import type { Finding } from './finding.js';
+import type { Reason } from '../../program/reason.js';
 
 /** What an operator knows an instance by: its tag `Name`, with its id. */
 export function instanceLabel({ id, tags }: Pick<InstanceSurvey, 'id' | 'tags'>): string {
@@ -22,22 +23,32 @@ export function judgeInstances(
 }
 
 function missing(meant: InstanceSelection, found: readonly InstanceSurvey[]): readonly Finding[] {
-  const refused = (says: string): Finding => ({ kind: 'refused', says });
+  const refused = (reason: Reason, says: string): Finding => ({ kind: 'refused', reason, says });
   switch (meant.by) {
     case 'id':
       return meant.ids
         .filter((id) => !found.some((one) => one.id === id))
-        .map((id) => refused(`there is no instance ${id} in this region, or it is terminated.`));
+        .map((id) =>
+          refused('instance-not-found', `there is no instance ${id} in this region, or it is terminated.`),
+        );
     case 'name':
       return meant.names.flatMap((name) => {
         const named = found.filter(({ tags }) => tagOf(tags, 'Name') === name);
-        if (named.length === 0) return [refused(`no instance has the tag Name=${name}.`)];
+        if (named.length === 0)
+          return [refused('instance-not-found', `no instance has the tag Name=${name}.`)];
         if (named.length === 1) return [];
         const ids = named.map(({ id }) => id).join(', ');
-        return [refused(`${ids} have the same name ${name}: give their ids with --instances.`)];
+        return [
+          refused(
+            'instance-ambiguous',
+            `${ids} have the same name ${name}: give their ids with --instances.`,
+          ),
+        ];
       });
     case 'tag':
-      return found.length === 0 ? [refused(`no instance has the tag ${meant.key}=${meant.value}.`)] : [];
+      return found.length === 0
+        ? [refused('instance-not-found', `no instance has the tag ${meant.key}=${meant.value}.`)]
+        : [];
   }
 }
 
@@ -46,7 +57,13 @@ function architectures(found: readonly InstanceSurvey[]): readonly Finding[] {
   const all = [...new Set(found.map(({ architecture }) => architecture))];
   return all.length < 2
     ? []
-    : [{ kind: 'refused', says: `the instances are of ${all.join(' and ')}: no image fits them all.` }];
+    : [
+        {
+          kind: 'refused',
+          reason: 'nodes-differ',
+          says: `the instances are of ${all.join(' and ')}: no image fits them all.`,
+        },
+      ];
 }
 
 /** What a group does is held off for the group as a whole: a node needs one of its own. */
@@ -55,6 +72,7 @@ function sharedGroups(found: readonly InstanceSurvey[]): readonly Finding[] {
   const shared = [...new Set(groups.filter((group, at) => groups.indexOf(group) !== at))];
   return shared.map((group) => ({
     kind: 'refused',
+    reason: 'shared-scaling-group',
     says: `several of the instances are in the Auto Scaling group ${group}: a node needs a group of its own.`,
     next: `Detach them, which leaves them running: aws autoscaling detach-instances --auto-scaling-group-name ${shellWord(group)} --should-decrement-desired-capacity --instance-ids …`,
   }));
@@ -68,8 +86,9 @@ export function groupOf(tags: InstanceSurvey['tags']): string | undefined {
 function judgeInstance(instance: InstanceSurvey): readonly Finding[] {
   const { id, state, tags, root, rootIsLocal, data, keyPair } = instance;
   const node = instanceLabel(instance);
-  const refused = (says: string, next?: string): Finding => ({
+  const refused = (reason: Reason, says: string, next?: string): Finding => ({
     kind: 'refused',
+    reason,
     node,
     says,
     ...(next === undefined ? {} : { next }),
@@ -78,14 +97,14 @@ function judgeInstance(instance: InstanceSurvey): readonly Finding[] {
   return [
     ...(state === 'running'
       ? []
-      : [refused(`the instance is ${state}.`, 'Start it, and wait for its member.')]),
+      : [refused('instance-not-running', `the instance is ${state}.`, 'Start it, and wait for its member.')]),
     ...(rootIsLocal || root === undefined
-      ? [refused('its root is no EBS volume, and cannot be replaced.')]
+      ? [refused('root-not-replaceable', 'its root is no EBS volume, and cannot be replaced.')]
       : []),
     ...owners(instance).map((one) => ({ ...one, node })),
     ...(tagOf(tags, tagKeys.cluster) === undefined
       ? []
-      : [refused('Moult made it.', 'Use the commands of its release: upgrade, status.')]),
+      : [refused('created-by-moult', 'Moult made it.', 'Use the commands of its release: upgrade, status.')]),
     ...(keyPair === null
       ? [
           {

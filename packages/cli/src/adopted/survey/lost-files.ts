@@ -30,7 +30,7 @@ export function judgeLostFiles(nodes: readonly NodeFiles[], given: 'given' | 'un
   );
   const advice = 'Put them into the new image, or let user data make them.';
   const member: Finding = {
-    kind: given === 'given' ? 'warning' : 'refused',
+    ...(given === 'given' ? { kind: 'warning' } : { kind: 'refused', reason: 'files-missing' }),
     says: 'members need these files to start, and a new root volume does not have them:',
     next: [
       ...listed(needed, nodes.length, most),

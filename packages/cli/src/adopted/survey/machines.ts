@@ -2,6 +2,7 @@ import type { InstanceSurvey, MachineSurvey, ServerSurvey } from '@moult/aws';
 import type { Finding } from './finding.js';
 import { userDataText } from './user-data-text.js';
 import { judgeUserData } from './user-data.js';
+import type { Reason } from '../../program/reason.js';
 
 /** A machine that was asked, and what EC2 knows of it. */
 export interface SurveyedMachine {
@@ -18,7 +19,13 @@ export function unitsDiffer(machines: readonly SurveyedMachine[]): readonly Find
     const all = [...new Set(values)].filter((one) => one !== '');
     return all.length < 2
       ? []
-      : [{ kind: 'refused', says: `the nodes have different ${what}: ${all.join(', ')}.` }];
+      : [
+          {
+            kind: 'refused',
+            reason: 'nodes-differ',
+            says: `the nodes have different ${what}: ${all.join(', ')}.`,
+          },
+        ];
   };
   return [
     ...differing(
@@ -56,13 +63,20 @@ function noServer(servers: readonly string[], wanted: string | null): Finding {
   if (own.length === 0)
     return {
       kind: 'refused',
+      reason: 'server-not-found',
       says: `no server of ${what} runs there with its database open.`,
       next: 'Name the instances of the servers alone: clients have nothing to keep.',
     };
   return new Set(own).size > 1
-    ? { kind: 'refused', says: `${own.join(' and ')} run there.`, next: 'Say which one with --service.' }
+    ? {
+        kind: 'refused',
+        reason: 'several-servers',
+        says: `${own.join(' and ')} run there.`,
+        next: 'Say which one with --service.',
+      }
     : {
         kind: 'refused',
+        reason: 'several-servers',
         says: `${String(own.length)} servers of ${what} run there: one of a machine is upgraded.`,
       };
 }
@@ -75,6 +89,7 @@ function judgeUnit({ service, unit, state, stop }: ServerSurvey): readonly Findi
     return [
       {
         kind: 'refused',
+        reason: 'no-systemd-unit',
         says: `${service} was started by no systemd service.`,
         next: 'Moult stops and starts it by its unit: run it as one, also where it is in a container.',
       },
@@ -84,6 +99,7 @@ function judgeUnit({ service, unit, state, stop }: ServerSurvey): readonly Findi
     return [
       {
         kind: 'refused',
+        reason: 'unit-leaves-cluster',
         says: `${unit}.service stops Consul by consul leave, which takes the server out of its cluster.`,
         next: 'Remove ExecStop from the unit, in the new image too; then systemctl daemon-reload. A signal stops it as well.',
       },
@@ -98,8 +114,9 @@ function judgeData(
   { data, root }: InstanceSurvey,
   rootData: 'to-move' | undefined,
 ): readonly Finding[] {
-  const refused = (says: string, next?: string): Finding => ({
+  const refused = (reason: Reason, says: string, next?: string): Finding => ({
     kind: 'refused',
+    reason,
     says,
     ...(next === undefined ? {} : { next }),
   });
@@ -108,12 +125,19 @@ function judgeData(
     const says = `the data in ${server.data} is on the root volume, which an upgrade replaces.`;
     return rootData === 'to-move'
       ? [{ kind: 'fact', says, next: 'It is moved to a volume of its own.' }]
-      : [refused(says, 'Add --move-data: it gets a volume of its own, one node after the other.')];
+      : [
+          refused(
+            'data-on-root',
+            says,
+            'Add --move-data: it gets a volume of its own, one node after the other.',
+          ),
+        ];
   }
   const [volume] = volumes;
   if (volume === undefined)
     return [
       refused(
+        'data-volume-unsupported',
         `${server.device}, which has the data, is not known by the id of a volume.`,
         'Moult needs the names that instance types of the Nitro system give to volumes.',
       ),
@@ -121,13 +145,22 @@ function judgeData(
   return [
     ...(volumes.length === 1
       ? []
-      : [refused(`the data is on several volumes: ${volumes.join(', ')}; Moult knows one for each node.`)]),
+      : [
+          refused(
+            'data-volume-unsupported',
+            `the data is on several volumes: ${volumes.join(', ')}; Moult knows one for each node.`,
+          ),
+        ]),
     ...(data.some((one) => one.volume === volume)
       ? []
-      : [refused(`EC2 does not know ${volume} as attached there.`)]),
+      : [refused('data-volume-unsupported', `EC2 does not know ${volume} as attached there.`)]),
     ...notAtBoot(mount),
-    ...(mount.uuid === '' ? [refused(`the file system at ${mount.at} has no UUID to find it by.`)] : []),
-    ...(logsOnRoot ? [refused('the write-ahead log is on the root volume, which an upgrade replaces.')] : []),
+    ...(mount.uuid === ''
+      ? [refused('data-volume-unsupported', `the file system at ${mount.at} has no UUID to find it by.`)]
+      : []),
+    ...(logsOnRoot
+      ? [refused('data-on-root', 'the write-ahead log is on the root volume, which an upgrade replaces.')]
+      : []),
   ];
 }
 

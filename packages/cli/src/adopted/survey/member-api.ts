@@ -116,7 +116,7 @@ export function notFound(service: Service, node: string, said: readonly string[]
         : undefined;
   const says =
     said.length === 0 ? `${service} listens on no port.` : `the API of ${service} does not answer: ${all}.`;
-  return { kind: 'refused', node, says, ...(next === undefined ? {} : { next }) };
+  return { kind: 'refused', reason: 'api-unreachable', node, says, ...(next === undefined ? {} : { next }) };
 }
 
 /** etcd answers, and not to this call: it was started from a configuration file, and has no JSON gateway. */

@@ -16,6 +16,7 @@ test('a machine whose host key nothing knows is not dialled where no person can 
   expect(findings).toEqual([
     {
       kind: 'refused',
+      reason: 'host-key-unknown',
       node: 'kv-1 (i-1)',
       says: 'its host key is in no known_hosts file and not on its console.',
       next: 'Log in once, and compare the fingerprint: ssh admin@192.0.2.7',

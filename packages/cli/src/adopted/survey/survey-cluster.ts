@@ -150,7 +150,7 @@ async function askMachine(
     return { node, instance, machine: await surveyMachine(session, service) };
   } catch (error) {
     const next = 'The user must be allowed to run sudo without a password: name another one with --user.';
-    return { kind: 'refused', node, says: `${reasonOf(error)}.`, next };
+    return { kind: 'refused', reason: 'survey-failed', node, says: `${reasonOf(error)}.`, next };
   }
 }
 

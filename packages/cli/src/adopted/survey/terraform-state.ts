@@ -71,6 +71,7 @@ export function judgeTerraform(
     return [
       {
         kind: 'refused',
+        reason: 'terraform-state-mismatch',
         says: 'the Terraform state has none of these instances.',
         next: 'Pull it in the folder and the workspace that they were made in, or leave --terraform-state out.',
       },
@@ -82,6 +83,7 @@ export function judgeTerraform(
       return [
         {
           kind: 'refused',
+          reason: 'inline-data-volume',
           node: instanceLabel(instance),
           says: `${volume} is an ebs_block_device of ${known.get(id) ?? 'aws_instance'}, or Terraform does not know it.`,
           next: [

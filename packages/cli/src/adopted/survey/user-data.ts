@@ -103,10 +103,20 @@ function harmOf(line: GuardedLine, place: DataPlace): Finding | null {
           says: `user data ${says} after a check: ${quoted}.`,
           next: 'It runs again on a new root volume: make sure that the check spares a member that has its data.',
         }
-      : { kind: 'refused', says: `user data ${says}: ${quoted}.`, next: advice };
+      : {
+          kind: 'refused',
+          reason: 'user-data-destroys-data',
+          says: `user data ${says}: ${quoted}.`,
+          next: advice,
+        };
   }
   return removes(line.text, place)
-    ? { kind: 'refused', says: `user data removes the data: ${quoted}.`, next: advice }
+    ? {
+        kind: 'refused',
+        reason: 'user-data-destroys-data',
+        says: `user data removes the data: ${quoted}.`,
+        next: advice,
+      }
     : null;
 }
 
@@ -140,6 +150,7 @@ function diskModules(text: string): readonly Finding[] {
   const [disks, systems] = ['disk_setup', 'fs_setup'].map((key) => blockOf(text, key));
   const refused = (key: string, why: string): Finding => ({
     kind: 'refused',
+    reason: 'user-data-destroys-data',
     says: `user data formats a disk: ${key} has ${why}.`,
     next: advice,
   });

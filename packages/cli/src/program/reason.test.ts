@@ -1,0 +1,82 @@
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { BuildRefused } from '@moult/image-builder';
+import type { RunEnd } from '@moult/rolling-upgrade';
+import { expect, test } from 'vitest';
+import { reportOf } from '../command-line/error-report.js';
+import { commandHints } from '../render/command-hints.js';
+import { describeRunEnd } from '../render/describe-run-end.js';
+import { CommandFailed } from './command-failed.js';
+import { parseReasons, type Reason, reasonCodes } from './reason.js';
+
+const root = join(import.meta.dirname, '../../../..');
+
+test('a failure prints each of its codes once, after the message and before the next command', () => {
+  const error = CommandFailed.of(
+    ['version-path', 'version-path', 'disk-full'],
+    4,
+    'Refused.',
+    'moult status',
+  );
+  expect(reportOf(error)).toEqual({
+    exitCode: 4,
+    lines: ['Refused.', 'reason: version-path', 'reason: disk-full', 'next: moult status'],
+  });
+});
+
+test('a failure that another program constructs without a code prints none', () => {
+  expect(reportOf(new CommandFailed(4, 'Refused.', 'mine status')).lines).toEqual([
+    'Refused.',
+    'next: mine status',
+  ]);
+});
+
+test('the kind of a refused build is its code', () => {
+  expect(reportOf(new BuildRefused('image-test', 'Failed.')).lines).toEqual([
+    'Failed.',
+    'reason: image-test',
+  ]);
+});
+
+test.each<[RunEnd, readonly Reason[]]>([
+  [{ kind: 'finished', outcome: 'done', left: [] }, []],
+  [{ kind: 'finished', outcome: 'aborted', left: [] }, ['aborted']],
+  [{ kind: 'finished', outcome: 'aborted', left: ['kv-1'] }, ['aborted', 'aborted-incomplete']],
+  [{ kind: 'interrupted', at: 'safe-point' }, ['interrupted', 'stopped-at-safe-point']],
+  [{ kind: 'interrupted', at: 'now' }, ['interrupted', 'stopped-at-once']],
+  [{ kind: 'paused', because: 'lunch' }, ['paused']],
+  [{ kind: 'busy', by: 'ada', until: 0 }, ['busy']],
+  [{ kind: 'overtaken', by: 'ada' }, ['overtaken']],
+  [{ kind: 'other-plan', hash: 'abc' }, ['other-plan']],
+  [{ kind: 'blind', because: 'timeout' }, ['blind']],
+])('the end of a run %j has the codes %j, and the next command stays last', (end, reasons) => {
+  const { lines } = describeRunEnd(end, commandHints('infra-v2', 'upgrade', 'nx'), 'rollback');
+  expect(parseReasons(lines.join('\n'))).toEqual(reasons);
+  expect(lines.at(-1)?.startsWith('next: ')).toBe(reasons.length > 0);
+});
+
+test('only whole lines with a known code are parsed', () => {
+  expect(parseReasons('reason: busy\n  reason: paused\nreason: newer-code\nthe reason: blind\n')).toEqual([
+    'busy',
+  ]);
+});
+
+test('the reference of messages has every code, and no other', async () => {
+  const page = await readFile(join(root, 'docs/reference/messages.md'), 'utf8');
+  const rows = page
+    .split('\n\n')
+    .flatMap((block) => (block.startsWith('| code ') ? block.trim().split('\n').slice(2) : []));
+  const cells = rows.map((row) => row.split('|')[1]?.trim() ?? '').filter((cell) => cell !== 'none');
+  const documented = new Set(cells.flatMap((cell) => cell.replaceAll('`', '').split(', ')));
+  expect([...documented].sort()).toEqual([...reasonCodes].sort());
+});
+
+test('no source file constructs a failure without a code', async () => {
+  const found: string[] = [];
+  for (const folder of ['packages/cli/src', 'e2e/src']) {
+    const names = await readdir(join(root, folder), { recursive: true });
+    for (const name of names.filter((one) => /(?<!\.test)\.ts$/.test(one)))
+      if ((await readFile(join(root, folder, name), 'utf8')).includes('new CommandFailed(')) found.push(name);
+  }
+  expect(found).toEqual(['program/command-failed.ts']);
+});

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
+import { phrases } from '@moult/laboratory';
 import { afterEach, expect, test } from 'vitest';
 import { sourcesEnvironment } from './cloud/started-with.js';
 import { workspace } from './cloud/workspace.js';
@@ -25,11 +26,13 @@ test('Ctrl-C in the middle of the upgrade ends with 130, and nothing is left', a
   const lines: string[] = [];
   for await (const line of createInterface({ input: running.stderr })) {
     lines.push(line);
-    if (line.includes('── upgrade to ')) running.kill('SIGINT');
+    if (line.includes('── upgrade ')) running.kill('SIGINT');
   }
   const all = lines.join('\n');
-  expect(all).toContain('press Ctrl-C again to stop now');
-  expect(all).toMatch(/── destroy\n[^]*── end the cloud\n[^]*── search for leftover resources\n/);
+  expect(all).toContain(phrases.stopRequested);
+  expect(all).toMatch(
+    new RegExp(`── destroy\n[^]*── ${phrases.rehearsalEndsCloud}\n[^]*── ${phrases.rehearsalSearches}\n`),
+  );
   expect((await exit)[0], all).toBe(130);
   expect(outcomeSchema.parse(JSON.parse(await printed))).toMatchObject({
     outcome: 'stopped',

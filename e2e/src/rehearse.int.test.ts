@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { onSignals } from '@moult/cli';
 import { judge, parseFinalReads, parseHistory } from '@moult/history-checker';
 import { type ImageFacts, parseReport, type RunReport } from '@moult/report';
+import { phrases } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { rehearse } from './rehearse/rehearse.js';
 import { readRequest } from './request/request.js';
@@ -51,28 +52,28 @@ test('the verdict is green and every check held, each on evidence, but for speed
   expect(report.verdict.kind).toBe('passed');
   const open = report.checks.filter(({ held }) => held !== 'yes');
   expect(report.verdict.causes).toHaveLength(open.length);
-  expect(open.filter(({ evidence }) => !evidence.startsWith('this host was too busy to judge'))).toEqual([]);
+  expect(open.filter(({ evidence }) => !evidence.startsWith(phrases.hostTooBusy))).toEqual([]);
   expect(report.checks.filter(({ evidence }) => evidence === '')).toEqual([]);
   expect(report.checks.map(({ name }) => name)).toEqual([
-    'no acknowledged write was lost',
-    'the history is linearizable',
-    'what was loaded before is on every member',
-    'clients were at work until the run had ended',
-    'every member was asked all the time',
-    'no node was taken down while another was out',
-    'no member left or joined the cluster',
-    'no volume was detached by force',
-    'waiting for this host was measured',
-    'the upgrade ended with the proof that nothing is left to do',
-    'no resources are left over',
-    'every node kept its volume',
-    'every node kept its address',
-    'every node kept its node id',
-    'every planned node has a new instance',
-    `every member reports consul ${versionOf(report.changed.image.to)}`,
-    'at least 80 % of the writes to members in place were answered',
-    'at most 5.00 s passed without an acknowledged write',
-    'the quorum held throughout',
+    phrases.checkWritesKept,
+    phrases.checkLinearizable,
+    phrases.checkLoadedDataKept,
+    phrases.checkClientsActive,
+    phrases.checkMembersSampled,
+    phrases.checkOneAtATime,
+    phrases.checkMembership,
+    phrases.checkNoForcedDetach,
+    phrases.checkHostMeasured,
+    phrases.checkConverged,
+    phrases.checkNoLeftovers,
+    `${phrases.checkKept} volume`,
+    `${phrases.checkKept} address`,
+    `${phrases.checkKept} node id`,
+    phrases.checkNewInstances,
+    `${phrases.checkVersion} consul ${versionOf(report.changed.image.to)}`,
+    `at least 80 % ${phrases.checkWritesAnswered}`,
+    `at most 5.00 s ${phrases.checkOutage}`,
+    phrases.checkQuorum,
   ]);
 });
 

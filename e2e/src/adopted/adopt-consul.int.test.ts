@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DescribeSecurityGroupsCommand, type SecurityGroup } from '@aws-sdk/client-ec2';
+import { expectReason } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { OwnersTraffic, writesWhileOut } from './owners-traffic.js';
 import { type Ended, OwnersCluster } from './owners-cluster.js';
@@ -37,7 +38,8 @@ const adopt = [
 test('a token that the servers do not know is refused', async () => {
   const unknown = await owner.moult(adopt, undefined, { CONSUL_HTTP_TOKEN: randomUUID() });
   expect(unknown.code, unknown.said).toBe(4);
-  expect(unknown.said).toContain('Set CONSUL_HTTP_TOKEN to a management token');
+  expectReason(unknown, 'not-let-in');
+  expect(unknown.said).toContain('CONSUL_HTTP_TOKEN');
 });
 
 test('Consul servers that Terraform made, with tokens, are adopted by their names', async () => {

@@ -5,6 +5,7 @@ import {
   StopInstancesCommand,
   waitUntilInstanceStopped,
 } from '@aws-sdk/client-ec2';
+import { type ExpectedHalt, expectHalt, expectReason, expectReasons, phrases } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { OwnersTraffic, writesWhileOut } from './owners-traffic.js';
 import { type Ended, OwnersCluster } from './owners-cluster.js';
@@ -71,11 +72,15 @@ test('it is upgraded under traffic, stopped after the first node, and goes back'
   expect((await versions()).toSorted()).toEqual(['3.4.23', '3.4.23', '3.5.16']);
   // Nobody knows whether a runner is at work still: it is asked to stop, and the way back is free.
   const early = await owner.moult(['cluster', 'rollback', 'kv']);
+  expectReason(early, 'under-way');
   expect(early.said).toContain('next: npx moult cluster pause kv');
   expect(code(await owner.moult(['cluster', 'pause', 'kv', '--because', 'it goes back']))).toBe('done');
   expect(code(await owner.moult(['cluster', 'rollback', 'kv']))).toBe('done');
   expect(await versions()).toEqual(['3.4.23', '3.4.23', '3.4.23']);
 });
+
+/** The halt of a node that passed `prove` on its old root volume. */
+const wentBack: ExpectedHalt = { step: 'retire-old', gate: 'new-root-kept', cause: 'check-failed' };
 
 /** Has the next root volume of a node end otherwise than asked. */
 const nextRoot = (outcome: 'failed-detached' | 'not-booting') =>
@@ -87,7 +92,7 @@ test('a root volume that does not boot is gone back from', async () => {
   const soon = ['--settings', '{"deadlinesMs":{"test-replacement":60000}}'];
   const halted = await owner.moult([...upgrade(), ...soon]);
   expect(halted.code, halted.said).toBe(3);
-  expect(halted.said).toContain('went back to its old root and is a healthy voter again');
+  expectHalt(halted, wentBack);
   expect(await versions()).toEqual(['3.4.23', '3.4.23', '3.4.23']);
 });
 
@@ -96,7 +101,7 @@ async function attachOldRoot({ said }: Ended): Promise<void> {
   const { ec2, ec2Reads } = owner.place.clients;
   const [, InstanceId = '', Device = ''] =
     /attach-volume --instance-id (\S+) --device (\S+)/.exec(said) ?? [];
-  const [, VolumeId = ''] = /Its old root volume (\S+) is kept/.exec(said) ?? [];
+  const [, VolumeId = ''] = new RegExp(`${phrases.oldRootVolume} (vol-\\w+)`).exec(said) ?? [];
   await ec2.send(new StopInstancesCommand({ InstanceIds: [InstanceId] }));
   await waitUntilInstanceStopped({ client: ec2Reads, maxWaitTime: 300 }, { InstanceIds: [InstanceId] });
   await ec2.send(new AttachVolumeCommand({ InstanceId, VolumeId, Device }));
@@ -110,11 +115,9 @@ test('a replacement that leaves a node without a root volume halts with the comm
   expect(halted.code, halted.said).toBe(3);
   await attachOldRoot(halted);
   const back = await owner.moult(resume);
-  expect(back.said).toContain('went back to its old root and is a healthy voter again');
+  expectHalt(back, wentBack);
   expect(await versions()).toEqual(['3.4.23', '3.4.23', '3.4.23']);
-  expect((await owner.moult(['cluster', 'abort', 'kv', '--because', 'another day'])).said).toContain(
-    'every node is in the quorum',
-  );
+  expectReasons(await owner.moult(['cluster', 'abort', 'kv', '--because', 'another day']), ['aborted']);
 });
 
 test('it is upgraded again, to the end, and its owner’s Terraform finds nothing to change', async () => {

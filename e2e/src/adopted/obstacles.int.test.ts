@@ -8,6 +8,8 @@ import {
   ModifyVolumeCommand,
   RegisterImageCommand,
 } from '@aws-sdk/client-ec2';
+import type { Reason } from '@moult/cli';
+import { expectReason, expectReasons } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { OwnersTraffic } from './owners-traffic.js';
 import { type Ended, OwnersCluster } from './owners-cluster.js';
@@ -41,10 +43,11 @@ const adopt = [
 ];
 const plan = (image: string) => ['cluster', 'plan', 'kv', '--image', image, '--service-version', '3.5.16'];
 
-/** Nobody types it right the first time: 4, with this among what was said. */
-function refused({ code, said }: Ended, because: string): void {
-  expect(said).toContain(because);
-  expect(code).toBe(4);
+/** Expects exit code 4 with this reason, and output that names `detail`. */
+function refused(ended: Ended, reason: Reason, detail = ''): void {
+  expectReason(ended, reason);
+  expect(ended.said).toContain(detail);
+  expect(ended.code).toBe(4);
 }
 
 const done = ({ code, said }: Ended): void => expect(code, said).toBe(0);
@@ -86,7 +89,7 @@ test('a member that does not answer', async () => {
   await owner.onNodes('systemctl kill -s STOP etcd', ['etcd-c']);
   const ended = await owner.moult(adopt);
   await owner.onNodes(`systemctl kill -s CONT etcd\n${healthy}`, ['etcd-c']);
-  refused(ended, 'the API of etcd does not answer');
+  refused(ended, 'api-unreachable', 'etcd-c');
 });
 
 /** Makes the member on this machine one without a vote. */
@@ -114,7 +117,7 @@ test('a member without a vote', async () => {
   await owner.onNodes(toLearner, ['etcd-c']);
   const ended = await owner.moult(adopt);
   await owner.onNodes(promoted, ['etcd-c']);
-  refused(ended, 'etcdctl member promote');
+  refused(ended, 'learner', 'etcdctl member promote');
 });
 
 test('members that ask for a login, and know another one', async () => {
@@ -123,8 +126,8 @@ test('members that ask for a login, and know another one', async () => {
   const wrong = { ETCDCTL_USER: 'root', ETCDCTL_PASSWORD: 'wrong' };
   const unknown = await owner.moult(adopt, undefined, wrong);
   await owner.onNodes('etcdctl --user root:right auth disable', ['etcd-a']);
-  refused(without, 'ETCDCTL_USER');
-  refused(unknown, 'ETCDCTL_USER');
+  refused(without, 'not-let-in', 'ETCDCTL_USER');
+  refused(unknown, 'not-let-in', 'ETCDCTL_USER');
 });
 
 test('data volumes that Terraform does not have as resources of their own', async () => {
@@ -132,14 +135,14 @@ test('data volumes that Terraform does not have as resources of their own', asyn
   const resources = state.resources.filter(({ type }) => type !== 'aws_volume_attachment');
   const file = await owner.keep('state.json', JSON.stringify({ ...state, resources }));
   const { code, said } = await owner.moult([...adopt, '--terraform-state', file]);
-  refused({ code, said, data: '' }, 'ebs_block_device');
+  refused({ code, said, data: '' }, 'inline-data-volume');
   expect(said).toContain('to = aws_volume_attachment.');
 });
 
 test('it is adopted once all of that is mended', async () => done(await owner.moult(adopt)));
 
 test('an image for another processor, and one whose root volume is too small', async () => {
-  refused(await owner.moult(plan(await likeV2('own-arm', { arch: 'arm64' }))), 'is for arm64');
+  refused(await owner.moult(plan(await likeV2('own-arm', { arch: 'arm64' }))), 'image-incompatible', 'arm64');
   const { ec2, ec2Reads } = owner.place.clients;
   const { 'etcd-a': { instance } = { instance: '' } } = await owner.nodes();
   const which = { Filters: [{ Name: 'attachment.instance-id', Values: [instance] }] };
@@ -148,7 +151,7 @@ test('an image for another processor, and one whose root volume is too small', a
     Attachments.some(({ Device }) => Device !== '/dev/sdf'),
   );
   await ec2.send(new ModifyVolumeCommand({ VolumeId: root?.VolumeId, Size: 12 }));
-  refused(await owner.moult(plan(owner.images.v2)), 'build the image with 12');
+  refused(await owner.moult(plan(owner.images.v2)), 'image-incompatible', '12 GiB');
 });
 
 const userData = (file: string) => readFile(join(import.meta.dirname, 'etcd', file), 'utf8');
@@ -159,7 +162,7 @@ test('user data that formats the data disk since', async () => {
   await owner.changeUserData(formats, healthy, ['etcd-b']);
   const image = await likeV2('own-large', { GiB: 12 });
   const upgrade = plan(image).map((word) => (word === 'plan' ? 'upgrade' : word));
-  refused(await owner.moult(upgrade), 'user data formats a disk');
+  refused(await owner.moult(upgrade), 'user-data-destroys-data', 'mkfs');
 });
 
 /** As owners have it who never gave the data a volume of its own. */
@@ -188,11 +191,11 @@ test('data on root volumes, which is moved to volumes of its own; then the nodes
   done(await owner.moult(['cluster', 'release', 'kv', '--delete-snapshots']));
   await owner.changeUserData(await userData('user-data.sh'), healthy, ['etcd-b']);
   await owner.onNodes(ontoRoot);
-  refused(await owner.moult([...adopt, '--yes-missing-files']), 'is on the root volume');
+  refused(await owner.moult([...adopt, '--yes-missing-files']), 'data-on-root');
   // Without its state nobody knows whether Terraform bears another volume at its instances.
-  expect((await owner.moult([...adopt, '--yes-missing-files', '--move-data'])).said).toContain(
-    '--terraform-state',
-  );
+  expectReasons(await owner.moult([...adopt, '--yes-missing-files', '--move-data']), [
+    'terraform-state-required',
+  ]);
   const state = await owner.keep('state.json', await owner.terraform('state', 'pull'));
   const move = ['--yes-missing-files', '--move-data', '--terraform-state', state];
   const moved = await owner.moult([...adopt, ...move]);

@@ -2,6 +2,7 @@ import { GetSubnetCidrReservationsCommand } from '@aws-sdk/client-ec2';
 import { ClusterSecrets } from '@moult/aws';
 import { loadDefinition } from '@moult/image-builder';
 import { join } from 'node:path';
+import { expectReason } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
 import { provideImage } from '../cloud/images.js';
@@ -146,7 +147,8 @@ test('Consul’s page is shown to the operator over the bastion', async () => {
 test('the cluster is destroyed once no application uses it, and leaves the company’s network as it was', async () => {
   const destroy = ['destroy', '--yes', '--delete-data'];
   const refused = await company.type(before, destroy);
-  expect(refused.said).toContain(`of instance ${applied.shop}`);
+  expectReason(refused, 'security-group-in-use');
+  expect(refused.said).toContain(applied.shop);
   expect(refused.code).toBe(4);
   await company.endApplications();
   expect(outcome(await company.type(before, destroy))).toBe('done');

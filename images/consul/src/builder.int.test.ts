@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { bake, startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import { findMarked, loadDefinition, type LoadedDefinition } from '@moult/image-builder';
+import { findMarked, loadDefinition, type LoadedDefinition, type RefusalKind } from '@moult/image-builder';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { expectNothingLeft } from './testing/expect-nothing-left.js';
 import { killPoints } from './testing/killed-build.js';
@@ -33,6 +33,12 @@ const nothingNew = async (): Promise<void> => {
   await expect.poll(() => inventory(testbed.ec2), { timeout: 2000, interval: 100 }).toEqual(before);
 };
 
+/** Expects that the build is refused with this code, by a message that contains the given data. */
+async function expectRefused(building: Promise<unknown>, kind: RefusalKind, data: RegExp): Promise<void> {
+  await expect(building).rejects.toMatchObject({ kind });
+  await expect(building).rejects.toThrow(data);
+}
+
 const withScript = (text: string): LoadedDefinition => ({
   ...light,
   contents: new Map([...light.contents, ['provision.sh', Buffer.from(text)]]),
@@ -40,9 +46,10 @@ const withScript = (text: string): LoadedDefinition => ({
 
 test('a script that fails ends the build in one sentence with its last words and the log', async () => {
   const building = bake(testbed, withScript('echo "no such package"; exit 7'), { mode: 'force' });
-  await expect(building).rejects.toMatchObject({ kind: 'provisioning' });
-  await expect(building).rejects.toThrow(
-    /^image\.ts of light v1: provision\[0\]: provision\.sh ended with exit code 7; it last said: no such package \(log: .*light-v1.*\.log\)\.$/,
+  await expectRefused(
+    building,
+    'provisioning',
+    /light v1: provision\[0\]: provision\.sh .* 7\b.*no such package.*light-v1.*\.log/,
   );
   await nothingNew();
 });
@@ -51,8 +58,10 @@ test('a script that hangs is ended at its deadline', async () => {
   const loaded = withScript('echo waiting; sleep 600');
   const provision = [{ script: 'provision.sh', deadlineSeconds: 1 }];
   const hanging = { ...loaded, definition: { ...loaded.definition, provision } };
-  await expect(bake(testbed, hanging, { mode: 'force' })).rejects.toThrow(
-    'image.ts of light v1: provision[0]: provision.sh did not end within 1 s; it last said: waiting',
+  await expectRefused(
+    bake(testbed, hanging, { mode: 'force' }),
+    'provisioning',
+    /light v1: provision\[0\]: provision\.sh .* 1 s\b.*waiting/,
   );
   await nothingNew();
 });
@@ -60,32 +69,28 @@ test('a script that hangs is ended at its deadline', async () => {
 test('a file of an owner that the base does not have is refused with its field before anything is placed', async () => {
   const files = [{ from: 'provision.sh', to: '/opt/x', mode: 0o644, owner: 'etcd:etcd' }];
   const building = bake(testbed, { ...light, definition: { ...light.definition, files } }, { mode: 'force' });
-  await expect(building).rejects.toThrow(
-    'image.ts of light v1: files[0].owner: the base has no user etcd: files are placed before the scripts run',
-  );
+  await expectRefused(building, 'provisioning', /light v1: files\[0\]\.owner: .*\betcd\b/);
   await nothingNew();
 });
 
 test('an unknown base is named with the field, and nothing is made', async () => {
   const base = { name: 'debian-99-*', owners: ['amazon'] };
   const building = bake(testbed, { ...light, definition: { ...light.definition, base } });
-  await expect(building).rejects.toThrow(
-    'image.ts of light v1: base.name: no available image of amazon is called "debian-99-*".',
-  );
+  await expectRefused(building, 'base', /light v1: base\.name: .*amazon.*debian-99-\*/);
   await nothingNew();
 });
 
 test('an image whose own test fails is not published, and is gone', async () => {
   const contents = new Map([...light.contents, ['test.sh', Buffer.from('echo "opt is empty"; exit 1')]]);
-  await expect(bake(testbed, { ...light, contents })).rejects.toThrow(
-    /^The image test "test" failed: opt is empty \(log: /,
-  );
+  await expectRefused(bake(testbed, { ...light, contents }), 'image-test', /"test".*opt is empty.*\.log/);
   await nothingNew();
 });
 
 test('whoever admits a network and not one address is refused', async () => {
-  await expect(bake(testbed, light, { mode: 'force', admit: '0.0.0.0/0' })).rejects.toThrow(
-    '--admit 0.0.0.0/0: a build admits one address only',
+  await expectRefused(
+    bake(testbed, light, { mode: 'force', admit: '0.0.0.0/0' }),
+    'launch',
+    /--admit 0\.0\.0\.0\/0/,
   );
 });
 
@@ -97,7 +102,7 @@ test('what was kept after a failure is removed by the next build, which in test 
     owner: { host: 'gone', machine: 'scrapped', boot: 'earlier', pid: 1, started: '1' },
     now: () => new Date(Date.now() - 24 * 60 * 60 * 1000),
   });
-  await expect(failing).rejects.toThrow('ended with exit code 1');
+  await expectRefused(failing, 'provisioning', /provision\.sh .* 1\b/);
   expect((await findMarked(testbed.ec2)).map(({ kind }) => kind)).toContain('instance');
   const result = await bake(testbed, light, { mode: 'test' });
   expect(result).toMatchObject({ outcome: 'tested', tests: ['residue', 'host-keys', 'test'] });

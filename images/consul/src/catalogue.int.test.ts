@@ -16,6 +16,7 @@ import {
   prune,
   type ImageStatus,
   type LoadedDefinition,
+  type RefusalKind,
 } from '@moult/image-builder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from './testing/cluster.js';
@@ -56,11 +57,17 @@ const shown = (imageId: string, status: ImageStatus) =>
 /** What pruning would do, by image; it decides anew each time. */
 async function verdicts(keep = 1): Promise<Record<string, string>> {
   const { images } = await prune(testbed.ec2, { keep, dryRun: true });
-  return Object.fromEntries(images.map(({ image, because }) => [image.imageId, because]));
+  return Object.fromEntries(images.map(({ image, verdict }) => [image.imageId, verdict]));
 }
 
-const eventuallyPrune = (imageId: string, because: string) =>
-  eventually(`${imageId} to be "${because}"`, verdicts, (all) => all[imageId] === because);
+const eventuallyPrune = (imageId: string, verdict: 'keep' | 'remove') =>
+  eventually(`${imageId}: ${verdict}`, verdicts, (all) => all[imageId] === verdict);
+
+/** Matches a refusal with this code, whose message contains the given data in this order. */
+const refusal = (kind: RefusalKind, ...data: readonly string[]): object => ({
+  kind,
+  message: expect.stringMatching(data.join('.*')) as unknown,
+});
 
 test('built images are tested ones; they are listed newest first, and asked for by name, version and status', async () => {
   const all = await listImages(testbed.ec2, { name: 'light' });
@@ -74,8 +81,8 @@ test('a tested image is released once, and goes no way back', async () => {
   expect(await changeStatus(testbed.ec2, nth(2), 'released')).toMatchObject({ status: 'released' });
   await shown(nth(2), 'released');
   for (const to of ['released', 'tested', 'candidate'] as const) {
-    await expect(changeStatus(testbed.ec2, nth(2), to)).rejects.toThrow(
-      `${nth(2)} is released: from there it cannot become ${to}.`,
+    await expect(changeStatus(testbed.ec2, nth(2), to)).rejects.toMatchObject(
+      refusal('catalogue', nth(2), 'released', to),
     );
   }
 });
@@ -83,19 +90,19 @@ test('a tested image is released once, and goes no way back', async () => {
 test('a candidate cannot be released, however it is asked for', async () => {
   const contents = new Map([...light.contents, ['test.sh', Buffer.from('exit 1')]]);
   const failing = bake(testbed, { ...version('v3'), contents }, { keepOnFailure: true });
-  await expect(failing).rejects.toThrow('The image test "test" failed');
+  await expect(failing).rejects.toMatchObject(refusal('image-test', '"test"'));
   const [candidate] = await eventually(
     'the candidate',
     () => listImages(testbed.ec2, { version: 'v3' }),
     (found) => found.length === 1,
   );
   const id = candidate?.imageId ?? '';
-  await expect(changeStatus(testbed.ec2, id, 'released')).rejects.toThrow(
-    `${id} is candidate: from there it cannot become released.`,
+  await expect(changeStatus(testbed.ec2, id, 'released')).rejects.toMatchObject(
+    refusal('catalogue', id, 'candidate', 'released'),
   );
   expect(await findImage(testbed.ec2, { name: 'light', version: 'v3' })).toMatchObject({
     kind: 'none',
-    because: `There is no tested image light v3: ${id} is candidate.`,
+    because: expect.stringMatching(`light v3.*${id}.*candidate`) as unknown,
   });
 });
 
@@ -109,11 +116,13 @@ test('a revoked image is not found by whoever looks for one to roll out, and sta
     ({ kind }) => kind === 'none',
   );
   expect(await findImage(testbed.ec2, wanted)).toMatchObject({
-    because: `There is no tested image light v2: ${newer} is revoked.`,
+    because: expect.stringMatching(`light v2.*${newer}.*revoked`) as unknown,
   });
-  await expect(changeStatus(testbed.ec2, newer, 'released')).rejects.toThrow('from there it cannot become');
-  await expect(changeStatus(testbed.ec2, 'ami-0123456789abcdef0', 'revoked')).rejects.toThrow(
-    'There is no image ami-0123456789abcdef0 that Moult has baked.',
+  await expect(changeStatus(testbed.ec2, newer, 'released')).rejects.toMatchObject(
+    refusal('catalogue', newer, 'revoked', 'released'),
+  );
+  await expect(changeStatus(testbed.ec2, 'ami-0123456789abcdef0', 'revoked')).rejects.toMatchObject(
+    refusal('catalogue', 'ami-0123456789abcdef0'),
   );
 });
 
@@ -125,23 +134,23 @@ test('what a rollback may need is spared: run, stopped, named by any version of 
   const run = { InstanceType: 't3.small', MinCount: 1, MaxCount: 1, SubnetId: testbed.subnetId } as const;
   const { Instances = [] } = await testbed.ec2.send(new RunInstancesCommand({ ...run, ImageId: newer }));
   const InstanceIds = Instances.flatMap(({ InstanceId }) => InstanceId ?? []);
-  await eventuallyPrune(newer, 'in use');
+  await eventuallyPrune(newer, 'keep');
   await testbed.cloud.idle();
   await testbed.ec2.send(new StopInstancesCommand({ InstanceIds }));
   await testbed.cloud.idle();
   // The template's first version is the image of the release before this one.
-  await eventuallyPrune(nth(0), 'in use');
-  await eventuallyPrune(newer, 'in use');
-  const others = 'the newest 1 of light v1 that nothing else holds';
+  await eventuallyPrune(nth(0), 'keep');
+  await eventuallyPrune(newer, 'keep');
+  // The newest is kept for its template, so the one before it is the single image that `keep` spares.
   expect(await verdicts()).toMatchObject({
-    [nth(1)]: `older than ${others}`,
-    [nth(2)]: 'released',
-    [nth(3)]: `among ${others}`,
-    [nth(4)]: 'in use',
+    [nth(1)]: 'remove',
+    [nth(2)]: 'keep',
+    [nth(3)]: 'keep',
+    [nth(4)]: 'keep',
   });
   await testbed.ec2.send(new TerminateInstancesCommand({ InstanceIds }));
   await testbed.cloud.idle();
-  await eventuallyPrune(newer, 'revoked and not in use');
+  await eventuallyPrune(newer, 'remove');
 });
 
 test('pruning removes the others with their snapshots, and nothing else', async () => {

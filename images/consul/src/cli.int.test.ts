@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import { findMarked, type BuildResult } from '@moult/image-builder';
+import { findMarked, type BuildResult, type RefusalKind } from '@moult/image-builder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { command, commandLine, moultImage, type CommandEnd } from './testing/command-line.js';
 import { inventory } from './testing/nothing-left.js';
@@ -27,6 +27,9 @@ const build = (...args: string[]): Promise<CommandEnd> =>
 
 /** Standard output must be this and nothing else. */
 const result = ({ stdout }: CommandEnd): BuildResult => JSON.parse(stdout) as BuildResult;
+
+/** The line by which a build names its reason code. */
+const reasonLine = (kind: RefusalKind): string => `reason: ${kind}`;
 
 /** Describe calls lag behind writes. */
 const settled = { timeout: 2000, interval: 100 };
@@ -103,10 +106,8 @@ test.each([
       if (begun(line, at)) signal('SIGINT');
     });
     expect(end).toMatchObject({ code: 130, stdout: '' });
-    expect(end.stderr).toContain('interrupted: undoing what was made');
-    expect(end.stderr.trimEnd()).toMatch(
-      /\nThe build was interrupted; what could be undone has been undone\.$/,
-    );
+    expect(end.stderr).toMatch(/^interrupted: /m);
+    expect(end.stderr.trimEnd().split('\n').at(-1)).toBe(reasonLine('interrupted'));
     // Undoing is seen as it goes, with its times.
     expect(end.stderr).toMatch(/"step-done","step":"terminate build instance","ms":\d/);
     await testbed.cloud.idle();
@@ -132,7 +133,7 @@ test('a second Ctrl-C leaves it to the next build, which removes it', async () =
   });
   expect(end).toMatchObject({ code: 130, stdout: '' });
   testbed.cloud.faults.remove(name);
-  expect(end.stderr.trimEnd()).toMatch(/left as it is: the next build removes what this one made$/);
+  expect(end.stderr.trimEnd()).toMatch(/^reason: stopped-at-once$/m);
   expect((await findMarked(testbed.ec2)).length).toBeGreaterThan(0);
   await command(testbed, [...moultImage, 'build', folder, '--test', '--subnet', testbed.subnetId]);
   await testbed.cloud.idle();
@@ -167,9 +168,8 @@ test('--keep-on-failure leaves what was made for a look, and the next build remo
   const kept = await build(scratch, '--keep-on-failure');
   expect(kept).toMatchObject({ code: 1, stdout: '' });
   expect(kept.stderr).toContain('| there is no such thing');
-  expect(kept.stderr).toMatch(
-    /^image\.ts of broken v1: provision\[0\]: provision\.sh ended with exit code 3; it last said: there is no such thing \(log: .*\)\.$/m,
-  );
+  expect(kept.stderr).toContain(reasonLine('provisioning'));
+  expect(kept.stderr).toMatch(/broken v1: provision\[0\]: provision\.sh .* 3\b.*no such thing.*\.log/);
   expect((await findMarked(testbed.ec2)).map(({ kind }) => kind)).toContain('instance');
   expect(await build(scratch)).toMatchObject({ code: 1, stdout: '' });
   await testbed.cloud.idle();

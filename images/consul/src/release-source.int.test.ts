@@ -85,7 +85,7 @@ test('a file that is not the pinned one ends it with both checksums; nothing els
   const building = bake(testbed, pinned({ sha256: other }), { cacheDir, sourceKind: undefined });
   await expect(building).rejects.toMatchObject({ kind: 'source' });
   await expect(building).rejects.toThrow(
-    `image.ts of consul v3: sources[0].variants[0].sha256: ${server.url}/${archive} has SHA-256 ${pin}, the definition pins ${other}: not used.`,
+    new RegExp(String.raw`sources\[0\]\.variants\[0\]\.sha256: ${server.url}/${archive} .*${pin}.*${other}`),
   );
   expect(await readdir(cacheDir)).toEqual([pin]);
   expect(await inventory(testbed.ec2)).toEqual(before);
@@ -93,14 +93,14 @@ test('a file that is not the pinned one ends it with both checksums; nothing els
 
 test('a file that is out of reach is refused where it must be it, and otherwise what the cache has is taken, and said', async () => {
   const gone = pinned({ url: `${server.url}/gone.zip`, sha256: 'b'.repeat(64) });
-  await expect(bake(testbed, gone, { cacheDir, sourceKind: 'url' })).rejects.toThrow(
-    /^image\.ts of consul v3: sources\[0\]: "consul" is out of reach: variants\[0\]: http:\/\/127\.0\.0\.1:\d+\/\S+ answers 404\.$/,
+  const building = bake(testbed, gone, { cacheDir, sourceKind: 'url' });
+  await expect(building).rejects.toMatchObject({ kind: 'source' });
+  await expect(building).rejects.toThrow(
+    /sources\[0\]: .*variants\[0\]: http:\/\/127\.0\.0\.1:\d+\/\S+ .*\b404\b/,
   );
   testbed.events.length = 0;
   const result = await bake(testbed, gone, { mode: 'test', sourceKind: undefined });
   expect(result.sources).toMatchObject([{ kind: 'debian', version: '1.8.7' }]);
   const notes = testbed.events.flatMap((event) => (event.kind === 'note' ? [event.text] : []));
-  expect(notes).toContainEqual(
-    'source consul: url: not asked for, because the cache has consul 1.8.7+dfsg1-2+b3',
-  );
+  expect(notes).toContainEqual(expect.stringMatching(/^source consul: url: .*cache.* 1\.8\.7\+dfsg1-2\+b3/));
 });

@@ -172,6 +172,7 @@ test('a secret that is configured and absent fails the boot test by name, and Co
 
 test('half of TLS is not taken for all of it, and a client is not given the servers’ key', async () => {
   await expect(restartAgent('gossip-key,tls-ca')).rejects.toThrow();
+  // not-a-message: the image's script logs this.
   expect(await journal(agent)).toContain('tls-client-cert is not there');
   await expect(restartAgent('gossip-key,tls-ca,tls-cert,tls-key')).rejects.toThrow();
   expect(await journal(agent)).toContain('a client agent must not hold the servers');

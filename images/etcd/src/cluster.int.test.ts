@@ -102,8 +102,8 @@ describe('a cluster of image v1', () => {
     await machine.root(`systemctl stop etcd.service && mv ${data}/member ${data}/aside`);
     const started = machine.root('systemctl start etcd.service');
     await expect(started).rejects.toThrow();
-    expect(await machine.root('journalctl -q -u etcd.service -n 20 -o cat --no-pager')).toContain(
-      'the data of etcd-3 is gone: a member that has forgotten everything must not come back as itself',
+    expect(await machine.root('journalctl -q -u etcd.service -n 20 -o cat --no-pager')).toMatch(
+      /data .*etcd-3 .*\bgone\b/,
     );
     await machine.root(
       `systemctl stop etcd.service; systemctl reset-failed etcd.service; mv ${data}/aside ${data}/member; systemctl start etcd.service`,

@@ -6,6 +6,7 @@ export { frozenRelease } from './frozen-release.js';
 export { killsAround } from './kills-around.js';
 export { Laboratory } from './laboratory.js';
 export { takeBlock } from './own-block.js';
+export { phrases, phraseSources } from './phrases.js';
 export { imageBuilder, imageStore, scripts } from './places.js';
 export {
   askPostgres,
@@ -16,5 +17,6 @@ export {
   seenOfPostgres,
   writeToPostgres,
 } from './postgres.js';
+export { type ExpectedHalt, expectHalt, expectReason, expectReasons } from './reasons.js';
 export { settingsWith } from './settings.js';
 export type { Child, TypedEnd } from './typed.js';

@@ -18,6 +18,7 @@ import {
 import { openForObservation, type ObservedCluster, type Service } from '@moult/cli';
 import { type ClusterDescription, clusterDescriptionSchema } from '@moult/cluster-stack';
 import { LocalCloud, type StartOptions } from '@moult/local-cloud';
+import { expect } from 'vitest';
 import { bakerySubnet } from './bakery.js';
 import { amiImageStore, imageBuilder, imageStore } from './places.js';
 import { settingsWith } from './settings.js';
@@ -130,6 +131,15 @@ export class Laboratory implements AsyncDisposable {
     const end = await pasted(line, this.env(environment));
     this.ends.push(end);
     return end;
+  }
+
+  /** Expects that a `plan` of the cluster's current release finds no Terraform change and no node to replace. */
+  async expectConverged(env: Readonly<Record<string, string>> = {}): Promise<void> {
+    const { release } = await this.describe();
+    const { code, said } = await this.type([`${release.replace('infra-', 'infra/')}/dist/main.js`, 'plan'], {
+      env,
+    });
+    expect(code, said).toBe(0);
   }
 
   /** What Terraform's state says of the cluster. */

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
+import { parseReasons, type Reason } from '@moult/cli';
 import type { Moment } from './end-at.js';
 import { root } from './places.js';
 
@@ -9,6 +10,8 @@ export interface TypedEnd {
   readonly code: number | null;
   readonly said: string;
   readonly data: string;
+  /** The reason codes that it printed. */
+  readonly reasons: readonly Reason[];
 }
 
 /** A command that runs. */
@@ -73,5 +76,5 @@ async function runToEnd(
     }
   });
   const code = await new Promise<number | null>((done) => child.once('close', (status) => done(status)));
-  return { code, said, data };
+  return { code, said, data, reasons: parseReasons(said) };
 }

@@ -2,6 +2,7 @@ import { postgresService } from '@moult/cli';
 import {
   askPostgres,
   convertData,
+  expectReason,
   foundAnew,
   imageStore,
   Laboratory,
@@ -73,17 +74,17 @@ test('data that would be lost is refused, and nothing is stopped', async () => {
   for (const { name } of (await lab.describe()).nodes)
     await lab.root(name, `install -d -o postgres -g postgres ${elsewhere}`);
   await askPostgres(lab, leader, `create tablespace other location '${elsewhere}'`);
-  expect(await check()).toContain('the tablespaces other cannot be converted');
+  expect(await check()).toMatch(/tablespace.*\bother\b/);
   await askPostgres(lab, leader, 'drop tablespace other');
   await askPostgres(
     lab,
     leader,
     `create subscription feed connection 'dbname=orders' publication feed with (connect = false, slot_name = none)`,
   );
-  expect(await check()).toContain('the logical subscriptions feed would stop');
+  expect(await check()).toMatch(/subscription.*\bfeed\b/);
   await askPostgres(lab, leader, 'drop subscription feed');
   await askPostgres(lab, leader, `alter system set work_mem = '5MB'`);
-  expect(await check()).toContain('the settings work_mem, made by ALTER SYSTEM, would be lost');
+  expect(await check()).toMatch(/work_mem.*ALTER SYSTEM/);
   await askPostgres(lab, leader, 'alter system reset work_mem');
   expect(await check()).toBe('done');
   expect(await askPostgres(lab, leader, 'select pg_postmaster_start_time()')).toBe(started);
@@ -99,7 +100,7 @@ test('a logical replication slot is refused', async () => {
   await answers(`select setting from pg_file_settings where name = 'wal_level'`, 'logical');
   await patronictl('restart postgres', leader, '--force');
   await answers(slots, '1');
-  expect(await check()).toContain('the logical replication slots feed would be lost');
+  expect(await check()).toMatch(/slot.*\bfeed\b/);
   await edit('-p wal_level=null -s slots=null');
   await answers(slots, '0');
 });
@@ -113,9 +114,7 @@ test('settings that PostgreSQL 17 does not start with are refused', async () => 
     `select setting from pg_file_settings where name = 'shared_preload_libraries'`,
     'auto_explain',
   );
-  expect(await check()).toContain(
-    'PostgreSQL 17 does not start with the settings of this cluster: could not access file "auto_explain"',
-  );
+  expect(await check()).toContain('could not access file "auto_explain"');
   await lab.root(leader, `mv /root/auto_explain.so ${library}`);
   expect(await check()).toBe('done');
   await edit('-p shared_preload_libraries=null');
@@ -129,7 +128,7 @@ test('a standby whose volume has no room for a second copy is refused', async ()
     `fallocate -l $(($(df -P --block-size=1 /var/lib/moult/data | awk 'NR == 2 { print $4 }') - 50000000)) ${filler}`,
   );
   expect(await convertData(lab, standby, ['check', to])).toMatch(
-    new RegExp(`the data volume of ${standby} has \\d+ MB left, and needs \\d+ MB more`),
+    new RegExp(`${standby} .*\\d+ MB.* \\d+ MB`),
   );
   await lab.root(standby, `rm ${filler}`);
   expect(await convertData(lab, standby, ['check', to])).toBe('done');
@@ -148,9 +147,7 @@ test('where PostgreSQL 17 does not start on the converted data, 15 goes on by it
 echo 'FATAL:  no such luck' >&2
 exit 1`;
   onTestFinished(await plant(lab, { node: leader, program: 'postgres', script }));
-  expect(await convertData(lab, leader, ['convert', to])).toContain(
-    'PostgreSQL 17 does not start, and PostgreSQL 15 goes on: no such luck',
-  );
+  expect(await convertData(lab, leader, ['convert', to])).toContain('no such luck');
   await expectUnharmed();
 });
 
@@ -166,7 +163,7 @@ done) >&2 &
 exec "$real" "$@"`;
   const before = leader;
   onTestFinished(await plant(lab, { node: leader, program: 'postgres', script }));
-  expect(await convertData(lab, leader, ['convert', to])).toContain('PostgreSQL 15 goes on: out of luck');
+  expect(await convertData(lab, leader, ['convert', to])).toContain('out of luck');
   await expectUnharmed();
   expect(leader).not.toBe(before);
 });
@@ -183,7 +180,7 @@ test('what PostgreSQL 17 may have written is given up only when told, and then i
   for (const standby of standbys)
     await expect
       .poll(() => undo(standby, ''), { timeout: 60_000 })
-      .toContain('type: sudo /usr/lib/moult/convert-data undo 17');
+      .toContain('sudo /usr/lib/moult/convert-data undo 17');
   await undo(standbys[0] ?? '', '17');
   await lab.root(before, 'systemctl start postgres.service');
   await expectUnharmed();
@@ -200,7 +197,7 @@ test('afterwards the same data is converted, with indexes in the order of the ne
   );
   expect(await convertData(lab, leader, ['convert', to])).toBe('done');
   const journal = 'journalctl -q -u moult-data-convert -o cat --no-pager';
-  expect(await lab.root(leader, journal)).toContain('these indexes were rebuilt: public.word_pkey');
+  expect(await lab.root(leader, journal)).toContain('public.word_pkey');
   const byIndex = `set enable_seqscan = off; select word from word where word = '₨'`;
   expect(await askPostgres(lab, leader, byIndex)).toBe('₨');
   for (const { name } of (await lab.describe()).nodes)
@@ -219,13 +216,14 @@ test('where the archive does not take the new log, upgrade has nothing to do and
   await askPostgres(lab, leader, 'select pg_switch_wal()');
   await answers('select failed_count > 0 from pg_stat_archiver', 't');
   const env = { MOULT_SETTINGS: postgresSettings };
-  const archive = /archive_command = [0-9A-F]{24} is unsafe: it fails/;
+  const archive = /archive_command = [0-9A-F]{24}/;
   const idle = await lab.type([scripts.postgres.v3, 'upgrade'], { env });
   expect(idle.code, idle.said).toBe(0);
   expect(idle.said).toMatch(archive);
   const { launchTemplate } = await lab.describe();
   const refused = await lab.type([scripts.postgres.v3, 'upgrade', '--instance-type', 'm6i.large'], { env });
   expect(refused.code, refused.said).toBe(4);
+  expectReason(refused, 'unsafe-setting');
   expect(refused.said).toMatch(archive);
   expect((await lab.describe()).launchTemplate).toEqual(launchTemplate);
 });

@@ -14,6 +14,7 @@ import {
 } from '@aws-sdk/client-s3';
 import { GetInstanceProfileCommand } from '@aws-sdk/client-iam';
 import { type Clients, closeClients, newClients } from '@moult/aws';
+import { parseReasons, type Reason } from '@moult/cli';
 import { LocalCloud } from '@moult/local-cloud';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -54,6 +55,9 @@ async function setUp(
   return { code, said };
 }
 
+/** Once the state is in the bucket, each planned change is listed with its action and address. */
+const plannedChange = /^ +\w+ aws_\w+\./m;
+
 async function keys(): Promise<readonly (string | undefined)[]> {
   const { Contents = [] } = await clients.s3.send(new ListObjectsV2Command({ Bucket }));
   return Contents.map(({ Key }) => Key);
@@ -61,7 +65,7 @@ async function keys(): Promise<readonly (string | undefined)[]> {
 
 test('an account gets a bucket that is versioned, encrypted and private, and the bucket holds the state of its own making', async () => {
   const { code, said } = await setUp();
-  expect(said).toContain(`state bucket ${Bucket}`);
+  expect(said).toContain(Bucket);
   expect(code).toBe(0);
   const { s3, iam } = clients;
   expect((await s3.send(new GetBucketVersioningCommand({ Bucket }))).Status).toBe('Enabled');
@@ -81,7 +85,7 @@ test('an account gets a bucket that is versioned, encrypted and private, and the
 
 test('again it changes nothing', async () => {
   const { code, said } = await setUp();
-  expect(said).toContain('terraform: nothing to change');
+  expect(said).not.toMatch(plannedChange);
   expect(code).toBe(0);
 });
 
@@ -99,7 +103,7 @@ test('what somebody has changed is put back with before and after, and what is g
 test('a bucket that no state knows is taken over, not made again', async () => {
   await clients.s3.send(new DeleteObjectCommand({ Bucket, Key: 'terraform/setup' }));
   const { code, said } = await setUp();
-  expect(said).toContain(`${Bucket} exists, and no state knows it: it is taken over`);
+  expect(said).toMatch(/^ +(import|update) aws_s3_bucket\./m);
   expect(code).toBe(0);
   expect(await keys()).toEqual(['terraform/setup']);
 });
@@ -117,7 +121,8 @@ test('the lock of a setup that was killed is named, with the command that takes 
   const Key = 'terraform/setup.tflock';
   await clients.s3.send(new PutObjectCommand({ Bucket, Key, Body: JSON.stringify(lock) }));
   const locked = await setUp();
-  expect(locked.said).toContain('The state is locked by ada@ops-1 since 2026-01-02 03:04:05 UTC');
+  expect(parseReasons(locked.said)).toEqual(['state-locked'] satisfies Reason[]);
+  expect(locked.said).toMatch(/ada@ops-1.* 2026-01-02 03:04:05 UTC/);
   const [, folder = ''] =
     new RegExp(`terraform -chdir=(\\S+) force-unlock ${lock.ID}\\.`).exec(locked.said) ?? [];
   expect(locked.said).toContain('next: npx @moult/infra-setup create --region us-east-1');
@@ -137,10 +142,10 @@ test('the lock of a setup that was killed is named, with the command that takes 
 
 test('the setup of a second region takes the account’s profile over, and the first stays as it is', async () => {
   const { code, said } = await setUp('eu-west-1');
-  expect(said).toContain('default_instance_profile exists, and no state here knows it: it is taken over');
-  expect(said).toContain('state bucket moult-state-123456789012-eu-west-1');
+  expect(said).toMatch(/^ +(import|update) aws_iam_instance_profile\./m);
+  expect(said).toContain('moult-state-123456789012-eu-west-1');
   expect(code).toBe(0);
   const first = await setUp();
-  expect(first.said).toContain('terraform: nothing to change');
+  expect(first.said).not.toMatch(plannedChange);
   expect(first.code).toBe(0);
 });

@@ -1,6 +1,6 @@
 import { DescribeSecurityGroupRulesCommand, ModifySecurityGroupRulesCommand } from '@aws-sdk/client-ec2';
 import { consulService } from '@moult/cli';
-import { Laboratory, scripts } from '@moult/laboratory';
+import { expectReasons, Laboratory, phrases, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { noteTerraform } from './testing/noted-terraform.js';
 import { takeOwnBlock } from './testing/own-block.js';
@@ -19,12 +19,17 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
+/** The actions of Terraform's changes in the output of `plan --json`. */
+function plannedActions({ data }: { readonly data: string }): readonly string[] {
+  return (JSON.parse(data) as { terraform: { action: string }[] }).terraform.map(({ action }) => action);
+}
+
 test('a local cloud is found without an address or a key to it', async () => {
   const env = { AWS_ENDPOINT_URL: '', AWS_ACCESS_KEY_ID: '', AWS_SECRET_ACCESS_KEY: '' };
   const end = await lab.type([v1, 'status', '--cloud', 'local'], { env });
   // Suites run side by side, each with a cloud of its own; then the command asks which one is meant.
   if (end.code === 0) expect(end.said).toContain('dev/consul, infra-v1');
-  else expect(end.said).toMatch(/^\d+ local clouds run in us-east-1: set AWS_ENDPOINT_URL/);
+  else expectReasons(end, ['several-local-clouds']);
 });
 
 // Safety rule: taking `refuseForbidden` out of apply-stack.ts or of plan.ts makes this test fail.
@@ -36,7 +41,8 @@ test('what a living cluster would not survive is refused by plan and by create, 
   try {
     for (const command of ['plan', 'create']) {
       const end = await lab.type([v1, command]);
-      expect(end.said).toMatch(/Terraform would .*replace aws_subnet\.\S+ \(nodes live in it\)/);
+      expectReasons(end, ['destructive-change']);
+      expect(end.said).toMatch(/replace aws_subnet\.\S+/);
       expect(end.code, end.said).toBe(4);
     }
     expect(lab.changes()).toEqual(calls);
@@ -49,20 +55,21 @@ test('a volume whose making was interrupted is kept: plan says so, and create do
   const key = 'terraform/dev/consul';
   const volumes = await lab.volumes();
   await lab.keep(key, taint(await lab.object(key), 'aws_ebs_volume'));
-  const planned = await lab.type([v1, 'plan']);
-  expect(planned.said).toMatch(/^only partly created: aws_ebs_volume\.\S+; create keeps it$/m);
+  const planned = await lab.type([v1, 'plan', '--json']);
+  expect(planned.said).toMatch(/\baws_ebs_volume\.\S+/);
+  expect(JSON.parse(planned.data)).toMatchObject({ terraform: null, roll: null });
   expect(planned.code, planned.said).toBe(2);
   const end = await lab.type([v1, 'create']);
-  expect(end.said).toContain('terraform: nothing to change');
+  expect(end.said).toContain(phrases.noTerraformChanges);
   expect(end.code, end.said).toBe(0);
   expect(await lab.volumes()).toEqual(volumes);
 });
 
 test('creating it again changes nothing and says so', async () => {
   const before = await lab.instances();
-  const end = await lab.type([v1, 'create']);
-  expect(end.said).toContain('terraform: nothing to change');
-  expect(end.said).toContain('nothing to do: consul-1: it already runs');
+  const end = await lab.type([v1, 'create', '--json']);
+  expect(end.said).toContain(phrases.noTerraformChanges);
+  expect(JSON.parse(end.data)).toMatchObject({ took: null });
   expect(end.code).toBe(0);
   expect(await lab.instances()).toEqual(before);
 });
@@ -71,7 +78,7 @@ test('the plan of an upgrade names order and reasons, changes nothing, and says 
   const before = await lab.instances();
   const end = await lab.type([v2, 'plan', '--json']);
   expect(end.code).toBe(2);
-  expect(end.said).toContain('terraform: 1 to change');
+  expect(plannedActions(end)).toEqual(['update']);
   const planned = JSON.parse(end.data) as { roll: { moves: { place: string; canary: boolean }[] } };
   expect(planned.roll.moves.map(({ place, canary }) => [place, canary])).toEqual([
     ['follower', true],
@@ -79,28 +86,30 @@ test('the plan of an upgrade names order and reasons, changes nothing, and says 
     ['leader', false],
   ]);
   expect(await lab.instances()).toEqual(before);
-  expect((await lab.type([v2, 'create'])).said).toContain('exists and was made by infra-v1');
+  const refused = await lab.type([v2, 'create']);
+  expectReasons(refused, ['other-release']);
+  expect(refused.said).toContain('infra-v1');
 });
 
 // Safety rule: taking the comparison of resources out of planned-changes.ts makes this test fail.
 test('a plan starts Terraform only where something has changed, and then names what somebody changed by hand', async () => {
   const terraform = await noteTerraform(lab.folder);
   const starts = async (command: 'plan' | 'status') => {
-    const end = await lab.type([v2, command], { env: terraform.env });
+    const end = await lab.type([v2, command, '--json'], { env: terraform.env });
     return { ...end, terraform: (await terraform.runs()).map(({ work }) => work) };
   };
   const first = await starts('plan');
   expect(first.terraform).toContain('plan');
   const second = await starts('plan');
   expect(second.terraform).toEqual([]);
-  expect(second.said).toContain('terraform: 1 to change');
+  expect(plannedActions(second)).toEqual(['update']);
   expect(second.code).toBe(2);
   expect((await starts('status')).terraform).toEqual([]);
   await widenSsh();
   const third = await starts('plan');
   expect(third.terraform).toContain('plan');
   expect(third.said).toMatch(/^ {2}update aws_vpc_security_group_ingress_rule\.\S*ssh/m);
-  expect(third.said).toContain('terraform: 2 to change');
+  expect(plannedActions(third)).toEqual(['update', 'update']);
 });
 
 /** Opens SSH to more addresses than the stack does, as somebody might by hand. */
@@ -117,7 +126,7 @@ async function widenSsh(): Promise<void> {
 
 test('destroy keeps the data and says where, and what is left can be destroyed too', async () => {
   const volumes = await lab.volumes();
-  expect((await lab.type([v2, 'destroy'])).said).toContain('add --yes');
+  expectReasons(await lab.type([v2, 'destroy']), ['confirmation-required']);
   const end = await lab.type([v2, 'destroy', '--yes']);
   expect(end.code).toBe(0);
   for (const id of Object.values(volumes)) expect(end.said).toContain(id);
@@ -131,7 +140,8 @@ test('destroy keeps the data and says where, and what is left can be destroyed t
   expect(again.code, again.said).toBe(0);
   expect(await lab.volumes()).toEqual(volumes);
   const created = await lab.type([v2, 'create'], { env });
-  expect(created.said).toContain('This environment is permanent, which --expires does not change.');
+  expectReasons(created, ['setting-refused']);
+  expect(created.said).toContain('--expires');
   expect(created.code).toBe(4);
   expect((await lab.type([v2, 'destroy', '--yes', '--delete-data'])).code).toBe(0);
   // What EC2 shows lags behind what it has done.

@@ -4,7 +4,7 @@ import {
   DescribeInstancesCommand,
 } from '@aws-sdk/client-ec2';
 import { consulService } from '@moult/cli';
-import { Laboratory, scripts, takeBlock } from '@moult/laboratory';
+import { expectReasons, Laboratory, phrases, scripts, takeBlock } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { countingLooks } from './testing/looks.js';
 import { addEndpoint, asItStands, makeOwnersNetwork, type OwnersNetwork } from './testing/owners-network.js';
@@ -34,7 +34,9 @@ const addresses = async () =>
 test('subnets from which machines could not read their secrets are refused, and nothing is made', async () => {
   await addEndpoint(lab.clients.ec2, network, { region: lab.cloud.region, service: 's3' });
   const end = await lab.type([v2, 'create', '--subnets', subnets]);
-  expect(end.said).toContain(`Machines in ${network.subnets.join(', ')} could not reach AWS (ec2 and ssm)`);
+  expectReasons(end, ['no-route-to-aws']);
+  expect(end.said).toContain(network.subnets.join(', '));
+  expect(end.said).toMatch(/\(ec2 \w+ ssm\)/);
   expect(end.code, end.said).toBe(4);
   expect(await lab.census()).toEqual({});
 });
@@ -43,9 +45,10 @@ test('a cluster is created in private subnets of a VPC that somebody else made',
   for (const service of ['ssm', 'ec2'])
     await addEndpoint(lab.clients.ec2, network, { region: lab.cloud.region, service });
   const end = await lab.type([v2, 'create', '--subnets', subnets, '--clients', 'group']);
-  expect(end.said).toContain('a value was written and read on every member');
-  expect(end.said).toMatch(/^applications: give their machines the security group sg-\w+$/m);
+  expect(end.said).toContain(phrases.valueVerified);
   expect(end.code, end.said).toBe(0);
+  const { clients } = await lab.describe();
+  expect(end.said).toContain(clients?.securityGroupId ?? 'sg-missing');
   expect(await lab.census()).toEqual({
     instance: 3,
     'network-interface': 3,
@@ -90,9 +93,8 @@ test('data comes back under its addresses, and not while somebody else has one o
   const { NetworkInterface } = await lab.clients.ec2.send(taker);
   const NetworkInterfaceId = NetworkInterface?.NetworkInterfaceId ?? '';
   const refused = await lab.type([v2, 'create']);
-  expect(refused.said).toContain(
-    `${NetworkInterfaceId} has ${PrivateIpAddress ?? ''}, the address of consul-2`,
-  );
+  expectReasons(refused, ['address-taken']);
+  expect(refused.said).toMatch(new RegExp(`${NetworkInterfaceId} .*${PrivateIpAddress ?? ''}.* consul-2`));
   expect(refused.code, refused.said).toBe(4);
   await lab.clients.ec2.send(new DeleteNetworkInterfaceCommand({ NetworkInterfaceId }));
   const end = await lab.type([v2, 'create']);

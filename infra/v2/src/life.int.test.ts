@@ -8,7 +8,7 @@ import {
 } from '@aws-sdk/client-ec2';
 import { GetParameterCommand } from '@aws-sdk/client-ssm';
 import { consulService } from '@moult/cli';
-import { Laboratory, scripts } from '@moult/laboratory';
+import { Laboratory, phrases, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { takeOwnBlock } from './testing/own-block.js';
 import { saysOn } from './testing/shells.js';
@@ -20,7 +20,7 @@ const seed = Number(process.env['MOULT_SEED'] ?? 1);
 
 /** What a person sees when a phase has begun: creating, rolling. */
 const createMoments = [
-  /^terraform: \d+ of \d+ resources done/,
+  new RegExp(phrases.terraformProgress),
   /launch .*✓/,
   /attach-volume .*✓/,
   /start-service .*✓/,
@@ -48,7 +48,7 @@ afterAll(() => lab[Symbol.asyncDispose]());
 test('a creation that is killed goes on to the same cluster, with no orphan and no duplicate', async () => {
   expect((await lab.type([v1, 'create'], { killedAt: pick(createMoments) })).code).toBeNull();
   const end = await lab.type([v1, 'create']);
-  expect(end.said).toContain('a value was written and read on every member');
+  expect(end.said).toContain(phrases.valueVerified);
   expect(end.code).toBe(0);
   expect(await lab.census()).toEqual({
     instance: 3,
@@ -105,12 +105,12 @@ test('an upgrade that is killed goes on by the same command: new machines, the s
   const killed = await lab.type([v2, 'upgrade'], { killedAt: pick(rollMoments) });
   expect(killed.code).toBeNull();
   // Nobody has set anything that a new machine could not be given.
-  expect(killed.said).not.toContain('is replaced, ');
+  expect(killed.said).not.toContain(phrases.settingLost);
   const status = await lab.type([v2, 'status', '--json']);
   expect(JSON.parse(status.data)).toMatchObject({ run: { intent: 'upgrade' }, phase: { kind: 'running' } });
   const end = await lab.type([v2, 'upgrade']);
-  expect(end.said).toContain('a second plan of Terraform is empty, and a second plan of the roll is too');
-  expect(end.code).toBe(0);
+  expect(end.code, end.said).toBe(0);
+  await lab.expectConverged();
   const after = await lab.instances();
   expect(after).toHaveLength(3);
   expect(after.filter((id) => before.includes(id))).toEqual([]);

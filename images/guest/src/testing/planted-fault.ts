@@ -29,7 +29,7 @@ export async function expectRefusal(testbed: Testbed, loaded: LoadedDefinition, 
   const { name, script, found, because } = fault;
   const building = bake(testbed, spoiled(loaded, name, script), { mode: 'test' });
   await expect(building).rejects.toMatchObject({ kind: 'image-test' });
-  await expect(building).rejects.toThrow(`The image test "${found}" failed`);
+  await expect(building).rejects.toThrow(`"${found}"`);
   await expect(building).rejects.toThrow(because);
-  await expect(building).rejects.toThrow(/\(log: .*\.log\)\.$/);
+  await expect(building).rejects.toThrow(/\.log\b/);
 }

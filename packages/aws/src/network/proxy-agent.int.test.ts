@@ -60,7 +60,7 @@ test('a proxy that lets nobody through is what is told, and nothing was sent', a
   const clients = newClients({ endpoint: 'https://cloud.test', region: 'us-east-1', credentials });
   const error: unknown = await callerIdentity(clients.sts).catch((reason: unknown) => reason);
   closeClients(clients);
-  expect(failureOf(error).because).toContain('The proxy refuses the connection to https://cloud.test');
+  expect(failureOf(error).because).toMatch(/\bproxy\b.* https:\/\/cloud\.test/);
 });
 
 test('a tunnel ends at a server whose certificate an authority of AWS_CA_BUNDLE has signed, and no other', async () => {

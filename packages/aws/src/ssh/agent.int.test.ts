@@ -77,7 +77,7 @@ test('the wanted key is offered first, so that six others in the agent lock nobo
   const auth = { kind: 'agent', socket: agent.socket } as const;
   const blind = connect({ ...server.target, auth });
   await expect(blind).rejects.toMatchObject({ failure: 'authentication' });
-  await expect(blind).rejects.toThrow('a server refuses only a few before it hangs up');
+  await expect(blind).rejects.toThrow(/keys.* SSH agent/);
   await using session = await connect({ ...server.target, auth: { ...auth, first } });
   expect((await session.exec('uptime', { deadlineMs: 5_000 })).stdout).toBe('ran uptime\n');
 });

@@ -36,8 +36,10 @@ test('a bastion whose host key nobody has accepted is not used, and that is the 
   await using bastion = await startBastion('unknown');
   await using machine = await startServer(answer);
   const through = userSshRoute(environment, ['-F', bastion.config]);
-  await expect(connect({ ...machine.target, host, through })).rejects.toThrow(
-    /127\.0\.0\.9:\d+\) cannot be reached over SSH: ProxyJump bastion: .*(Host key verification failed|closed)/,
+  const connecting = connect({ ...machine.target, host, through });
+  await expect(connecting).rejects.toMatchObject({ failure: 'unreachable' });
+  await expect(connecting).rejects.toThrow(
+    /127\.0\.0\.9:\d+\) .*ProxyJump bastion: .*(Host key verification failed|closed)/,
   );
   expect(bastion.seen).toEqual([]);
 });

@@ -49,7 +49,7 @@ test('values come out by name, more than one call gives, and what is absent is n
   expect([...values].sort()).toEqual(names.map((name) => [name, `value of ${name}`]).sort());
   expect(await secrets.read([])).toEqual(new Map());
   await expect(secrets.read(['key-1', 'other'])).rejects.toThrow(
-    'below /moult/read/consul there is no secret other',
+    /\/moult\/read\/consul (?!.*key-1).*\bother\b/,
   );
 });
 

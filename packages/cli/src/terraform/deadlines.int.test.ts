@@ -55,7 +55,7 @@ const works: readonly (readonly [string, number, (terraform: Terraform) => Promi
 test.each(works)('a %s that hangs is interrupted after %i ms, and that is said', async (name, ms, call) => {
   await expect(call(await terraformThat(heeds))).rejects.toMatchObject({
     name: 'TerraformFailed',
-    message: `${name} did not end within ${String(ms / 1_000)} s and was interrupted; it has saved its state and released its lock`,
+    message: expect.stringMatching(`^${name} .* ${String(ms / 1_000)} s .*interrupted.*released`) as string,
     advice: `read ${join(folder, 'log')}`,
   });
 });
@@ -67,9 +67,7 @@ test('one that does not heed the interrupt either is killed, and whoever keeps t
     deadlines: { plan: 3_000 },
     onEnd: (how) => told.push(how),
   });
-  await expect(terraform.plan()).rejects.toThrow(
-    /was killed; its lock remains, and the next command removes it/,
-  );
+  await expect(terraform.plan()).rejects.toThrow(/killed.*lock remains/);
   expect(told).toEqual(['killed']);
 });
 
@@ -106,7 +104,7 @@ test.each(works.slice(3))(
 test('nothing is started for who has been stopped already, or may not', async () => {
   const script = `echo started >> ${join(folder, 'started')}`;
   const signals = { leave: AbortSignal.abort(), stop: AbortSignal.abort() };
-  await expect((await terraformThat(script, { signals })).unlock('1')).rejects.toThrow('was not started');
+  await expect((await terraformThat(script, { signals })).unlock('1')).rejects.toThrow('not started');
   const mayStart = (): Promise<never> => Promise.reject(new Error('the lease was lost'));
   await expect((await terraformThat(script, { mayStart })).forget(['a.b'])).rejects.toThrow(
     'the lease was lost',
@@ -150,14 +148,20 @@ test('a line of JSON that is no message is not taken for the reason of a failure
 });
 
 test('without a terraform, or with an old one, it is said which one is needed', async () => {
-  const advice = 'install Terraform 1.10 or newer, or name one in MOULT_TERRAFORM';
+  const advice = expect.stringMatching(/1\.10 .*MOULT_TERRAFORM/) as string;
   const none = await terraformThat('', { binary: 'terraform-that-is-not-here', deadlines: {} });
   await expect(none.init()).rejects.toMatchObject({
-    message: 'There is no program terraform-that-is-not-here here.',
+    message: expect.stringContaining('terraform-that-is-not-here') as string,
     advice,
   });
   const script = `[ "$1" = version ] && echo '{"terraform_version":"1.5.7"}' && exit; echo 'Usage: terraform'; exit 1`;
   const old = await terraformThat(script, { deadlines: {} });
-  await expect(old.init()).rejects.toMatchObject({ message: 'Terraform 1.5.7 is too old.', advice });
-  await expect(old.migrate()).rejects.toMatchObject({ message: 'Terraform 1.5.7 is too old.', advice });
+  await expect(old.init()).rejects.toMatchObject({
+    message: expect.stringContaining('1.5.7') as string,
+    advice,
+  });
+  await expect(old.migrate()).rejects.toMatchObject({
+    message: expect.stringContaining('1.5.7') as string,
+    advice,
+  });
 });

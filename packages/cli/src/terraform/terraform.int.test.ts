@@ -119,7 +119,7 @@ test('credentials of another account than the one that is meant make nothing', a
   await elsewhere.init();
   await expect(elsewhere.plan()).rejects.toMatchObject({
     name: 'TerraformFailed',
-    advice: expect.stringContaining('credentials of another account') as string,
+    advice: expect.stringContaining('AWS_PROFILE') as string,
   });
 });
 
@@ -139,7 +139,7 @@ test('a state bucket that does not exist is a sentence with a next step, and eve
   });
   await expect(broken.init()).rejects.toMatchObject({
     name: 'TerraformFailed',
-    advice: 'run the setup of this account first',
+    advice: expect.stringMatching(/\bsetup\b/) as string,
   });
   expect(await readFile(join(folder, 'broken.log'), 'utf8')).toContain('absent-bucket');
 });

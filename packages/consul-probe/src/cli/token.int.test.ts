@@ -10,6 +10,7 @@ import { readGuard } from '../guard/guard.js';
 import { Cluster } from '../test-support/cluster.js';
 import { command, running } from '../test-support/command.js';
 import { looksUntil } from '../test-support/looks.js';
+import { describeMemberReason } from '../health/reason.js';
 
 /** What the README says a token needs. */
 const rules = [
@@ -39,7 +40,13 @@ describe('where access control is on', () => {
   it('check without a token does not know how the cluster is, and says what was refused', async () => {
     const { code, err } = await command('check', ...addresses);
     expect(code).toBe(1);
-    expect(err).toContain('answers, but refuses requests: 403 Permission denied (GET /v1/agent/self)');
+    expect(err).toContain(
+      describeMemberReason({
+        kind: 'silent',
+        heard: 'no-rights',
+        because: '403 Permission denied (GET /v1/agent/self)',
+      }),
+    );
   });
 
   it('the settings of the guard are read with the token described', async () => {

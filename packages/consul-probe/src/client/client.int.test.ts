@@ -132,7 +132,7 @@ describe('the client, against something that is not Consul', () => {
       const client = consulClient(httpTransport({ scheme: 'http', host: '127.0.0.1', port }));
       await expect(client.statusLeader()).rejects.toMatchObject({
         name: 'MemberUnreadable',
-        problem: 'it is not JSON',
+        problem: expect.stringContaining('JSON') as unknown,
       });
       const tls = consulClient(httpTransport({ scheme: 'https', host: '127.0.0.1', port }));
       await expect(tls.statusLeader()).rejects.toMatchObject({ name: 'MemberSilent', why: 'connection' });

@@ -41,9 +41,7 @@ describe('the health of a real cluster', () => {
       expect(health?.members.find(({ label }) => label === follower.url)).toMatchObject({
         kind: 'unknown',
         numbers: null,
-        reasons: [
-          { kind: 'silent', because: expect.stringContaining('no answer within 1500 ms') as unknown },
-        ],
+        reasons: [{ kind: 'silent', because: expect.stringContaining(' 1500 ms') as unknown }],
       });
     } finally {
       await follower.unpause();

@@ -93,7 +93,7 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
     expect(health).toMatchObject({ kind: 'unhealthy', failureTolerance: -2 });
     const call = { token: 't', notAfter: Date.now() + 60_000 };
     const outcome = await driverOf(cluster).saveSnapshot('plan', 'etcd-1', call);
-    expect(outcome).toEqual({ kind: 'again', because: 'no member says that it leads' });
+    expect(outcome).toEqual({ kind: 'again', because: expect.stringMatching(/\blead/) as unknown });
   });
 
   it('with access control on is asked by password, and after a restart of a member with a new token', async () => {

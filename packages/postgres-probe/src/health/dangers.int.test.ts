@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { Cluster } from '../test-support/cluster.js';
 import { command, running } from '../test-support/command.js';
 import { password } from '../test-support/member.js';
-import { describeReason } from './reason.js';
+import { type ClusterReason, describeReason } from './reason.js';
 
 const moment = z.object({
   kind: z.enum(['healthy', 'unhealthy']),
@@ -42,12 +42,10 @@ describe('a real cluster', () => {
   it('is checked by the command, over TLS and with a password from a file', async () => {
     const well = await command('check', ...access);
     expect(well).toMatchObject({ code: 0, err: '' });
-    expect(well.out).toMatch(
-      /^Healthy: pg-\d leads 3 voters in term \d+, all of them well; 1 may be lost\.\n$/,
-    );
+    expect(well.out).toMatch(/^Healthy: pg-\d .* 3 voters.* term \d+.* 1 .*\n$/);
     const nobody = await command('check', ...access.filter((_, at) => !/password/.test(access[at] ?? '')));
     expect(nobody).toMatchObject({ code: 1, out: '' });
-    expect(nobody.err).toContain('it asks for a password, and none was given');
+    expect(nobody.err).toContain('password');
   });
 
   it('goes on taking the writes of watch while leadership is handed over', async () => {
@@ -84,7 +82,7 @@ describe('a real cluster', () => {
     // As if the locales had sorted like C when the index was written.
     await leader.query(`update pg_index set indcollation = (
       select oid::text::oidvector from pg_collation where collname = 'en-x-icu') where indexrelid = 'names_pkey'::regclass`);
-    await seen(/pg-\d sorts text in another order than the index names_pkey of the database postgres/);
+    await seen(/pg-\d .*index names_pkey .*database postgres/);
     await leader.query('drop table names');
     await leader.query('alter collation "und-x-icu" refresh version');
     await cluster.settled(2);
@@ -121,6 +119,7 @@ describe('a real cluster', () => {
         update pg_index set indcollation = format('0 %s', 'alike'::regcollation::oid)::oidvector
           where indexrelid = 'codes_order'::regclass`);
       const check = leader.query(`select bt_index_check('codes_order')`);
+      // not-a-message: PostgreSQL says this.
       await expect(check).rejects.toThrow('deduplication is safe');
       const order = await client.order('postgres', { deadlineMs: 10_000 });
       await leader.query('drop table codes');
@@ -204,8 +203,8 @@ describe('a real cluster that could lose commits', () => {
     await leader.client.changeSettings({ synchronous_mode_strict: false });
     await tagFollowers({ nosync: true });
     await seen(
-      'no standby is synchronous: commits are acknowledged by the leader alone',
-      'no other member may lead if the leader is lost',
+      describeReason({ kind: 'no-synchronous-standby', strict: false }),
+      describeReason({ kind: 'no-candidate' }),
     );
     await tagFollowers({});
     await leader.client.changeSettings({ synchronous_mode_strict: true });
@@ -222,7 +221,7 @@ describe('a real cluster that could lose commits', () => {
     );
     expect((await cluster.settled()).kind).toBe('healthy');
     await other.tag({ failover_priority: 0 });
-    await seen('no other member may lead if the leader is lost');
+    await seen(describeReason({ kind: 'no-candidate' }));
     await tagFollowers({});
     await cluster.settled(2);
   });
@@ -260,10 +259,14 @@ describe('a real cluster with small volumes', () => {
     await full.fillVolume();
     // The standby still has files of the log that it can write again.
     for (let files = 0; files < 8; files += 1) await leader.fillLog(16_000_000);
-    const red = new RegExp(`^${full.spec.node} (?:receives nothing|does not answer)`);
+    const isRed = (one: ClusterReason): boolean =>
+      one.kind === 'member' &&
+      one.member === full.spec.node &&
+      (one.reason.kind === 'not-streaming' ||
+        (one.reason.kind === 'silent' && one.reason.heard === undefined));
     const { leader: still } = await until('a red member', async () => {
       const health = await cluster.look();
-      return health.reasons.some((reason) => red.test(describeReason(reason))) ? health : null;
+      return health.reasons.some(isRed) ? health : null;
     });
     expect(still).toBe(leader.spec.node);
     // Commits wait until Patroni does without it.

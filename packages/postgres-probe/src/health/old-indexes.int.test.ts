@@ -74,6 +74,7 @@ describe('after a new operating system the indexes of a cluster', () => {
     await away.stop();
     await olden(leader);
     await Promise.all([leader, other].map(start));
+    // not-a-message: the image's script logs this.
     await hears(`${away.spec.address} does not answer`);
     const found = { member_slots_ttl: 'null' };
     expect(await setGuard(leader.client, found, {})).toEqual({ kind: 'done' });
@@ -163,8 +164,6 @@ new, old = [Member(host, host != 'a', 900, 'streaming', [locales]) for host, loc
 print(obstacle([new, old], {}, 300), obstacle([new, new], {}, 300))
 shortage = runpy.run_path('/rebuild-indexes')['shortage']
 print(shortage(10 ** 9, 2 * 10 ** 9), shortage(10 ** 9, 4 * 10 ** 9))`;
-    expect(await python(leader, code)).toBe(
-      'b has other locales than a None\nit needs 2925 MB, and the volume has 1907 MB left: enlarge it None',
-    );
+    expect(await python(leader, code)).toMatch(/^b .*locales.* a None\n.* 2925 MB.* 1907 MB.* None$/);
   });
 });

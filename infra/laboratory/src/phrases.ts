@@ -1,0 +1,123 @@
+/**
+ * Progress lines and notices that machine tests wait for or check, each with the file that prints it. They have no reason code.
+ * A unit test finds each phrase in its file, so a reworded message fails there and is corrected here, once.
+ */
+export const phraseSources = {
+  halted: ['halted at', 'packages/cli/src/render/describe-run-end.ts'],
+  haltEvidence: ['seen:', 'packages/cli/src/render/describe-run-end.ts'],
+  nothingToDo: ['nothing to do:', 'packages/cli/src/commands/roll-out.ts'],
+  nothingToDestroy: ['there is nothing of', 'packages/cli/src/commands/destroy.ts'],
+  noTerraformChanges: ['nothing to change', 'packages/cli/src/stack/change-lines.ts'],
+  terraformAdds: ['to add', 'packages/cli/src/stack/change-lines.ts'],
+  terraformProgress: ['resources done', 'packages/cli/src/stack/progress.ts'],
+  waitsForTerraform: ['when Terraform has applied its plan', 'packages/cli/src/stack/stack.ts'],
+  lockRemains: [
+    'its lock remains, and the next command removes it',
+    'packages/cli/src/terraform/terraform.ts',
+  ],
+  staleLockRemoved: ['a run that has ended: the lock is removed', 'packages/cli/src/stack/stack.ts'],
+  valueVerified: [
+    'a value was written and read on every member',
+    'packages/cli/src/commands/finish-creation.ts',
+  ],
+  valuesKept: ['values are there, on every member', 'packages/cli/src/commands/test-upgrade.ts'],
+  settingChanged: ['from now on', 'packages/cli/src/session/resolve-settings.ts'],
+  orderUnknown: [
+    'the order is known once Terraform has opened SSH to this machine',
+    'packages/cli/src/commands/plan.ts',
+  ],
+  noSshLogin: ['accepts no SSH login', 'packages/aws/src/guest/ssh-pool.ts'],
+  memberUnreachable: ['does not answer', 'packages/cli/src/commands/summary.ts'],
+  healthyVoters: ['are healthy voters', 'packages/cli/src/render/leadership.ts'],
+  stopRequested: ['press Ctrl-C again to stop now', 'packages/cli/src/program/interrupts.ts'],
+  stoppingNow: ['stopping now:', 'packages/cli/src/program/interrupts.ts'],
+  resuming: ['resuming', 'packages/cli/src/commands/resume-run.ts'],
+  writesMeanwhile: ['writes meanwhile:', 'packages/cli/src/rollout/writes-line.ts'],
+  instanceTerminated: ['has ended', 'packages/cli/src/commands/terminate-instances.ts'],
+  removalCommand: ['to remove it:', 'packages/cli/src/commands/test-create.ts'],
+  noLeftovers: ['no resources of', 'packages/cli/src/commands/throwaway.ts'],
+  settingLost: ['is replaced,', 'packages/rolling-upgrade/src/plan/warnings.ts'],
+  oldRootVolume: ['Its old root volume', 'packages/rolling-upgrade/src/decide/what-is-safe.ts'],
+  loginRequired: ['members now require a login', 'packages/cli/src/commands/finish-creation.ts'],
+  secretRestored: [
+    'is stored again as the members have it',
+    'packages/cli/src/commands/restore-shared-secret.ts',
+  ],
+  renewalUnfinished: [
+    'The renewal of certificates and keys is not finished',
+    'packages/cli/src/stack/secrets-note.ts',
+  ],
+  renewalDone: ['every node has read the stored secrets', 'packages/cli/src/commands/renew-certificates.ts'],
+  bothGossipKeys: [
+    'every agent takes the old and the new gossip key',
+    'packages/cli/src/service/gossip-renewal.ts',
+  ],
+  bothAuthoritiesTrusted: [
+    'the old and the new authorities are trusted',
+    'packages/etcd-probe/src/secrets/renewal-stages.ts',
+  ],
+  newCertificatesInUse: [
+    'the new certificates are in use',
+    'packages/etcd-probe/src/secrets/renewal-stages.ts',
+  ],
+  serversTrustBoth: [
+    'servers trust the old and the new authority',
+    'packages/consul-probe/src/access/replace-authority.ts',
+  ],
+  serversHaveNewCertificates: [
+    'servers have certificates of the new authority',
+    'packages/consul-probe/src/access/replace-authority.ts',
+  ],
+  issuesFromNewAuthority: [
+    'access issue gives certificates of the new authority',
+    'packages/consul-probe/src/access/replace-authority.ts',
+  ],
+  oldAuthorityStillTrusted: [
+    'Applications trust the old authority, too, until they get new files',
+    'packages/cli/src/service/authority-replacement.ts',
+  ],
+  rpcTlsStage: ['servers call each other', 'packages/cli/src/service/rpc-tls.ts'],
+  rpcTlsPlan: ['Every server is replaced twice', 'packages/cli/src/service/rpc-tls.ts'],
+  restartPending: ['has to start again', 'packages/postgres-probe/src/driver/unsafe.ts'],
+  conversionDowntime: [
+    'writes are refused while pg_upgrade runs',
+    'packages/postgres-probe/src/driver/rules.ts',
+  ],
+  rollbackLosesWrites: ['is lost to the cluster', 'packages/postgres-probe/src/driver/rules.ts'],
+  undoMayLoseWrites: [
+    'only the volume of a node that is away may have them',
+    'images/postgres/shared-1/files/lib/go-back.sh',
+  ],
+
+  rehearsalEndsCloud: ['end the cloud', 'e2e/src/rehearse/rehearse.ts'],
+  rehearsalSearches: ['search for leftover resources', 'e2e/src/rehearse/rehearse.ts'],
+  hostTooBusy: ['this host was too busy to judge', 'e2e/src/checks/speed.ts'],
+  // Names of the checks in a rehearsal's report.
+  checkWritesKept: ['no acknowledged write was lost', 'e2e/src/checks/data.ts'],
+  checkLinearizable: ['the history is linearizable', 'e2e/src/checks/data.ts'],
+  checkLoadedDataKept: ['what was loaded before is on every member', 'e2e/src/checks/loaded.ts'],
+  checkClientsActive: ['clients were at work until the run had ended', 'e2e/src/checks/clients-active.ts'],
+  checkMembersSampled: ['every member was asked all the time', 'e2e/src/checks/clients-active.ts'],
+  checkOneAtATime: ['no node was taken down while another was out', 'e2e/src/checks/one-at-a-time.ts'],
+  checkMembership: ['no member left or joined the cluster', 'e2e/src/checks/configuration.ts'],
+  checkNoForcedDetach: ['no volume was detached by force', 'e2e/src/checks/detach.ts'],
+  checkHostMeasured: ['waiting for this host was measured', 'e2e/src/checks/host.ts'],
+  checkConverged: [
+    'the upgrade ended with the proof that nothing is left to do',
+    'e2e/src/scenario/upgrade.ts',
+  ],
+  checkNoLeftovers: ['no resources are left over', 'e2e/src/checks/leftovers.ts'],
+  checkNewInstances: ['every planned node has a new instance', 'packages/report/src/build/derived-checks.ts'],
+  checkQuorum: ['the quorum held throughout', 'e2e/src/checks/quorum-held.ts'],
+  checkKept: ['every node kept its', 'packages/report/src/build/derived-checks.ts'],
+  checkVersion: ['every member reports', 'packages/report/src/build/derived-checks.ts'],
+  checkWritesAnswered: ['of the writes to members in place were answered', 'e2e/src/checks/success.ts'],
+  checkOutage: ['passed without an acknowledged write', 'e2e/src/checks/outage.ts'],
+} as const;
+
+type PhraseName = keyof typeof phraseSources;
+
+/** The phrases by name. None contains a character that is special in a regular expression. */
+export const phrases = Object.fromEntries(
+  Object.entries(phraseSources).map(([name, [text]]) => [name, text]),
+) as Readonly<Record<PhraseName, string>>;

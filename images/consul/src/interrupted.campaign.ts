@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { startTestbed, type Testbed } from '@moult/guest-files/testbed';
-import { changeStatus, prune, type BuildResult } from '@moult/image-builder';
+import { changeStatus, prune, type BuildResult, type RefusalKind } from '@moult/image-builder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { command, commandLine, type CommandEnd } from './testing/command-line.js';
 import { stepsBeforePublishing } from './testing/killed-build.js';
@@ -26,7 +26,10 @@ function interruptedAt(at: string, flag: '--force' | '--test' | '--verbose'): Pr
   });
 }
 
-const heard = 'interrupted: undoing what was made';
+/** The line by which a build names its reason code. */
+const reasonLine = (kind: RefusalKind): string => `reason: ${kind}`;
+
+const heard = /^interrupted: /m;
 
 const nothingNew = async (before: Record<string, string[]>): Promise<void> => {
   await testbed.cloud.idle();
@@ -40,11 +43,9 @@ test.each([
 ])('Ctrl-C at "%s" undoes what was made, and the last line says so', async (at, flag) => {
   const before = await inventory(testbed.ec2);
   const end = await interruptedAt(at, flag);
-  expect(end.stderr).toContain(heard);
+  expect(end.stderr).toMatch(heard);
   expect(end).toMatchObject({ code: 130, stdout: '' });
-  expect(end.stderr.trimEnd()).toMatch(
-    /\nThe build was interrupted; what could be undone has been undone\.$/,
-  );
+  expect(end.stderr.trimEnd().split('\n').at(-1)).toBe(reasonLine('interrupted'));
   await nothingNew(before);
 });
 
@@ -60,7 +61,7 @@ const afterwards = [
 test.each(afterwards)('Ctrl-C at "%s" leaves the image that was made, and nothing else', async (at) => {
   const before = await inventory(testbed.ec2);
   const end = await interruptedAt(at, '--force');
-  expect(end.stderr).toContain(heard);
+  expect(end.stderr).toMatch(heard);
   expect(end.code).toBe(0);
   const { outcome, imageId } = JSON.parse(end.stdout) as BuildResult;
   expect(outcome).toBe('built');
@@ -86,7 +87,7 @@ test.each(afterwards)('Ctrl-C at "%s" leaves the image that was made, and nothin
 test('Ctrl-C at "remove image" of a build that only tests leaves nothing, and the result is said', async () => {
   const before = await inventory(testbed.ec2);
   const end = await interruptedAt('remove image', '--test');
-  expect(end.stderr).toContain(heard);
+  expect(end.stderr).toMatch(heard);
   expect(end.code).toBe(0);
   expect(JSON.parse(end.stdout)).toMatchObject({ outcome: 'tested' });
   await nothingNew(before);

@@ -50,8 +50,8 @@ test('a roll of etcd killed around what is etcd’s own ends like one that was l
     expect(end.code, `${where}: ${end.said}`).toBeNull();
   }
   const last = await lab.type([v2, 'upgrade']);
-  expect(last.said).toContain('a second plan of Terraform is empty, and a second plan of the roll is too');
-  expect(last.code).toBe(0);
+  expect(last.code, last.said).toBe(0);
+  await lab.expectConverged();
 
   const after = await lab.instancesByNode();
   expect(Object.keys(after)).toEqual(Object.keys(before));

@@ -1,6 +1,6 @@
 import { ClusterSecrets } from '@moult/aws';
 import { etcdMember, etcdService, type ObservedCluster } from '@moult/cli';
-import { Laboratory, scripts } from '@moult/laboratory';
+import { expectReason, Laboratory, phrases, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const { v1, v2 } = scripts.etcd;
@@ -33,7 +33,7 @@ async function said(
 
 test('a cluster of etcd 3.4 is created by the command, with certificates that only it and the operator have', async () => {
   const end = await lab.type([v1, 'create']);
-  expect(end.said).toContain('a value was written and read on every member');
+  expect(end.said).toContain(phrases.valueVerified);
   expect(end.code).toBe(0);
   await using opened = await lab.openForObservation();
   await etcdService.members(opened.reach).write(values);
@@ -54,8 +54,8 @@ test('killed in the middle of an upgrade, the members are of both versions and s
 
 test('the same command goes on: all are 3.5.16, the cluster has risen, one handover, every value there', async () => {
   const end = await lab.type([v2, 'upgrade']);
-  expect(end.said).toContain('a second plan of Terraform is empty, and a second plan of the roll is too');
-  expect(end.code).toBe(0);
+  expect(end.code, end.said).toBe(0);
+  await lab.expectConverged();
   await using opened = await lab.openForObservation();
   const seen = await said(opened);
   expect(seen).toEqual(
@@ -69,7 +69,8 @@ test('the same command goes on: all are 3.5.16, the cluster has risen, one hando
 test('a rollback is refused once all members run the new version, with the reason and nothing replaced', async () => {
   const before = await lab.census();
   const end = await lab.type([v2, 'rollback']);
-  expect(end.said).toContain('every member runs 3.5.16 and the cluster has risen with them');
+  expectReason(end, 'no-way-back');
+  expect(end.said).toMatch(/3\.5\.16 .*3\.4\.23/);
   expect(end.code).toBe(4);
   expect(await lab.census()).toEqual(before);
   await using opened = await lab.openForObservation();

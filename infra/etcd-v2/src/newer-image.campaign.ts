@@ -62,8 +62,8 @@ test('a newer etcd in the image of a release reaches its cluster by plan and upg
     expect(planned.said).toContain('3.5.30');
     expect(planned.code).toBe(2);
     const end = await lab.type([v2, 'upgrade']);
-    expect(end.said).toContain('a second plan of Terraform is empty, and a second plan of the roll is too');
-    expect(end.code).toBe(0);
+    expect(end.code, end.said).toBe(0);
+    await lab.expectConverged();
   } finally {
     // The images are kept for other tests.
     await rename('v2', 'v3');

@@ -1,6 +1,14 @@
 import { CreateTagsCommand, DescribeImagesCommand } from '@aws-sdk/client-ec2';
-import { etcdMember, etcdService } from '@moult/cli';
-import { Laboratory, scripts, settingsWith, type TypedEnd } from '@moult/laboratory';
+import { etcdMember, etcdService, type Reason } from '@moult/cli';
+import {
+  expectReason,
+  expectReasons,
+  Laboratory,
+  phrases,
+  scripts,
+  settingsWith,
+  type TypedEnd,
+} from '@moult/laboratory';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ByHand } from './testing/by-hand.js';
 
@@ -80,15 +88,16 @@ test('a creation that is killed is gone on with by the same command', async () =
   expect(await versions()).toEqual(all('3.4.23 3.4.0'));
 }, 420_000);
 
-/** The sentence of a refusal. */
-async function refused(): Promise<string> {
+/** Expects that an upgrade is refused for this reason, and returns its output. */
+async function refused(reason: Reason): Promise<string> {
   const before = await lab.instancesByNode();
   const end: TypedEnd = await lab.type([v2, 'upgrade']);
   expect(end.code, end.said).toBe(4);
+  expectReason(end, reason);
   // Asked before Terraform: not even the launch template has a new version.
-  expect(end.said).not.toContain('resources done');
+  expect(end.said).not.toContain(phrases.terraformProgress);
   expect(await lab.instancesByNode()).toEqual(before);
-  expect((await lab.type([v2, 'status', '--json'])).said).not.toContain('under way');
+  expect(JSON.parse((await lab.type([v2, 'status', '--json'])).data)).toMatchObject({ situation: 'created' });
   return end.said;
 }
 
@@ -97,9 +106,7 @@ describe('an upgrade is refused in one sentence, and no machine is touched:', ()
     const { id, sources } = await imageOf('v2');
     await tag(id, 'moult:sources', sources.replaceAll('3.5.16', '3.6.4'));
     try {
-      expect(await refused()).toContain(
-        'etcd-1 runs 3.4.23; going to 3.6.4 is not supported: etcd goes one minor version at a time; go to 3.5 first.',
-      );
+      expect(await refused('version-path')).toMatch(/etcd-1 .*3\.4\.23.* 3\.6\.4.* 3\.5\b/);
     } finally {
       await tag(id, 'moult:sources', sources);
     }
@@ -108,9 +115,7 @@ describe('an upgrade is refused in one sentence, and no machine is touched:', ()
   test('with a learner', async () => {
     const id = await hand.addLearner('etcd-1');
     try {
-      expect(await refused()).toMatch(
-        /learner = true is unsafe: a learner has no vote; promote it or remove it first\./,
-      );
+      expect(await refused('unsafe-setting')).toContain('learner = true');
     } finally {
       await hand.ctl('etcd-1', `member remove ${id}`);
     }
@@ -119,9 +124,7 @@ describe('an upgrade is refused in one sentence, and no machine is touched:', ()
   test('with an alarm', async () => {
     await hand.alarm('etcd-2', 'ACTIVATE');
     try {
-      expect(await refused()).toContain(
-        'etcd-2: alarm = NOSPACE is unsafe: the data has outgrown its quota and no write is taken; compact, defragment and disarm it first.',
-      );
+      expect(await refused('unsafe-setting')).toContain('etcd-2: alarm = NOSPACE');
     } finally {
       await hand.alarm('etcd-2', 'DEACTIVATE');
     }
@@ -130,8 +133,8 @@ describe('an upgrade is refused in one sentence, and no machine is touched:', ()
   test('with data that is not the same on all members', async () => {
     await hand.corrupt('etcd-3', kept, 'as-it-was-writteN');
     try {
-      expect(await refused()).toMatch(
-        /etcd-3: data = [0-9a-f]{8} is unsafe: the data differs at revision \d+: etcd-1 [0-9a-f]{8}, etcd-2 [0-9a-f]{8}, etcd-3 [0-9a-f]{8}\./,
+      expect(await refused('unsafe-setting')).toMatch(
+        /etcd-3: data = [0-9a-f]{8} .*etcd-1 [0-9a-f]{8}, etcd-2 [0-9a-f]{8}, etcd-3 [0-9a-f]{8}\./,
       );
     } finally {
       await hand.corrupt('etcd-3', 'as-it-was-writteN', kept);
@@ -143,9 +146,7 @@ describe('it is refused too', () => {
   test('with one member down, which the quorum would bear', async () => {
     await hand.stop('etcd-2');
     try {
-      expect(await refused()).toContain(
-        'etcd-1 runs 3.4.23; going to 3.5.16 is not supported: etcd-2 is not healthy, and etcd goes to another minor version only while every member is.',
-      );
+      expect(await refused('version-path')).toMatch(/etcd-1 .*3\.4\.23.* 3\.5\.16\D*etcd-2/);
     } finally {
       await hand.start('etcd-2');
     }
@@ -155,7 +156,7 @@ describe('it is refused too', () => {
     await hand.stop('etcd-2');
     await hand.stop('etcd-3');
     try {
-      expect(await refused()).toMatch(/members are not healthy \(.*etcd-2.*\); this cluster survives 1\./);
+      expect(await refused('unhealthy-beyond-tolerance')).toContain('etcd-2');
     } finally {
       await hand.start('etcd-2');
       await hand.start('etcd-3');
@@ -190,7 +191,7 @@ test('killed half-way and paused, it goes back to 3.4: the old program may come 
   expect(killed.code, killed.said).toBeNull();
   expect(new Set(await versions())).toEqual(new Set(['3.4.23 3.4.0', '3.5.16 3.4.0']));
   const early = await lab.type([v2, 'rollback']);
-  expect(early.said).toContain('is under way');
+  expectReasons(early, ['under-way']);
   expect(early.code).toBe(4);
   const paused = await lab.type([v2, 'pause', '--because', 'it goes back']);
   expect(paused.code, paused.said).toBe(0);

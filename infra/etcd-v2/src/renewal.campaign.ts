@@ -1,6 +1,6 @@
 import { ClusterSecrets } from '@moult/aws';
 import { etcdMember, etcdService, type ObservedCluster } from '@moult/cli';
-import { Laboratory, scripts, type TypedEnd } from '@moult/laboratory';
+import { Laboratory, phrases, scripts, type TypedEnd } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ByHand } from './testing/by-hand.js';
 import { OwnClient } from './testing/own-client.js';
@@ -35,11 +35,11 @@ afterAll(async () => {
 });
 
 /** Types the command, which is killed at a line like this after it has said that a stage is stored. */
-function renewal(stage: RegExp, moment: RegExp): Promise<TypedEnd> {
+function renewal(stage: string, moment: RegExp): Promise<TypedEnd> {
   let isStored = false;
   return lab.type([v2, 'renew-certificates'], {
     onLine: (line, child) => {
-      isStored ||= stage.test(line);
+      isStored ||= line.includes(stage);
       if (isStored && moment.test(line)) child.kill('SIGKILL');
     },
   });
@@ -71,20 +71,20 @@ async function answers(authority: string, own: string): Promise<readonly string[
 const all = (what: string): readonly string[] => nodes.map(() => what);
 
 test('killed in the first stage it can be undone: the certificates are the old ones', async () => {
-  expect((await renewal(/old and the new authorities are trusted/, /take-down .*✓/)).code).toBeNull();
+  expect((await renewal(phrases.bothAuthoritiesTrusted, /take-down .*✓/)).code).toBeNull();
   const status = await lab.type([v2, 'status']);
-  expect(status.said).toContain('The renewal of certificates and keys is not finished');
+  expect(status.said).toContain(phrases.renewalUnfinished);
   const end = await lab.type([v2, 'renew-certificates', '--undo']);
   expect(end.code, end.said).toBe(0);
   expect(await secrets.read(await secrets.list())).toEqual(old);
 }, 900_000);
 
 test('killed in the second stage, the same command goes on, and an upgrade in between breaks nothing', async () => {
-  expect((await renewal(/new certificates are in use/, /retire-old .*✓/)).code).toBeNull();
+  expect((await renewal(phrases.newCertificatesInUse, /retire-old .*✓/)).code).toBeNull();
   const upgraded = await lab.type([v2, 'upgrade']);
   expect(upgraded.code, upgraded.said).toBe(0);
   const end = await lab.type([v2, 'renew-certificates']);
-  expect(end.said).toContain('done: every node has read the stored secrets');
+  expect(end.said).toContain(phrases.renewalDone);
   expect(end.code, end.said).toBe(0);
 }, 1_500_000);
 
@@ -114,7 +114,7 @@ test('no acknowledged write is lost, and the next upgrade has nothing to do', as
   client.acknowledged.set('own/no', 'x');
   expect(await client.lost()).toHaveLength(3);
   const end = await lab.type([v2, 'upgrade']);
-  expect(end.said).toContain('nothing to do');
+  expect(end.said).toContain(phrases.nothingToDo);
   expect(end.code, end.said).toBe(0);
   const status = await lab.type([v2, 'status', '--json']);
   expect(JSON.parse(status.data)).toMatchObject({ cluster: { warnings: [] } });

@@ -1,5 +1,5 @@
 import { etcdMember } from '@moult/cli';
-import { type Application, type Laboratory, scripts } from '@moult/laboratory';
+import { type Application, expectReasons, type Laboratory, phrases, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { etcdService as etcd } from '@moult/etcd-probe';
 import { applicationWith, type Issued } from './testing/application.js';
@@ -34,7 +34,8 @@ const all = (version: string): readonly string[] => [version, version, version];
 
 test('a certificate is issued in a cluster that requires no login only by who has confirmed that', async () => {
   const refused = await lab.type([v2, 'access', 'issue', 'billing', '--json']);
-  expect(refused.said).toContain('billing may read and write everything');
+  expectReasons(refused, ['confirmation-required']);
+  expect(refused.said).toContain('billing');
   expect(refused.code).toBe(1);
   const end = await lab.type([v2, 'access', 'issue', 'billing', '--json', '--yes']);
   expect(end.code, end.said).toBe(0);
@@ -117,7 +118,7 @@ test('a certificate of the operator that somebody has deleted is made anew, and 
   const before = await secrets.read(names);
   await secrets.delete(['operator']);
   const end = await lab.type([v3, 'create']);
-  expect(end.said).toContain('nothing to do');
+  expect(end.said).toContain(phrases.nothingToDo);
   expect(end.code, end.said).toBe(0);
   const after = await secrets.read(names);
   expect(names.filter((name) => after.get(name) !== before.get(name))).toEqual(['operator']);

@@ -2,8 +2,10 @@ import { postgresService } from '@moult/cli';
 import {
   Application,
   askPostgres,
+  expectHalt,
   Laboratory,
   leaderOfPostgres,
+  phrases,
   postgresSettings,
   scripts,
   seenOfPostgres,
@@ -37,7 +39,7 @@ const all = (version: string) => Array.from({ length: 3 }, () => [version, []]);
 
 test('a cluster of PostgreSQL 15.18 is created by the command', async () => {
   const end = await lab.type([v1, 'create'], { env });
-  expect(end.said).toContain('a value was written and read on every member');
+  expect(end.said).toContain(phrases.valueVerified);
   expect(end.code, end.said).toBe(0);
   await using opened = await lab.openForObservation();
   await postgresService.members(opened.reach).write(values);
@@ -55,8 +57,8 @@ test('a cluster of PostgreSQL 15.18 is created by the command', async () => {
 test('an application writes while its operating system and its minor version are replaced, and put back', async () => {
   application.begin('orders/');
   const up = await lab.type([v2, 'upgrade'], { env });
-  expect(up.said).toContain('a second plan of Terraform is empty, and a second plan of the roll is too');
   expect(up.code, up.said).toBe(0);
+  await lab.expectConverged(env);
   expect(await seen()).toEqual(all('15.20'));
   const back = await lab.type([v2, 'rollback'], { env });
   expect(back.code, back.said).toBe(0);
@@ -79,7 +81,8 @@ where indexrelid = 'names_pkey'::regclass`,
   );
   const halted = await lab.type([v2, 'upgrade'], { env });
   expect(halted.code, halted.said).toBe(3);
-  expect(halted.said).toMatch(/halted at postgres-\d prove: .*sorts text in another order than the index/);
+  expectHalt(halted, { subject: /^postgres-\d$/, step: 'prove', gate: 'tolerance-restored' });
+  expect(halted.said).toMatch(/setting = locales\n +value = .*names_pkey/);
   const versions = (await seen()).map(([version]) => version).sort();
   expect(versions).toEqual(['15.18', '15.18', '15.20']);
   const back = await lab.type([v2, 'rollback'], { env });

@@ -1,6 +1,14 @@
 import { ClusterSecrets } from '@moult/aws';
 import { postgresMember, postgresService, type ServiceReach } from '@moult/cli';
-import { Application, Laboratory, postgresSettings, scripts, type TypedEnd } from '@moult/laboratory';
+import {
+  Application,
+  expectReasons,
+  Laboratory,
+  phrases,
+  postgresSettings,
+  scripts,
+  type TypedEnd,
+} from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const { v2 } = scripts.postgres;
@@ -82,7 +90,8 @@ afterAll(async () => {
 test('after the first round it stops until applications have the new file, and they go on with the old one', async () => {
   const end = await renewed(before);
   expect(end.code, end.said).toBe(4);
-  expect(end.said).toContain('secrets: the old and the new authorities are trusted');
+  expectReasons(end, ['applications-not-ready']);
+  expect(end.said).toContain(phrases.bothAuthoritiesTrusted);
   expect(end.said).toMatch(/^next: .+ renew-certificates --applications-ready$/m);
   expect(await seenWith(before)).toEqual(all('accepted'));
   between = await readAuthority();
@@ -94,7 +103,7 @@ test('after the first round it stops until applications have the new file, and t
 test('an application with the new file writes through the other rounds', async () => {
   const end = await renewed(between, '--applications-ready');
   expect(end.code, end.said).toBe(0);
-  expect(end.said).toContain('done: every node has read the stored secrets');
+  expect(end.said).toContain(phrases.renewalDone);
 }, 1_800_000);
 
 test('then members have certificates of the new authority, and every write', async () => {
@@ -107,7 +116,7 @@ test('then members have certificates of the new authority, and every write', asy
   const values = new Map(written.map((key) => [key, 'written']));
   expect(await postgresService.members(opened.reach).missing(values)).toEqual([]);
   const upgraded = await lab.type([v2, 'upgrade'], { env });
-  expect(upgraded.said).toContain('nothing to do');
+  expect(upgraded.said).toContain(phrases.nothingToDo);
   const status = await lab.type([v2, 'status', '--json']);
   expect(JSON.parse(status.data)).toMatchObject({ cluster: { warnings: [] } });
 }, 300_000);

@@ -2,6 +2,7 @@ import { postgresService } from '@moult/cli';
 import {
   Application,
   askPostgres,
+  expectHalt,
   Laboratory,
   leaderOfPostgres,
   postgresSettings,
@@ -106,7 +107,8 @@ curl -sf -K ${folder}/archive.login -T base/base.tar.gz "$(cat ${folder}/archive
   const halted = await lab.type([v2, 'upgrade'], { env, onLine });
   await isBroken;
   expect(halted.code, halted.said).toBe(3);
-  expect(halted.said).toMatch(/halted at .*: archive_command = [0-9A-F]{24}: it fails/);
+  expectHalt(halted, { cause: 'check-failed', gate: 'settings-safe' });
+  expect(halted.said).toMatch(/archive_command = [0-9A-F]{24}/);
   await everywhere(`rm -f ${folder}/archive.broken`);
   const failed = `select count(*) from pg_stat_archiver where last_failed_time > coalesce(last_archived_time, '-infinity')`;
   const now = await leaderOfPostgres(lab);

@@ -4,8 +4,10 @@ import { postgresService } from '@moult/cli';
 import {
   Application,
   askPostgres,
+  expectReason,
   Laboratory,
   leaderOfPostgres,
+  phrases,
   postgresSettings,
   scripts,
   writeToPostgres,
@@ -138,13 +140,19 @@ test('while the data volume of a standby is full, status says so, and no upgrade
   await lab.cloud.machineFaults.inject({ kind: 'volume-full', name: 'full', volumeId });
   const fill = `select count(pg_logical_emit_message(false, 'test', repeat('x', 500000))) from generate_series(1, 300)`;
   await askPostgres(lab, leader, fill);
-  await expect.poll(status, { timeout: 120_000, interval: 1_000 }).toContain('2 of 3 are healthy voters');
-  expect(await status()).toContain(`The data volume of ${full} is full`);
+  await expect
+    .poll(status, { timeout: 120_000, interval: 1_000 })
+    .toContain(`2 of 3 ${phrases.healthyVoters}`);
+  const isFull = new RegExp(`volume.* ${full} .*\\bfull\\b`);
+  expect(await status()).toMatch(isFull);
   const refused = await lab.type([v3, 'upgrade'], { env });
   expect(refused.code, refused.said).toBe(4);
-  expect(refused.said).toContain(`The data volume of ${full} is full`);
+  expectReason(refused, 'disk-full');
+  expect(refused.said).toMatch(isFull);
   await lab.cloud.machineFaults.heal('full');
-  await expect.poll(status, { timeout: 180_000, interval: 1_000 }).toContain('3 of 3 are healthy voters');
+  await expect
+    .poll(status, { timeout: 180_000, interval: 1_000 })
+    .toContain(`3 of 3 ${phrases.healthyVoters}`);
 }, 900_000);
 
 test('pgBackRest archives as soon as the commands of the README are typed', async () => {
@@ -156,10 +164,12 @@ test('pgBackRest archives as soon as the commands of the README are typed', asyn
   );
   await expect
     .poll(status, { timeout: 60_000, interval: 1_000 })
-    .toMatch(/has to start again for the new value of archive_mode: type patronictl restart postgres/);
+    .toMatch(new RegExp(`${phrases.restartPending}.* archive_mode.* patronictl restart postgres`));
   await atLength(leader, told('restart --force postgres'));
-  await expect.poll(status, { timeout: 60_000, interval: 1_000 }).not.toContain('has to start again');
-  await expect.poll(status, { timeout: 60_000, interval: 1_000 }).toContain('3 of 3 are healthy voters');
+  await expect.poll(status, { timeout: 60_000, interval: 1_000 }).not.toContain(phrases.restartPending);
+  await expect
+    .poll(status, { timeout: 60_000, interval: 1_000 })
+    .toContain(`3 of 3 ${phrases.healthyVoters}`);
   const now = await leaderOfPostgres(lab);
   await archived(now);
   await atLength(now, pgBackRest(15, '--type=full backup'));

@@ -2,10 +2,12 @@ import { StartInstancesCommand, StopInstancesCommand, TerminateInstancesCommand 
 import { postgresService } from '@moult/cli';
 import {
   Application,
+  expectHalt,
   foundAnew,
   imageStore,
   Laboratory,
   leaderOfPostgres,
+  phrases,
   postgresSettings,
   scripts,
   seenOfPostgres,
@@ -71,7 +73,8 @@ case "$*" in *--link*) echo 'the disk is on fire'; exit 1 ;; esac`;
   const mend = await plant(lab, { node: leader, program: 'pg_upgrade', script });
   const halted = await lab.type([v3, 'upgrade'], { env });
   expect(halted.code, halted.said).toBe(3);
-  expect(halted.said).toMatch(/halted at cluster\S* convert-data: .*the disk is on fire/);
+  expectHalt(halted, { subject: /^cluster/, step: 'convert-data' });
+  expect(halted.said).toContain('the disk is on fire');
   await expectAll('15.20', application);
   await mend();
   const end = await lab.type([v3, 'resume', '--because', 'the fire is out'], { env });
@@ -164,7 +167,7 @@ test('where it is gone before the others have a copy, nobody goes on without its
       timeout: 60_000,
       interval: 500,
     })
-    .toContain('only the volume of a node that is away may have them');
+    .toContain(phrases.undoMayLoseWrites);
   const end = await upgrade;
   expect(end.code, end.said).toBe(0);
   await application.stop();

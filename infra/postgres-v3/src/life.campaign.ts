@@ -1,7 +1,9 @@
 import { postgresService } from '@moult/cli';
 import {
   Application,
+  expectReasons,
   Laboratory,
+  phrases,
   postgresSettings,
   scripts,
   seenOfPostgres,
@@ -41,9 +43,9 @@ test('an application writes while its cluster goes from PostgreSQL 15 to 17', as
   };
   const up = await lab.type([v3, 'upgrade'], { env, onLine });
   expect(up.code, up.said).toBe(0);
-  expect(up.said).toContain('writes are refused while pg_upgrade runs');
-  expect(up.said).toContain('a second plan of Terraform is empty, and a second plan of the roll is too');
+  expect(up.said).toContain(phrases.conversionDowntime);
   await application.stop();
+  await lab.expectConverged(env);
   expect([...application.refusals]).toEqual([]);
   expect(application.acknowledged.length).toBeGreaterThan(100);
   expect(await seen(application.acknowledged)).toEqual(all('17.12'));
@@ -55,7 +57,8 @@ test('the way back is asked for, has all that was written before the conversion,
   await postgresService.members(opened.reach).write(new Map([['late/1', 'on 17']]));
   const asked = await lab.type([v3, 'rollback'], { env });
   expect(asked.code, asked.said).toBe(1);
-  expect(asked.said).toContain('is lost to the cluster');
+  expectReasons(asked, ['confirmation-required']);
+  expect(asked.said).toContain(phrases.rollbackLosesWrites);
   expect(await seen(['late/1'])).toEqual(all('17.12'));
   const back = await lab.type([v3, 'rollback', '--yes'], { env });
   expect(back.code, back.said).toBe(0);

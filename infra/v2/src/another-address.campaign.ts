@@ -1,5 +1,5 @@
 import { consulService } from '@moult/cli';
-import { Laboratory, scripts } from '@moult/laboratory';
+import { Laboratory, phrases, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const { v1, v2 } = scripts.consul;
@@ -22,18 +22,20 @@ test('a run that goes on from another address opens SSH to it first, and a plan 
   const begun = await lab.type([v2, 'upgrade'], { killedAt: /launch .*✓/ });
   expect(begun.code).toBeNull();
   const shut = await lab.type([v2, 'upgrade', '--operator-cidr', elsewhere], {
-    killedAt: /accepts no SSH login|does not answer|of 3 are healthy/,
+    killedAt: new RegExp(
+      [phrases.noSshLogin, phrases.memberUnreachable, `of 3 ${phrases.healthyVoters}`].join('|'),
+    ),
   });
   expect(shut.code, shut.said).toBeNull();
-  expect(shut.said).toContain(`from now on ${elsewhere}`);
+  expect(shut.said).toContain(`${phrases.settingChanged} ${elsewhere}`);
 
-  const [here = ''] = /[\d.]+\/32(?=, from now on)/.exec(shut.said) ?? [];
+  const [here = ''] = new RegExp(`[\\d.]+/32(?=, ${phrases.settingChanged})`).exec(shut.said) ?? [];
   const planned = await lab.type([v2, 'plan', '--operator-cidr', here]);
-  expect(planned.said).toContain('the order is known once Terraform has opened SSH to this machine');
+  expect(planned.said).toContain(phrases.orderUnknown);
   expect(planned.code).toBe(2);
 
   const end = await lab.type([v2, 'upgrade', '--operator-cidr', here]);
-  expect(end.said).toContain(`${elsewhere}, from now on ${here}`);
-  expect(end.said).toContain('a second plan of Terraform is empty, and a second plan of the roll is too');
-  expect(end.code).toBe(0);
+  expect(end.said).toContain(`${elsewhere}, ${phrases.settingChanged} ${here}`);
+  expect(end.code, end.said).toBe(0);
+  await lab.expectConverged();
 }, 900_000);

@@ -1,5 +1,13 @@
 import { consulService } from '@moult/cli';
-import { Laboratory, scripts, settingsWith, type TypedEnd } from '@moult/laboratory';
+import {
+  expectHalt,
+  expectReasons,
+  Laboratory,
+  phrases,
+  scripts,
+  settingsWith,
+  type TypedEnd,
+} from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
 
@@ -49,15 +57,16 @@ test('a halted run is aborted with its guard put back and nobody out', async () 
   lab.cloud.faults.add({ kind: 'capacity', name: 'full' });
   const halted = await lab.type([v2, 'upgrade'], { env: { MOULT_SETTINGS: hasty } });
   lab.cloud.faults.remove('full');
-  expect(halted.said).toContain('launch did not finish within 3 s');
+  expectHalt(halted, { step: 'launch', cause: 'deadline-exceeded' });
+  expect(halted.said).toContain(' 3 s');
   expect(halted.said).toContain('InsufficientInstanceCapacity');
   expect(halted.code, halted.said).toBe(3);
   expect(next(halted)).toBe('infra-v2 resume --because "…"');
   expect(await guard()).toBe('on');
 
   const aborted = await lab.type([v2, 'abort', '--because', 'enough']);
-  expect(aborted.said).toContain('abort is recorded: enough');
-  expect(aborted.said).toContain('aborted: every node is in the quorum.');
+  expect(aborted.said).toContain('enough');
+  expectReasons(aborted, ['aborted']);
   expect(aborted.code, aborted.said).toBe(3);
   expect(await guard()).toBe('off');
   await expect.poll(() => lab.instances(), { timeout: 20_000 }).toEqual(before);
@@ -66,19 +75,19 @@ test('a halted run is aborted with its guard put back and nobody out', async () 
 
 test('Ctrl-C once stops where no node is out, says so, and the same command goes on', async () => {
   const end = await interrupted([/launch .*✓/]);
-  expect(end.said).toContain('stopping when no node is out; press Ctrl-C again to stop now.');
-  expect(end.said).toContain('stopped at a safe point: no node is out.');
+  expect(end.said).toContain(phrases.stopRequested);
+  expectReasons(end, ['interrupted', 'stopped-at-safe-point']);
   expect(end.code, end.said).toBe(130);
   expect(next(end)).toBe('infra-v2 upgrade');
   const status = await lab.type([v2, 'status']);
-  expect(status.said).toContain('3 of 3 are healthy voters');
+  expect(status.said).toContain(`3 of 3 ${phrases.healthyVoters}`);
 }, 300_000);
 
 test('Ctrl-C twice stops at once, with everything in the journal', async () => {
   const end = await interrupted([/take-down .*✓/, /snapshot-volume .*✓/]);
-  expect(end.said).toContain('resuming upgrade to infra-v2');
-  expect(end.said).toContain('stopping now: what is under way ends. To resume, run the same command again.');
-  expect(end.said).toContain('stopped at once; the journal is complete.');
+  expect(end.said).toMatch(new RegExp(`^${phrases.resuming} upgrade .*infra-v2`, 'm'));
+  expect(end.said).toContain(phrases.stoppingNow);
+  expectReasons(end, ['interrupted', 'stopped-at-once']);
   expect(end.code, end.said).toBe(130);
   expect(next(end)).toBe('infra-v2 upgrade');
 }, 300_000);
@@ -90,11 +99,10 @@ test('a pause from elsewhere stops the runner where no node is out, and the jour
       if (/start-service .*✓/.test(line)) pause ??= lab.type([v2, 'pause', '--because', 'lunch']);
     },
   });
-  expect((await pause)?.said).toContain(
-    'pause is recorded: lunch\nthe runner stops at its next safe point\n',
-  );
+  expect((await pause)?.said).toContain('lunch');
   expect((await pause)?.code).toBe(0);
-  expect(end.said).toContain('paused: lunch');
+  expectReasons(end, ['paused']);
+  expect(end.said).toContain('lunch');
   expect(end.code, end.said).toBe(3);
   expect(next(end)).toBe('infra-v2 resume --because "…"');
 
@@ -111,9 +119,10 @@ test('a pause from elsewhere stops the runner where no node is out, and the jour
 test('a journal is followed until the run that is resumed has finished', async () => {
   const following = lab.type([v2, 'journal', '--follow']);
   const end = await lab.type([v2, 'resume', '--because', 'back from lunch']);
-  expect(end.said).toMatch(/^writes meanwhile: [1-9]\d* accepted, \d+ failed, longest gap [\d.]+ s$/m);
-  expect(end.said).toContain('a second plan of Terraform is empty, and a second plan of the roll is too');
+  const writes = new RegExp(`^${phrases.writesMeanwhile} [1-9]\\d* .* \\d+ .* [\\d.]+ s$`, 'm');
+  expect(end.said).toMatch(writes);
   expect(end.code, end.said).toBe(0);
+  await lab.expectConverged();
   const followed = await following;
   expect(followed.code).toBe(0);
   const lines = followed.data.trimEnd().split('\n');
@@ -122,5 +131,5 @@ test('a journal is followed until the run that is resumed has finished', async (
   // Each entry once, whether it was there before or came while it was watched.
   const all = (await lab.type([v2, 'journal'])).data;
   expect(followed.data).toBe(all);
-  process.stdout.write(`${/^writes meanwhile: .*$/m.exec(end.said)?.[0] ?? ''}\n`);
+  process.stdout.write(`${writes.exec(end.said)?.[0] ?? ''}\n`);
 }, 600_000);

@@ -1,6 +1,15 @@
 import { keptSnapshots, removeResource } from '@moult/aws';
 import { consulService } from '@moult/cli';
-import { Laboratory, type Moment, scripts, settingsWith, type TypedEnd } from '@moult/laboratory';
+import {
+  type ExpectedHalt,
+  expectHalt,
+  expectReasons,
+  Laboratory,
+  type Moment,
+  scripts,
+  settingsWith,
+  type TypedEnd,
+} from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { saysOn } from './testing/shells.js';
 
@@ -37,13 +46,11 @@ afterAll(() => lab[Symbol.asyncDispose]());
 /** A run that needs an operator: where, why, and that all machines of before are still there. */
 async function expectHalted(
   { code, said }: TypedEnd,
-  step: string,
-  because: RegExp,
+  halt: ExpectedHalt,
   before: readonly string[],
 ): Promise<void> {
   expect(code, said).toBe(3);
-  expect(said).toMatch(new RegExp(`^halted at consul-\\d ${step}: `, 'm'));
-  expect(said).toMatch(because);
+  expectHalt({ said }, { subject: /^consul-\d$/, ...halt });
   expect(said).toMatch(/^next: .*npx (nx run |@moult\/)infra-v2[ :]/m);
   expect(await lab.instances()).toEqual(expect.arrayContaining([...before]));
   await using cluster = await lab.openForObservation();
@@ -66,7 +73,7 @@ function atFirst(moment: RegExp, act: (line: string) => Promise<void>) {
 test('a replacement that nobody can log in to halts the run with nobody taken down', async () => {
   const before = await lab.instances();
   // While it boots: a machine that runs may have passed its test within the same look.
-  const cut = atFirst(/launch .*waits: i-\w+ is pending/, async (line) => {
+  const cut = atFirst(/launch .*i-\w+ .*pending/, async (line) => {
     const [instanceId = ''] = /i-\w+/.exec(line) ?? [];
     await lab.cloud.machineFaults.inject({
       kind: 'partition',
@@ -77,11 +84,12 @@ test('a replacement that nobody can log in to halts the run with nobody taken do
   });
   const halted = await lab.type([v2, 'upgrade'], { env, onLine: cut.onLine });
   await cut.done();
-  await expectHalted(halted, 'test-replacement', /did not finish within 20 s/, before);
-  expect(halted.said).toMatch(/ {2}safe: consul-\d was not taken down\./);
+  await expectHalted(halted, { step: 'test-replacement', cause: 'deadline-exceeded' }, before);
+  expect(halted.said).toContain(' 20 s');
+  expect(halted.said).not.toMatch(/take-down .*✓/);
   await lab.cloud.machineFaults.heal('no-way-in');
   const aborted = await lab.type([v2, 'abort', '--because', 'nobody gets in']);
-  expect(aborted.said).toContain('aborted: every node is in the quorum.');
+  expectReasons(aborted, ['aborted']);
   await expect.poll(() => lab.instances(), { timeout: 30_000 }).toEqual(before);
 }, 400_000);
 
@@ -101,12 +109,16 @@ test('a snapshot that is lost while its run is dead halts the run, and a rollbac
   await expect.poll(taken, { timeout: 20_000 }).toHaveLength(1);
   for (const { id } of await taken()) await removeResource(ec2, { kind: 'snapshot', id });
   const halted = await lab.type([v2, 'upgrade'], { env });
-  await expectHalted(halted, 'snapshot-volume', /no snapshot is visible yet/, before);
-  expect(halted.said).toMatch(/ {2}safe: Its old instance i-\w+, unable to write, is kept\./);
+  await expectHalted(
+    halted,
+    { step: 'snapshot-volume', cause: 'deadline-exceeded', gate: 'data-snapshot' },
+    before,
+  );
+  expect(halted.said).toMatch(new RegExp(`^ {2}safe: .*(${before.join('|')})`, 'm'));
 
   const back = await lab.type([v2, 'rollback']);
-  expect(back.said).toContain('a second plan of Terraform is empty, and a second plan of the roll is too');
   expect(back.code, back.said).toBe(0);
+  await lab.expectConverged();
 }, 600_000);
 
 test('a new machine whose service never answers halts the run, and the line it prints brings the node back', async () => {
@@ -120,12 +132,13 @@ test('a new machine whose service never answers halts the run, and the line it p
   const typed = { MOULT_NX: 'yes', MOULT_SETTINGS: settingsWith({ deadlinesMs: { prove: hopelessMs } }) };
   const halted = await lab.type([v2, 'upgrade'], { env: typed, onLine: spoilt.onLine });
   await spoilt.done();
-  await expectHalted(halted, 'prove', /did not finish within 40 s/, Object.values(before));
+  await expectHalted(halted, { step: 'prove', cause: 'deadline-exceeded' }, Object.values(before));
+  expect(halted.said).toContain(' 40 s');
 
   const back = await lab.pasteNext(halted);
   expect(back.line).toBe('ENV=dev npx nx run infra-v2:rollback');
-  expect(back.said + back.data).toContain('a second plan of the roll is too');
   expect(back.code, back.said).toBe(0);
+  await lab.expectConverged();
   const changed = Object.entries(await lab.instancesByNode()).filter(([node, id]) => before[node] !== id);
   expect(changed).toHaveLength(1);
   expect(await lab.volumes()).toEqual(volumes);
@@ -143,8 +156,8 @@ test('an old machine that is frozen before its take-down is stopped, and waited 
   const before = lab.changes().length;
   const end = await lab.type([v2, 'upgrade'], { env, onLine: frozen.onLine });
   await frozen.done();
-  expect(end.said).toContain('a second plan of Terraform is empty, and a second plan of the roll is too');
   expect(end.code, end.said).toBe(0);
+  await lab.expectConverged();
   expect(lab.changes().slice(before)).toContain('StopInstances');
   await using cluster = await lab.openForObservation();
   expect(await consulService.members(cluster.reach).missing(values)).toEqual([]);
@@ -157,6 +170,7 @@ test('a volume that says it belongs to another node is not started on, and every
     'sudo sed -i s/^node=.*/node=stranger/ /var/lib/moult/data/identity; sudo cat /var/lib/moult/data/identity';
   for (const instance of before) expect(await saysOn(sshPool, instance, lie)).toContain('node=stranger');
   const halted = await lab.type([v2, 'rollback'], { env });
-  await expectHalted(halted, 'mount-volume', /belongs to (another node|stranger)/, before);
+  await expectHalted(halted, { step: 'mount-volume' }, before);
+  expect(halted.said).toContain('stranger');
   expect(halted.said).not.toMatch(/start-service .*✓/);
 }, 600_000);

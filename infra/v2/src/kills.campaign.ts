@@ -1,6 +1,6 @@
 import type { S3Journal } from '@moult/aws';
 import { consulService } from '@moult/cli';
-import { killsAround, Laboratory, type Moment, scripts } from '@moult/laboratory';
+import { expectReasons, killsAround, Laboratory, type Moment, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { saysOn } from './testing/shells.js';
 
@@ -101,8 +101,8 @@ test.each([['swap'], ['replace']] as const)(
       expect(end.code, `${where}: ${end.said}`).toBeNull();
     }
     const last = await lab.type(command, { env });
-    expect(last.said).toContain('a second plan of Terraform is empty, and a second plan of the roll is too');
-    expect(last.code).toBe(0);
+    expect(last.code, last.said).toBe(0);
+    await lab.expectConverged(env);
 
     const after = await lab.instances();
     expect(after).toHaveLength(3);
@@ -164,7 +164,7 @@ test('an abort that is killed around each thing it does ends as if it had not be
     expect(end.code, `${moment.fact} of ${moment.step}: ${end.said}`).toBeNull();
   }
   const last = await lab.type(abort);
-  expect(last.said).toContain('aborted: every node is in the quorum.');
+  expectReasons(last, ['aborted']);
   // What EC2 shows lags behind what it has done.
   await expect.poll(() => lab.census(), { timeout: 20_000 }).toEqual(before);
   expect(await lab.instances()).toEqual(instances);

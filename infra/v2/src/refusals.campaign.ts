@@ -1,7 +1,7 @@
 import { CreateTagsCommand, DescribeImagesCommand } from '@aws-sdk/client-ec2';
 import { DeleteObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
-import { consulService } from '@moult/cli';
-import { Laboratory, scripts } from '@moult/laboratory';
+import { consulService, type Reason } from '@moult/cli';
+import { expectReasons, Laboratory, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { emptyAgent } from './testing/empty-agent.js';
 
@@ -15,7 +15,7 @@ beforeAll(async () => {
 
 afterAll(() => lab[Symbol.asyncDispose]());
 
-test('an image that was revoked is one sentence, and nothing is created', async () => {
+test('an image that was revoked is refused, and nothing is created', async () => {
   const { ec2 } = lab.clients;
   const Filters = [
     ...[
@@ -36,25 +36,25 @@ test('an image that was revoked is one sentence, and nothing is created', async 
   await judge('revoked');
   const shown = async () => {
     const end = await lab.type([v1, 'create']);
-    return { code: end.code, said: end.said };
+    return { code: end.code, said: end.said, reasons: end.reasons };
   };
   await expect.poll(shown, { timeout: 30_000 }).toEqual({
     code: 4,
+    reasons: ['image-not-found'] satisfies Reason[],
     said: expect.stringMatching(
-      /^There is no tested image consul v1: ami-\w+ is revoked(, ami-\w+ is revoked)*\.\nnext: npx @moult\/moult image build consul\/v1\n$/,
+      /consul v1.*ami-\w+ .*revoked[^]*\nnext: npx @moult\/moult image build consul\/v1\n$/,
     ) as unknown,
   });
   expect(await lab.census()).toEqual({});
 }, 120_000);
 
-test('an agent without the key is one sentence, and nothing is created', async () => {
+test('an agent without the key is refused, and nothing is created', async () => {
   await using agent = await emptyAgent();
   const end = await lab.type([v1, 'create'], {
     env: { MOULT_IDENTITY_FILE: '', SSH_AUTH_SOCK: agent.socket },
   });
-  expect(end.said).toBe(
-    'the SSH agent does not hold the key of key pair operator, so no machine would accept the login; ssh-add it, or give --identity-file.\n',
-  );
+  expectReasons(end, ['ssh-key-mismatch']);
+  expect(end.said).toMatch(/\bagent\b.*\boperator\b/);
   expect(end.code).toBe(1);
   expect(await lab.census()).toEqual({});
 }, 60_000);
@@ -73,11 +73,10 @@ test('a state that somebody else has locked is refused with who and since when, 
   await lab.clients.s3.send(new PutObjectCommand({ ...at, Body: JSON.stringify(lock) }));
   const end = await lab.type([v1, 'create']);
   const since = lock.Created.slice(0, 19).replace('T', ' ');
-  expect(end.said).toContain(`The state is locked by ada@ops-1 since ${since} UTC, `);
-  expect(end.said).toMatch(
-    / min (\d+ s )?ago: wait until that has ended, or, if nothing runs there any more, terraform -chdir=\S+ force-unlock /,
-  );
-  expect(end.said).toContain(`force-unlock ${lock.ID}.\nnext: ENV=dev npx @moult/infra-v1 create\n`);
+  expectReasons(end, ['state-locked']);
+  expect(end.said).toMatch(new RegExp(`ada@ops-1.* ${since} UTC.* \\d+ min `));
+  expect(end.said).toMatch(new RegExp(`terraform -chdir=\\S+ force-unlock ${lock.ID}`));
+  expect(end.said).toContain('\nnext: ENV=dev npx @moult/infra-v1 create\n');
   expect(end.code).toBe(3);
   expect(await lab.census()).toEqual({});
   expect(JSON.parse(await lab.object(at.Key))).toEqual(lock);

@@ -1,6 +1,6 @@
 import { ClusterSecrets } from '@moult/aws';
 import { consulService } from '@moult/cli';
-import { Laboratory, scripts } from '@moult/laboratory';
+import { Laboratory, phrases, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const { v2 } = scripts.consul;
@@ -31,10 +31,12 @@ async function keysOn(node: string): Promise<readonly string[]> {
 
 test('a gossip key is renewed by a command that was killed in between, and no machine is replaced', async () => {
   const [old, machines] = [await storedKey(), await lab.instances()];
-  const killed = await lab.type([v2, 'renew-certificates'], { killedAt: /sends with the old one/ });
+  const killed = await lab.type([v2, 'renew-certificates'], {
+    killedAt: new RegExp(phrases.bothGossipKeys),
+  });
   expect(killed.code).toBeNull();
   const status = await lab.type([v2, 'status']);
-  expect(status.said).toContain('The renewal of certificates and keys is not finished');
+  expect(status.said).toContain(phrases.renewalUnfinished);
   const end = await lab.type([v2, 'renew-certificates']);
   expect(end.code, end.said).toBe(0);
   const key = await storedKey();
@@ -52,6 +54,6 @@ test('what somebody has stored is read by new machines, one after the other, whi
   expect(end.code, end.said).toBe(0);
   expect((await lab.instances()).filter((id) => before.includes(id))).toEqual([]);
   const upgraded = await lab.type([v2, 'upgrade']);
-  expect(upgraded.said).toContain('nothing to do');
+  expect(upgraded.said).toContain(phrases.nothingToDo);
   expect(upgraded.code, upgraded.said).toBe(0);
 }, 900_000);

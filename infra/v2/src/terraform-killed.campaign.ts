@@ -1,5 +1,5 @@
 import { consulService } from '@moult/cli';
-import { Laboratory, scripts } from '@moult/laboratory';
+import { expectReasons, Laboratory, phrases, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { isLockNoted, lockSeen } from './testing/lock-seen.js';
 import { typedWithTerraformKilled } from './testing/terraform-killed.js';
@@ -26,9 +26,8 @@ test('a terraform that is killed leaves its lock, and the command says what beco
     who: 'terraform',
     isTime: someAreMade,
   });
-  expect(end.said).toContain(
-    'it was killed before its end; its lock remains, and the next command removes it',
-  );
+  expectReasons(end, ['terraform-failed']);
+  expect(end.said).toContain(phrases.lockRemains);
   expect(end.said).toContain('next: ENV=dev npx @moult/infra-v1 create');
   expect(end.code).toBe(1);
   expect(await isLocked()).toBe(true);
@@ -40,15 +39,15 @@ test('killed with its runner, it is proved to be dead by the next one, and so is
     who: 'both',
     isTime: isLockNoted,
   });
-  expect(end.said).toContain('a run that has ended: the lock is removed');
+  expect(end.said).toContain(phrases.staleLockRemoved);
   expect(end.code).toBeNull();
   expect(await isLocked()).toBe(true);
 }, 300_000);
 
 test('typed once more it is the same cluster: nothing twice, nothing left over, no lock', async () => {
   const end = await lab.type([v1, 'create']);
-  expect(end.said).toContain('a run that has ended: the lock is removed');
-  expect(end.said).toContain('a value was written and read on every member');
+  expect(end.said).toContain(phrases.staleLockRemoved);
+  expect(end.said).toContain(phrases.valueVerified);
   expect(end.code).toBe(0);
   expect(await isLocked()).toBe(false);
   expect(await lab.census()).toEqual({
@@ -68,14 +67,15 @@ test('flags that are forgotten the second time change nothing, and what cannot b
   const before = await lab.object('terraform/dev/consul');
   // The laboratory gives the size of the volumes with every command; this is one that did not hear of it.
   const forgotten = await lab.type([v1, 'create'], { env: { MOULT_DATA_VOLUME_GIB: '' } });
-  expect(forgotten.said).toContain('terraform: nothing to change');
+  expect(forgotten.said).toContain(phrases.noTerraformChanges);
   expect(forgotten.said).not.toContain('changes: ');
-  for (const [variable, value, says] of [
-    ['MOULT_NODES', '5', 'This cluster has 3 nodes, not 5'],
-    ['MOULT_CIDR', '172.30.0.0/16', 'cannot be moved to 172.30.0.0/16'],
+  for (const [variable, value, names] of [
+    ['MOULT_NODES', '5', /\b3\b.*\b5\b/],
+    ['MOULT_CIDR', '172.30.0.0/16', /172\.30\.0\.0\/16/],
   ] as const) {
     const end = await lab.type([v1, 'create'], { env: { [variable]: value } });
-    expect(end.said).toContain(says);
+    expectReasons(end, ['setting-refused']);
+    expect(end.said).toMatch(names);
     expect(end.said).not.toContain('terraform:');
     expect(end.code).toBe(4);
   }
@@ -87,9 +87,9 @@ async function rolledAfter(command: 'upgrade' | 'rollback', before: readonly str
   // A roll that was killed in its apply has replaced nothing.
   expect(await lab.instances()).toEqual(before);
   const end = await lab.type([v2, command]);
-  expect(end.said).toContain('a run that has ended: the lock is removed');
-  expect(end.said).toContain('a second plan of Terraform is empty, and a second plan of the roll is too');
+  expect(end.said).toContain(phrases.staleLockRemoved);
   expect(end.code, end.said).toBe(0);
+  await lab.expectConverged();
   expect((await lab.instances()).filter((id) => before.includes(id))).toEqual([]);
 }
 
@@ -97,9 +97,8 @@ test('killed in the apply of an upgrade, nothing is rolled, and the same command
   const before = await lab.instances();
   const death = { at: 'apply', who: 'terraform', isTime: isLockNoted } as const;
   const killed = await typedWithTerraformKilled(lab, [v2, 'upgrade'], death);
-  expect(killed.said).toContain(
-    'it was killed before its end; its lock remains, and the next command removes it',
-  );
+  expectReasons(killed, ['terraform-failed']);
+  expect(killed.said).toContain(phrases.lockRemains);
   expect(killed.said).toContain('next: ENV=dev npx @moult/infra-v2 upgrade');
   expect(killed.code).toBe(1);
   await rolledAfter('upgrade', before);

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { consulService } from '@moult/cli';
-import { Laboratory, scripts, type TypedEnd } from '@moult/laboratory';
+import { expectReasons, Laboratory, scripts, type TypedEnd } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const { v1, v2 } = scripts.consul;
@@ -27,7 +27,7 @@ async function onceTheLeaseHasEnded(): Promise<TypedEnd> {
   const until = Date.now() + 60_000;
   for (;;) {
     const end = await lab.type([v2, 'upgrade']);
-    if (!end.said.includes('holds the lease of this cluster') || Date.now() > until) return end;
+    if (!end.reasons.includes('busy') || Date.now() > until) return end;
     await sleep(2_000);
   }
 }
@@ -52,17 +52,14 @@ test('a runner frozen between its entry and its call changes nothing once anothe
     });
   });
   const second = await onceTheLeaseHasEnded();
-  expect(second.said).toContain('a second plan of Terraform is empty, and a second plan of the roll is too');
-  expect(second.code).toBe(0);
+  expect(second.code, second.said).toBe(0);
+  await lab.expectConverged();
 
   const [before, calls] = [await everything(), lab.changes()];
   process.kill(pid, 'SIGCONT');
-  const { code, said } = (await watched.first) ?? {};
+  const { code, said = '' } = (await watched.first) ?? {};
   expect(code, said).toBe(3);
-  // Whichever it notices first: that its own lease has run out, or who has the lease now.
-  expect(said).toMatch(
-    /(the lease ended here, and another run may have taken over|operator@\S+ took over); this command has changed nothing since/,
-  );
+  expectReasons({ said }, ['overtaken']);
   expect(await everything()).toEqual(before);
   expect(lab.changes()).toEqual(calls);
 }, 900_000);

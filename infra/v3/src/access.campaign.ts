@@ -3,8 +3,10 @@ import {
   type Application,
   bakerySubnet,
   ClientMachine,
+  expectReasons,
   imageBuilder,
   Laboratory,
+  phrases,
   scripts,
 } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -41,7 +43,7 @@ afterAll(async () => {
 
 test('create ends with servers that ask everybody for a token, and with those of agents and of Moult', async () => {
   const end = await lab.type([v3, 'create', '--clients', 'group']);
-  expect(end.said).toContain('a value was written and read on every member');
+  expect(end.said).toContain(phrases.valueVerified);
   expect(end.code, end.said).toBe(0);
   expect(await lab.root('consul-1', 'consul kv get moult/created 2>&1 || :')).toContain('403');
   const status = await lab.type([v3, 'status', '--json']);
@@ -59,7 +61,7 @@ test('a gossip key that is gone from SSM is stored again as the servers have it'
   await lab.secrets().delete(['gossip-key']);
   const end = await lab.type([v3, 'create', '--clients', 'group']);
   expect(end.code, end.said).toBe(0);
-  expect(end.said).toContain('is stored again as the members have it');
+  expect(end.said).toContain(phrases.secretRestored);
   expect((await lab.secrets().read(['gossip-key'])).get('gossip-key')).toBe(key);
 }, 300_000);
 
@@ -141,7 +143,8 @@ test('TLS for RPC does not begin while an agent was issued no certificate', asyn
   await machine.says('consul members 2>&1 || :', 'consul-3');
   const refused = await lab.type([v3, 'renew-certificates', '--rpc-tls']);
   expect(refused.code, refused.said).toBe(4);
-  expect(refused.said).toContain('which have no certificate: orders-1.');
+  expectReasons(refused, ['agent-without-certificate']);
+  expect(refused.said).toMatch(/: orders-1\./);
   await machine.root('systemctl stop agent.service');
   await startAgent(machine, {
     ...issued.files,
@@ -152,9 +155,9 @@ test('TLS for RPC does not begin while an agent was issued no certificate', asyn
 
 test('Consul begins to use TLS for RPC, also when the command is killed, and the agent goes on', async () => {
   const killed = await lab.type([v3, 'renew-certificates', '--rpc-tls'], {
-    killedAt: /secrets: servers call/,
+    killedAt: new RegExp(`secrets: ${phrases.rpcTlsStage}`),
   });
-  expect(killed.said).toContain('Every server is replaced twice');
+  expect(killed.said).toContain(phrases.rpcTlsPlan);
   await agentSays(machine, 'shop/between', 'Success!');
   const end = await lab.type([v3, 'renew-certificates', '--rpc-tls']);
   expect(end.code, end.said).toBe(0);
@@ -179,7 +182,7 @@ test('Consul begins to use TLS for RPC, also when the command is killed, and the
   await startAgent(machine, issued.files);
   await agentSays(machine, 'shop/anew', 'Success!');
   const again = await lab.type([v3, 'renew-certificates', '--rpc-tls']);
-  expect(again.said).toContain('nothing to do: members use TLS for RPC already');
+  expect(again.said).toContain(phrases.nothingToDo);
   await machine[Symbol.asyncDispose]();
 }, 1_800_000);
 
@@ -195,9 +198,9 @@ test('no release takes it back whose image knows no tokens, and destroy leaves n
   ] as const) {
     const back = await lab.type(command);
     expect(back.code, back.said).toBe(4);
-    expect(back.said).toContain('it would allow access without one');
+    expectReasons(back, ['image-lacks-tokens']);
   }
   expect((await lab.type([v3, 'destroy', '--yes', '--delete-data'])).code).toBe(0);
   const left = await lab.type([v3, 'destroy', '--yes', '--delete-data']);
-  expect(left.said).toContain('there is nothing of dev to destroy');
+  expect(left.said).toContain(`${phrases.nothingToDestroy} dev`);
 }, 300_000);

@@ -3,8 +3,10 @@ import {
   type Application,
   bakerySubnet,
   ClientMachine,
+  expectReasons,
   imageBuilder,
   Laboratory,
+  phrases,
   scripts,
 } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -72,12 +74,13 @@ afterAll(async () => {
 test('servers trust both authorities first, and nothing goes on before applications have new files', async () => {
   const end = await whileWriting(applicationWith(lab, before.shop), [replace]);
   expect(end.code, end.said).toBe(4);
-  expect(end.said).toContain('secrets: servers trust the old and the new authority');
-  expect(end.said).toContain('would lose the cluster in the next round: orders, shop.');
+  expect(end.said).toContain(phrases.serversTrustBoth);
+  expectReasons(end, ['applications-not-ready']);
+  expect(end.said).toContain('orders, shop');
   expect(end.said).toMatch(/^next: .+ access issue orders$/m);
   const status = await lab.type([v3, 'status']);
-  expect(status.said).toContain('access issue gives certificates of the new authority');
-  expect(status.said).toMatch(/To continue: .+ renew-certificates --authority$/m);
+  expect(status.said).toContain(phrases.issuesFromNewAuthority);
+  expect(status.said).toMatch(/ renew-certificates --authority$/m);
   await everyServerTakes(before.shop);
   await agentSays(machine, 'orders/both', 'Success!');
 }, 1_200_000);
@@ -86,15 +89,15 @@ test('then it goes on, also when it is killed, while both applications write wit
   const issued = { shop: await issue('shop'), orders: await issue('orders') };
   await reloadAgent(machine, issued.orders.files);
   await agentSays(machine, 'orders/issued', 'Success!');
-  const killedAt = /secrets: servers have certificates of the new authority/;
+  const killedAt = new RegExp(`secrets: ${phrases.serversHaveNewCertificates}`);
   await lab.type(replace, { killedAt });
   const end = await whileWriting(applicationWith(lab, issued.shop), [replace]);
   expect(end.code, end.said).toBe(0);
-  expect(end.said).toContain('Applications trust the old authority, too, until they get new files');
+  expect(end.said).toContain(phrases.oldAuthorityStillTrusted);
   await everyServerTakes(issued.shop);
   await agentSays(machine, 'orders/after', 'Success!');
   const status = await lab.type([v3, 'status']);
-  expect(status.said).not.toContain('is not finished');
+  expect(status.said).not.toContain(phrases.renewalUnfinished);
 }, 1_800_000);
 
 test('whoever has files from before is refused, and new ones know the new authority alone', async () => {

@@ -3,8 +3,11 @@ import { consulForClients, consulMember } from '@moult/cli';
 import {
   type Application,
   bakerySubnet,
+  expectReason,
+  expectReasons,
   imageBuilder,
   Laboratory,
+  phrases,
   scripts,
   type TypedEnd,
 } from '@moult/laboratory';
@@ -70,6 +73,7 @@ async function upgradeTo(version: string): Promise<TypedEnd> {
 test('where v3 has a Consul that is too far, the command names the one that begins with the Consul of v2', async () => {
   const refused = await upgradeTo('2.1.0');
   expect(refused.code, refused.said).toBe(4);
+  expectReason(refused, 'version-path');
   const [, next = ''] = /^next: (.+)$/m.exec(refused.said) ?? [];
   const [, has = ''] = /:([\d.]+):/.exec((await newest('v2')).sources) ?? [];
   expect(next).toBe(`npx nx run consul-image-v3:build -- --service-version ${has}`);
@@ -92,12 +96,13 @@ test('a cluster from v2 requires no token, and lets in over the network whoever 
 
 test('no node goes back to v2 while servers use TLS for RPC, until that is undone', async () => {
   const killed = await lab.type([v3, 'renew-certificates', '--rpc-tls'], {
-    killedAt: /secrets: servers call/,
+    killedAt: new RegExp(`secrets: ${phrases.rpcTlsStage}`),
   });
-  expect(killed.said).toContain('Every server is replaced twice');
+  expect(killed.said).toContain(phrases.rpcTlsPlan);
   const back = await lab.type([v3, 'rollback']);
   expect(back.code, back.said).toBe(4);
-  expect(back.said).toContain('which the image of infra-v2 does not support: they would refuse it');
+  expectReasons(back, ['image-lacks-rpc-tls']);
+  expect(back.said).toContain('infra-v2');
   const undone = await lab.type([v3, 'renew-certificates', '--undo']);
   expect(undone.code, undone.said).toBe(0);
   expect(await lab.root('consul-1', 'cat /run/consul/secrets/rpc-tls')).toBe('accept');
@@ -109,7 +114,8 @@ test('it does not begin to ask with a Consul that would refuse everybody meanwhi
   // Debian's is older than 1.15.
   const enable = await lab.type([v3, 'access', 'enable', '--yes']);
   expect(enable.code, enable.said).toBe(4);
-  expect(enable.said).toContain('It needs 1.15 or later');
+  expectReasons(enable, ['access-refused']);
+  expect(enable.said).toContain('1.15');
   // The API for applications ends with the image that has it.
   await shop.stop();
   expect(shop.acknowledged.length).toBeGreaterThan(5);

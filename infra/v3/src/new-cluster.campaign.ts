@@ -1,5 +1,13 @@
 import { consulForClients } from '@moult/cli';
-import { bakerySubnet, ClientMachine, imageBuilder, Laboratory, scripts } from '@moult/laboratory';
+import {
+  bakerySubnet,
+  ClientMachine,
+  expectReasons,
+  imageBuilder,
+  Laboratory,
+  phrases,
+  scripts,
+} from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { applicationWith, type Issued } from './testing/application.js';
 import { agentSays, startAgent } from './testing/application-agent.js';
@@ -28,10 +36,10 @@ test('servers of a new cluster use TLS for RPC from the start, and nothing is le
   const status = await lab.type([v3, 'status', '--json']);
   expect(JSON.parse(status.data)).toMatchObject({ cluster: { warnings: [] } });
   const begun = await lab.type([v3, 'renew-certificates', '--rpc-tls']);
-  expect(begun.said).toContain('nothing to do: members use TLS for RPC already');
+  expect(begun.said).toContain(phrases.nothingToDo);
   const back = await lab.type([v3, 'rollback']);
   expect(back.code, back.said).toBe(4);
-  expect(back.said).toContain('it would allow access without one');
+  expectReasons(back, ['image-lacks-tokens']);
 }, 120_000);
 
 /** The agent's configuration with its API by TLS as well, which shows its certificate. */

@@ -2,7 +2,7 @@ import { copyFile, cp, mkdtemp, rm, stat } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { consulService } from '@moult/cli';
-import { bakerySubnet, Laboratory } from '@moult/laboratory';
+import { bakerySubnet, expectReasons, Laboratory } from '@moult/laboratory';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { buildImage } from './build-image.js';
@@ -106,12 +106,13 @@ test('with two images alone a cluster is tried out, created, upgraded and taken 
 
   await succeeded(`v2 image build consul/v2 --subnet ${subnet}`, 'v2 test-create', 'v2 test-upgrade');
   const stopped = await typed('v2 upgrade', /launch .*✓/);
-  expect(stopped.said).toContain('stopped at a safe point: no node is out.');
+  expectReasons(stopped, ['interrupted', 'stopped-at-safe-point']);
   expect(stopped.said).toMatch(/^next: ENV=prod \S+infra\/run v2 upgrade$/m);
   expect(stopped.code, stopped.said).toBe(130);
   const upgraded = await typed('v2 upgrade');
-  expect(upgraded.said).toContain('a second plan of the roll is too');
   expect(upgraded.code, upgraded.said).toBe(0);
+  // Exit code 0 of a plan: nothing is left to change.
+  await succeeded('v2 plan');
   expect(await lab.volumes('prod')).toEqual(volumes);
 
   await succeeded('v2 destroy --yes --delete-data');

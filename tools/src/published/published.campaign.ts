@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { LocalCloud } from '@moult/local-cloud';
 import { execa } from 'execa';
+import { phrases } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { bake } from '../workspace/bake.js';
 import { publishHere } from './publish-here.js';
@@ -41,8 +42,8 @@ test('with the published packages alone, the release before makes a cluster and 
     },
     reject: false,
   });
-  expect(upgraded.stderr).toContain('installed @moult/infra-v1@');
-  expect(upgraded.stderr).toContain('100 values are there, on every member');
-  expect(upgraded.stderr).toMatch(/no resources of test-[0-9a-f]{8} are left/);
+  expect(upgraded.stderr).toContain('@moult/infra-v1@');
+  expect(upgraded.stderr).toContain(`100 ${phrases.valuesKept}`);
+  expect(upgraded.stderr).toMatch(new RegExp(`${phrases.noLeftovers} test-[0-9a-f]{8}`));
   expect(upgraded.exitCode).toBe(0);
 }, 900_000);

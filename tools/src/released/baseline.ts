@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 export const root = resolve(import.meta.dirname, '../../..');
 
 /** Has one folder of fixtures for each released commit, named by its abbreviated hash. */
-export const fixturesFolder = join(root, 'tools/testdata/released');
+const fixturesFolder = join(root, 'tools/testdata/released');
 
 /** Abbreviated hashes of the commits that count as released. */
 export const releasedCommits: readonly string[] = readdirSync(fixturesFolder);

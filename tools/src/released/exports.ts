@@ -5,7 +5,7 @@ import ts from 'typescript';
 import { z } from 'zod';
 
 /** Exported names by import specifier (`@moult/cli/program`). A type-only export is written `type Name`. */
-export type Exports = Readonly<Record<string, readonly string[]>>;
+type Exports = Readonly<Record<string, readonly string[]>>;
 
 /** Parses `exports.json` of a released commit. */
 export const exportsSchema: z.ZodType<Exports> = z.record(z.string(), z.array(z.string()));

@@ -1,7 +1,7 @@
 import ts from 'typescript';
 
 /** The source file of one module, as it was released and as it is today. */
-export interface ModulePair {
+interface ModulePair {
   readonly specifier: string;
   readonly released: string;
   readonly today: string;

@@ -1,22 +1,23 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { S3Client } from '@aws-sdk/client-s3';
 import { type Clients, newClients } from '@moult/aws';
+import { fixture } from './baseline.js';
+import type { FixturePrefix } from './record-cloud.js';
 
-/** What the commands of b7c8857 left on a local cloud; values that were secret are replaced by others of their shape. */
-const folder = join(import.meta.dirname, '../../testdata/released/b7c8857');
-
-const textOf = (name: string): string => readFileSync(join(folder, name), 'utf8');
+/** The objects that a released commit left in the state bucket, by key. */
+export function storedObjects(commit: string, prefix: FixturePrefix = ''): Readonly<Record<string, string>> {
+  return JSON.parse(fixture(commit, `${prefix}state-bucket.json`)) as Record<string, string>;
+}
 
 /** The SDK gives times as such; a tag stays text. */
 const reviveTimes = (key: string, value: unknown): unknown =>
   typeof value === 'string' && /Time$/.test(key) ? new Date(value) : value;
 
 /** Clients that know what was stored and nothing else: objects by their names, and what EC2 and SSM answered. */
-export function storedClients(): Clients {
-  const objects = JSON.parse(textOf('state-bucket.json')) as Readonly<Record<string, string>>;
-  const answers = JSON.parse(textOf('answers.json'), reviveTimes) as Readonly<Record<string, object>>;
+export function storedClients(commit: string, prefix: FixturePrefix = ''): Clients {
+  const answers = JSON.parse(fixture(commit, `${prefix}answers.json`), reviveTimes) as Readonly<
+    Record<string, object>
+  >;
   const clients = newClients({
     region: 'us-east-1',
     credentials: { accessKeyId: 'x', secretAccessKey: 'x' },
@@ -24,7 +25,7 @@ export function storedClients(): Clients {
   const send = (command: object): Promise<object> =>
     Promise.resolve(answers[command.constructor.name.replace('Command', '')] ?? {});
   for (const client of [clients.ec2, clients.ec2Reads, clients.ssm]) Object.assign(client, { send });
-  return { ...clients, s3: bucketOf(objects) };
+  return { ...clients, s3: bucketOf(storedObjects(commit, prefix)) };
 }
 
 interface Request {

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
@@ -37,6 +37,23 @@ test('the record of a cluster that was adopted before is read', async () => {
     ['etcd-b', 2379],
     ['etcd-c', 2379],
   ]);
+});
+
+const released = join(import.meta.dirname, '../../../../tools/testdata/released');
+
+/** b7c8857 could not adopt clusters. */
+const commits = readdirSync(released).filter((commit) => commit !== 'b7c8857');
+
+test.each(commits)('the record that `adopt` of %s wrote is read without losing a field', async (commit) => {
+  const text = readFileSync(join(released, commit, 'adopted-state-bucket.json'), 'utf8');
+  const store = new MemoryObjects();
+  for (const [key, body] of Object.entries(JSON.parse(text) as Record<string, string>))
+    store.objects.set(key, body);
+  const { s3 } = adoptedAccount(store).clients;
+  expect(await listAdopted(s3, 'state')).toEqual(['kv']);
+  expect(await readAdopted(s3, 'state', 'kv')).toMatchObject(
+    JSON.parse(store.objects.get(`${prefix}cluster.json`) ?? '') as object,
+  );
 });
 
 test('what a command held off of Auto Scaling before it was killed goes on', async () => {

@@ -1,0 +1,125 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { ListBucketsCommand } from '@aws-sdk/client-s3';
+import { S3CurrentRun, S3Journal } from '@moult/aws';
+import { nothingYet, type Progress, replay } from '@moult/rolling-upgrade';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { z } from 'zod';
+import { startedBy, workspace } from '../cloud/workspace.js';
+import { OwnersCluster } from './owners-cluster.js';
+import { OwnersTraffic } from './owners-traffic.js';
+
+const fixtures = join(workspace, 'tools/testdata/released');
+
+/** The released commits that could adopt a cluster. */
+const commits = readdirSync(fixtures).filter((commit) =>
+  readFileSync(join(fixtures, commit, 'commands.json'), 'utf8').includes('"moult adopt"'),
+);
+
+const prefix = 'moult/_adopted/kv/';
+
+/** Short bakes and a short lease: the test is about resuming, and the killed runner's lease must expire first. */
+const settings = JSON.stringify({
+  bakeMs: 2_000,
+  canaryBakeMs: 3_000,
+  pollMs: 500,
+  leaseMs: 12_000,
+  callMs: 6_000,
+});
+
+/** Runs the recorder of released commits as a program, because projects do not import from `tools`. */
+async function runRecorder(
+  args: readonly string[],
+  env: Readonly<Record<string, string>> = {},
+): Promise<string> {
+  const { execArgv, file } = startedBy('tools/src/released/main');
+  return (await execa(process.execPath, [...execArgv, file, ...args], { cwd: workspace, env })).stdout;
+}
+
+/** Runs `moult` from the released sources in `folder`, and kills it at the first line that matches `killAt`. */
+async function runReleased(owner: OwnersCluster, folder: string, args: readonly string[], killAt?: RegExp) {
+  const main = join(folder, 'packages/cli/src/main.ts');
+  const command = execa(process.execPath, ['--conditions=@moult/source', '--import', 'tsx', main, ...args], {
+    cwd: folder,
+    env: {
+      ...owner.place.access.env,
+      MOULT_IDENTITY_FILE: owner.identity,
+      MOULT_HOME: join(dirname(owner.identity), 'home'),
+      SSH_AUTH_SOCK: '',
+    },
+    stdin: 'ignore',
+    reject: false,
+  });
+  for await (const line of command.iterable({ from: 'stderr' }))
+    if (killAt?.test(line) === true) command.kill('SIGKILL');
+  return await command;
+}
+
+/** Finds the current run, and returns a function that replays its journal. */
+async function followCurrentRun({ place }: OwnersCluster): Promise<() => Promise<Progress>> {
+  const { s3 } = place.clients;
+  const { Buckets = [] } = await s3.send(new ListBucketsCommand({}));
+  const bucket = Buckets.find(({ Name = '' }) => Name.startsWith('moult-state-'))?.Name ?? '';
+  const { record } = await new S3CurrentRun(s3, { bucket, prefix }).read();
+  const journal = new S3Journal(s3, { bucket, prefix: `${prefix}journal/${record?.run ?? ''}/` });
+  return async () => replay(nothingYet, await journal.read(0));
+}
+
+async function etcdVersion(address: string): Promise<string> {
+  const response = await fetch(`http://${address}:2379/version`, { signal: AbortSignal.timeout(30_000) });
+  return z.object({ etcdserver: z.string() }).parse(await response.json()).etcdserver;
+}
+
+test.each(commits)(
+  'an upgrade of an adopted cluster that %s began and was killed in is finished by today’s code',
+  async (commit) => {
+    const folder = await runRecorder(['checkout', commit]);
+    await using owner = await OwnersCluster.make('etcd', (line) => process.stdout.write(`${line}\n`));
+    const nodes = await owner.nodes();
+    const addresses = Object.values(nodes).map(({ address }) => address);
+    await using traffic = new OwnersTraffic('etcd', addresses);
+    await traffic.served();
+
+    const adopt = [
+      'adopt',
+      'kv',
+      '--tag',
+      'Role=etcd',
+      '--reached-at',
+      'private',
+      '--terraform',
+      'ignores-ami',
+      '--yes',
+    ];
+    const adopted = await runReleased(owner, folder, adopt);
+    expect(adopted.exitCode, adopted.stderr).toBe(0);
+    const upgrade = [
+      'cluster',
+      'upgrade',
+      'kv',
+      '--image',
+      owner.images.v2,
+      '--service-version',
+      '3.5.16',
+      '--settings',
+      settings,
+    ];
+    const begun = await runReleased(owner, folder, upgrade, /replace-root .*✓/);
+    expect(begun.signal, begun.stderr).toBe('SIGKILL');
+    if (process.env['MOULT_RECORD'] === commit)
+      await runRecorder(['record-adopted', commit], owner.place.access.env);
+    const progress = await followCurrentRun(owner);
+    const interrupted = await progress();
+    expect(interrupted.phase).toEqual({ kind: 'running' });
+    expect(Object.values(interrupted.subjects).filter(({ stage }) => stage === 'out')).toHaveLength(1);
+
+    const resumed = await owner.moult(upgrade);
+    expect(resumed.code, resumed.said).toBe(0);
+    expect((await progress()).phase).toEqual({ kind: 'finished', outcome: 'done', left: [] });
+    expect(await Promise.all(addresses.map(etcdVersion))).toEqual(['3.5.16', '3.5.16', '3.5.16']);
+    expect(await traffic.lost()).toEqual([]);
+    // The owner's Terraform would notice another instance, address or data volume.
+    expect(await owner.drift()).toBe('nothing');
+  },
+);

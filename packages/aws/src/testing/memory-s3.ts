@@ -73,8 +73,7 @@ export class MemoryS3 {
     }
     const match = headers['if-match'];
     if (match !== undefined && kept === undefined) return this.#reply(404, error('NoSuchKey'));
-    const isMet = match === undefined ? kept === undefined : kept?.etag === match;
-    if (!isMet) return this.#reply(412, error('PreconditionFailed'));
+    if (!meetsConditions(headers, kept)) return this.#reply(412, error('PreconditionFailed'));
     const text = typeof body === 'string' ? body : Buffer.from(body).toString('utf8');
     const etag = `"${createHash('md5').update(text).digest('hex')}"`;
     this.objects.set(key, { body: text, etag, at: this.now });
@@ -161,6 +160,12 @@ class SortedMap<Value> extends Map<string, Value> {
     }
     return from;
   }
+}
+
+/** A write without a condition overwrites the object, as in S3. */
+function meetsConditions(headers: Request['headers'], kept: Kept | undefined): boolean {
+  if (headers['if-none-match'] !== undefined) return kept === undefined;
+  return headers['if-match'] === undefined || headers['if-match'] === kept?.etag;
 }
 
 function error(code: string): string {

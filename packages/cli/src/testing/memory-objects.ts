@@ -25,6 +25,7 @@ export class MemoryObjects {
       // A store is never so near that an answer comes at once.
       await Promise.resolve();
       const { query = {} } = request;
+      if (query['delete'] !== undefined) return { response: this.#deleteMany(request) };
       const isList = query['list-type'] !== undefined;
       return { response: isList ? this.#listed(query) : this.#answer(request) };
     };
@@ -57,6 +58,12 @@ export class MemoryObjects {
     return kept === undefined
       ? reply(404, '<Error><Code>NoSuchKey</Code></Error>')
       : reply(200, kept, { etag: etagOf(kept), 'last-modified': new Date().toUTCString() });
+  }
+
+  #deleteMany({ body = '' }: Request): Answer {
+    const xml = typeof body === 'string' ? body : Buffer.from(body).toString('utf8');
+    for (const [, key = ''] of xml.matchAll(/<Key>(.*?)<\/Key>/g)) this.objects.delete(key);
+    return reply(200, '<DeleteResult></DeleteResult>');
   }
 
   /** With a delimiter, keys that have it behind the prefix are told as one folder. */

@@ -44,8 +44,8 @@ test('a group that an instance joined since is no group that an upgrade holds of
 });
 
 test('an instance that is gone or stopped has no root volume to replace', () => {
-  expect(recheckInstances(cluster, []).map(({ says }) => says)).toEqual([
-    'there is no instance i-1 in this region, or it is terminated.',
+  expect(recheckInstances(cluster, [])).toMatchObject([
+    { reason: 'instance-not-found', says: expect.stringContaining('i-1') as string },
   ]);
   expect(said({ state: 'stopped' })).toEqual(['kv-1 (i-1): the instance is stopped.']);
 });

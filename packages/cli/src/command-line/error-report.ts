@@ -62,6 +62,8 @@ export function reportOf(error: unknown): { readonly exitCode: ExitCode; readonl
 
 function reasonOf(error: Error): Reason {
   if (error instanceof BuildRefused) return error.kind;
+  // The probes cannot import CommandFailed, so they set the code on a plain error.
+  if ('reason' in error && error.reason === 'secret-missing') return error.reason;
   return error instanceof ConfigUnreadable ? 'invalid-input' : 'unexpected-error';
 }
 

@@ -153,7 +153,7 @@ test('an authority that is being replaced is said with its stage, and has its ow
   ]);
   for (const other of ['renew', 'reread', 'rpc-tls'] as const)
     await expect(renewCertificates(session, other)).rejects.toMatchObject({
-      message: 'Another renewal is not finished.',
+      reasons: ['renewal-under-way'],
       next: 'npx infra-v1 renew-certificates --authority',
     });
   await expect(renewCertificates(from, 'renew')).rejects.toThrow('that infra-v1 does not know');

@@ -108,7 +108,7 @@ test('from another address than before, servers are not asked for a lost key bef
   const elsewhere = { ...session, config: { ...session.config, operatorCidr: '10.7.0.9/32' } };
   expect(await preflightRollout(elsewhere, 'upgrade', description)).toBeNull();
   expect(asked).toEqual([]);
-  await expect(preflightRollout(session, 'upgrade', description)).rejects.toThrow(
-    'it cannot be read from the running machines that use it',
-  );
+  await expect(preflightRollout(session, 'upgrade', description)).rejects.toMatchObject({
+    reasons: ['secret-missing'],
+  });
 });

@@ -38,6 +38,11 @@ test('the kind of a refused build is its code', () => {
   ]);
 });
 
+test('a probe’s error about missing secrets keeps its code', () => {
+  const error = Object.assign(new Error('Missing.'), { reason: 'secret-missing' });
+  expect(reportOf(error).lines).toEqual(['Missing.', 'reason: secret-missing']);
+});
+
 test.each<[RunEnd, readonly Reason[]]>([
   [{ kind: 'finished', outcome: 'done', left: [] }, []],
   [{ kind: 'finished', outcome: 'aborted', left: [] }, ['aborted']],

@@ -76,6 +76,7 @@ export const reasonCodes = [
   'address-taken',
   'agent-unreachable',
   'agent-without-certificate',
+  'ambiguous-resources',
   'applications-not-ready',
   'authentication-failed',
   'cidr-overlaps',

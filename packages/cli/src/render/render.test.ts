@@ -64,9 +64,10 @@ describe('what an operator sees of an upgrade', () => {
       then: [],
     } as const;
     const answered = { kind: 'answered', at: 0, subject: 'cluster.closing', effect } as const;
-    const events = [{ says: 'there are no statistics yet ' }, {}].map(
-      (result): RunEvent => ({ ...answered, outcome: { kind: 'done', result } }),
-    );
+    const events = [{ says: 'there are no statistics yet ' }, {}].map((result): RunEvent => ({
+      ...answered,
+      outcome: { kind: 'done', result },
+    }));
     expect(shownBy(events)).toEqual(['00:00  cluster     convert-data      there are no statistics yet']);
   });
 

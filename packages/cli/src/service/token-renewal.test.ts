@@ -35,9 +35,9 @@ test('on the way back no node is replaced where nobody is asked for a token: bot
 test.each(['off', 'deny'])(
   'who may not make certificates is told so before any is made (%s)',
   async (mode) => {
-    await expect(renewal?.write(told(mode), step, place)).rejects.toThrow(
-      'You may not read below /moult/prod/consul-access',
-    );
+    await expect(renewal?.write(told(mode), step, place)).rejects.toMatchObject({
+      reasons: ['secrets-access-denied'],
+    });
   },
 );
 

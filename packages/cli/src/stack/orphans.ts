@@ -1,5 +1,6 @@
 import type { Resource } from '@moult/aws';
 import type { NodePlacements } from '../session/choose-addresses.js';
+import { CommandFailed } from '../program/command-failed.js';
 
 /** What is done with things that carry the cluster's tags and that no state knows. */
 export type OrphanVerdict =
@@ -50,7 +51,9 @@ export function blockOfData(things: readonly Resource[]): string | null {
   );
   const blocks = new Set(data.flatMap(({ block }) => block ?? []));
   if (blocks.size > 1) {
-    throw new Error(
+    throw CommandFailed.of(
+      'ambiguous-resources',
+      1,
       `The volumes hold data of members in ${[...blocks].join(' and ')}: they are of two clusters.`,
     );
   }
@@ -77,7 +80,11 @@ function volumesByNode(volumes: readonly Resource[]): Record<string, string> {
     const rivals = volumes.filter((one) => one.node === node && one.initialised);
     if (rivals.length > 1) {
       const ids = rivals.map((one) => one.id).join(' and ');
-      throw new Error(`${ids} both hold data of ${node}: decide which one is right.`);
+      throw CommandFailed.of(
+        'ambiguous-resources',
+        1,
+        `${ids} both hold data of ${node}: decide which one is right.`,
+      );
     }
     if (chosen[node] === undefined || initialised) chosen[node] = id;
   }

@@ -146,8 +146,11 @@ function refuseLost(
   if (lost.length === 0 || !wereMade) return;
   const values = lost.flatMap((name) => valuesByHand[name] ?? []);
   const byHand = values.length === 0 ? '' : `. If none runs: ${values.join('; ')}`;
-  throw new Error(
-    `of the cluster's secrets ${lost.join(', ')} are missing, and cannot be made for servers that use the others. A server that runs has its own in /run/consul/secrets: store them again from there${byHand}`,
+  throw Object.assign(
+    new Error(
+      `of the cluster's secrets ${lost.join(', ')} are missing, and cannot be made for servers that use the others. A server that runs has its own in /run/consul/secrets: store them again from there${byHand}`,
+    ),
+    { reason: 'secret-missing' },
   );
 }
 

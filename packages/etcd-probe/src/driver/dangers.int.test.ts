@@ -106,7 +106,9 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
     await ctl('user', 'grant-role', 'root', 'root');
     await ctl('auth', 'enable');
     const login = newLogin({ name: 'root', password: 'not-a-secret' });
-    const nobody = await (await cluster.leader()).client
+    const nobody = await (
+      await cluster.leader()
+    ).client
       .readKey('k', 'linearizable')
       .catch((error: unknown) => error);
     expect(nobody).toBeInstanceOf(EtcdRefused);

@@ -80,8 +80,11 @@ async function replaceOperator(
 ): Promise<void> {
   const [only, ...others] = missing;
   if (only !== operator || others.length > 0 || first === undefined || store.read === undefined)
-    throw new Error(
-      `of the cluster's secrets ${missing.join(', ')} are missing, and cannot be made for machines that use the others. A machine that runs has its own in /run/etcd/secrets: store them again from there. If no machine has ever used them, delete the others, too`,
+    throw Object.assign(
+      new Error(
+        `of the cluster's secrets ${missing.join(', ')} are missing, and cannot be made for machines that use the others. A machine that runs has its own in /run/etcd/secrets: store them again from there. If no machine has ever used them, delete the others, too`,
+      ),
+      { reason: 'secret-missing' },
     );
   const own = etcdSecretNames.server(first.name);
   const pair = (await store.read([own])).get(own) ?? '';

@@ -33,6 +33,13 @@ test('the newest base is taken', async () => {
   expect(await found(image(2026), image(2028), image(2027))).toEqual({ imageId: 'ami-2028', said: [] });
 });
 
+test('a base that does not exist is refused with its field', async () => {
+  await expect(found()).rejects.toMatchObject({
+    kind: 'base',
+    message: 'image.ts of demo v1: base.name: no available image of 136693071363 is called "debian-11-*".',
+  });
+});
+
 test('a base that its owner has deprecated still works, and it is said', async () => {
   expect(await found(image(2023), image(2024))).toEqual({
     imageId: 'ami-2024',

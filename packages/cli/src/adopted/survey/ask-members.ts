@@ -149,18 +149,18 @@ export function memberFindings(
       : [],
   );
   return [
-    ...reasons.map(
-      (reason): Finding => ({ kind: 'refused', reason: 'member-unhealthy', says: `${reason}.` }),
-    ),
+    ...reasons.map((reason): Finding => ({
+      kind: 'refused',
+      reason: 'member-unhealthy',
+      says: `${reason}.`,
+    })),
     ...shut,
-    ...unsafe.map(
-      ({ node, setting, value, because }): Finding => ({
-        kind: 'refused',
-        reason: 'unsafe-setting',
-        node,
-        says: `${setting} is ${value}: ${because}.`,
-      }),
-    ),
+    ...unsafe.map(({ node, setting, value, because }): Finding => ({
+      kind: 'refused',
+      reason: 'unsafe-setting',
+      node,
+      says: `${setting} is ${value}: ${because}.`,
+    })),
     ...cautions.map((says): Finding => ({ kind: 'warning', says })),
   ];
 }

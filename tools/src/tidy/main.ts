@@ -9,6 +9,7 @@ import { folderCircles } from './folder-circles.js';
 import { links } from './links.js';
 import { manifests } from './manifests.js';
 import { places } from './places.js';
+import { quotedMessages } from './quoted-messages.js';
 import type { SourceFile } from './rule.js';
 import { sizes } from './sizes.js';
 import { vocabulary } from './vocabulary.js';
@@ -28,6 +29,7 @@ const rules = [
   manifests,
   folderCircles,
   equalCopies,
+  quotedMessages,
   places(root),
 ];
 const violations = rules.flatMap((rule) => rule(files));

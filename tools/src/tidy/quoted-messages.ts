@@ -1,0 +1,116 @@
+import ts from 'typescript';
+import type { Rule, SourceFile, Violation } from './rule.js';
+
+/** Shorter runs of words, such as "there is no", also occur by chance. */
+const phraseWords = 4;
+
+/** A run of words that is shorter than a phrase counts from this length, if the product has all of it. */
+const fewestWords = 3;
+
+const machineTest = /\.(int\.test|campaign)\.ts$/;
+const notProduct = /\.(test|campaign)\.ts$|\/(testing|test-support|simulator|conformance)\//;
+
+/** The programs that operators run. The local cloud is left out, because its messages imitate those of AWS. */
+const product = /^(packages\/(cli|image-builder|rolling-upgrade|aws|[a-z]+-probe)|e2e)\/src\/.*\.ts$/;
+
+/** Steps of an image build: their names are identifiers in the JSON output. */
+const stepNames = new Set(['delete security group', 'delete key pair', 'look for an unchanged image']);
+
+/** Commands, SQL statements and certificate subjects consist of plain words, too. */
+const notProse = /^(etcdctl|consul|npx|moult|create extension) /;
+
+/** Tests of the developer tools do not run the product. */
+const toolTest = /^tools\/src\/(bootstrap|generators|workspace)\//;
+
+/** Exempts the next line, where another program's message has the same words. The comment says which program. */
+const exemption = '// not-a-message: ';
+
+/** Machine tests and campaigns that quote a message of the product. They run too rarely to follow a change of wording. */
+export const quotedMessages: Rule = (files) => {
+  const sources = sourcesByPhrase(files);
+  return files
+    .filter(({ path }) => machineTest.test(path) && !toolTest.test(path))
+    .flatMap((file) => violationsIn(file, sources));
+};
+
+function sourcesByPhrase(files: readonly SourceFile[]): ReadonlyMap<string, ReadonlySet<string>> {
+  const sources = new Map<string, Set<string>>();
+  for (const file of files.filter(({ path }) => product.test(path) && !notProduct.test(path))) {
+    const runs = literalsOf(file).flatMap(({ text }) => wordRuns(text));
+    for (const phrase of runs.flatMap((run) => [...windows(run, fewestWords), ...windows(run, phraseWords)]))
+      sources.set(phrase, (sources.get(phrase) ?? new Set<string>()).add(file.path));
+  }
+  return sources;
+}
+
+function violationsIn(file: SourceFile, sources: ReadonlyMap<string, ReadonlySet<string>>): Violation[] {
+  const lines = file.text.split('\n');
+  return literalsOf(file).flatMap(({ text, line }) => {
+    if (stepNames.has(text) || lines[line - 2]?.includes(exemption) === true) return [];
+    for (const phrase of phrasesOf(text)) {
+      const source = [...(sources.get(phrase) ?? [])].find((path) => canPrint(file.path, path));
+      if (source === undefined) continue;
+      const advice = 'assert a reason code or data, or use `phrases` of the laboratory';
+      return [{ path: file.path, line, message: `"${phrase}" is a message of ${source}: ${advice}` }];
+    }
+    return [];
+  });
+}
+
+/** A library's tests see only its own messages; those of a probe also see what all probes share. */
+function canPrint(test: string, source: string): boolean {
+  const [folder, name = ''] = test.split('/');
+  if (folder !== 'packages' || name === 'cli') return true;
+  const isShared = name.endsWith('-probe') && source.startsWith('packages/member-probe/');
+  return isShared || source.startsWith(`packages/${name}/`);
+}
+
+function phrasesOf(text: string): readonly string[] {
+  return wordRuns(text).flatMap((run) => windows(run, run.length < phraseWords ? fewestWords : phraseWords));
+}
+
+/** Runs of plain words. Flags, paths, numbers and punctuation other than a comma end a run. */
+function wordRuns(text: string): readonly (readonly string[])[] {
+  const runs = text.match(/(?<![\w\\-])[A-Za-z][a-z']*(?:,? [A-Za-z][a-z']*(?![\w-]))+/g) ?? [];
+  return runs.filter((run) => !notProse.test(run)).map((run) => run.split(/,? /));
+}
+
+function windows(words: readonly string[], size: number): readonly string[] {
+  return words.slice(size - 1).map((_, at) => words.slice(at, at + size).join(' '));
+}
+
+/** Strings, parts of templates and regular expressions, without the names of tests. */
+export function literalsOf({
+  path,
+  text,
+}: SourceFile): readonly { readonly text: string; readonly line: number }[] {
+  const source = ts.createSourceFile(path, text, ts.ScriptTarget.Latest);
+  const found: { text: string; line: number }[] = [];
+  const isTest = machineTest.test(path);
+  const visit = (node: ts.Node): void => {
+    if (
+      ts.isStringLiteralLike(node) ||
+      ts.isTemplateLiteralToken(node) ||
+      ts.isRegularExpressionLiteral(node)
+    )
+      found.push({
+        text: node.text,
+        line: source.getLineAndCharacterOfPosition(node.getStart(source)).line + 1,
+      });
+    const own = isTest ? ownWords(node, source) : undefined;
+    ts.forEachChild(node, (child) => {
+      if (child !== own) visit(child);
+    });
+  };
+  visit(source);
+  return found;
+}
+
+/** The child of a node in which a test uses its own words: its name, an error that it throws, or what it waits for. */
+function ownWords(node: ts.Node, source: ts.SourceFile): ts.Node | undefined {
+  if (ts.isPropertyAssignment(node))
+    return node.name.getText(source) === 'what' ? node.initializer : undefined;
+  if (!ts.isCallExpression(node) && !ts.isNewExpression(node)) return undefined;
+  const isOwn = /^(test|it|describe|eventually|Error)\b/.test(node.expression.getText(source));
+  return isOwn ? node.arguments?.[0] : undefined;
+}

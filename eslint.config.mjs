@@ -1,6 +1,7 @@
+// ESLint checks the architecture: layers, purity and declared dependencies. These rules need no type information.
+// All general and type-aware rules run in Oxlint (.oxlintrc.json), which is several times faster.
 import { readFileSync } from 'node:fs';
 import nx from '@nx/eslint-plugin';
-import prettier from 'eslint-config-prettier';
 import tseslint from 'typescript-eslint';
 
 /** Deprecated upstream: its way out stays short as long as one package alone knows it (infra/cluster-stack/README.md). */
@@ -70,52 +71,19 @@ const purity = {
   ],
 };
 
-/** All projects at once share one program and its types; a project alone reads no more than it reaches. */
-const types =
-  process.cwd() === import.meta.dirname ? { project: ['tsconfig.lint.json'] } : { projectService: true };
-
 const workspace = [
   ...nx.configs['flat/base'],
-  ...nx.configs['flat/typescript'],
-  ...nx.configs['flat/javascript'],
   { ignores: ['**/dist', '**/out-tsc', '**/cdktf.out', '**/test-output', '**/vitest.*.timestamp*'] },
-  ...tseslint.configs.strictTypeChecked.map((config) => ({ ...config, files: ['**/*.ts', '**/*.mts'] })),
   {
     files: ['**/*.ts', '**/*.mts'],
-    languageOptions: { parserOptions: { ...types, tsconfigRootDir: import.meta.dirname } },
-    rules: {
-      '@typescript-eslint/switch-exhaustiveness-check': 'error',
-      '@typescript-eslint/restrict-template-expressions': [
-        'error',
-        { allowNumber: true, allowBoolean: true },
-      ],
-      '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
-      'no-restricted-exports': ['error', { restrictDefaultExports: { direct: true } }],
-      'no-restricted-syntax': ['error', noSpreadLiteral, noOwnErrorMessage],
-    },
-  },
-  {
-    files: ['**/src/**/*.ts'],
-    rules: {
-      complexity: ['error', 12],
-      'max-lines': ['error', { max: 300 }],
-      'max-lines-per-function': ['error', { max: 80, skipComments: true }],
-      'max-params': ['error', 4],
-    },
-  },
-  { files: ['**/*.test.ts', '**/*.bench.ts'], rules: { 'max-lines-per-function': 'off' } },
-  { files: ['**/*.mts'], rules: { 'no-restricted-exports': 'off' } },
-  {
-    // Names of earlier versions are still exported, and what is released uses them.
-    files: ['**/src/index.ts', '**/src/released/b7c8857/**/*.ts'],
-    rules: { '@typescript-eslint/no-deprecated': 'off' },
+    languageOptions: { parser: tseslint.parser, parserOptions: { tsconfigRootDir: import.meta.dirname } },
+    rules: { 'no-restricted-syntax': ['error', noSpreadLiteral, noOwnErrorMessage] },
   },
   { files: ['**/*.ts', '**/*.mts', '**/*.mjs'], rules: boundaries(inProduction) },
   {
     files: ['**/*.{test,bench,campaign}.ts', '**/testing/**/*.ts', '**/test-support/**/*.ts'],
     rules: boundaries(inTests),
   },
-  prettier,
 ];
 
 export default workspace;

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { lintSins } from './lint-sins.js';
@@ -20,6 +21,10 @@ const lintReport = z.array(
   }),
 );
 
+const oxlintReport = z.object({
+  diagnostics: z.array(z.object({ filename: z.string(), code: z.string(), severity: z.string() })),
+});
+
 describe('lint refuses', () => {
   /** Rules by file, as the target of a project finds them and as the verdict does, which lints all projects at once. */
   const byTarget = new Map<string, string[]>();
@@ -36,6 +41,11 @@ describe('lint refuses', () => {
       const errors = messages.filter(({ severity }) => severity === 2);
       const rules = errors.map(({ ruleId }) => ruleId ?? 'parse error');
       found.set(path, [...(found.get(path) ?? []), ...rules]);
+    }
+    const oxlint = await scratch.run('oxlint', ['--format=json', ...files], folder);
+    for (const { filename, code, severity } of oxlintReport.parse(JSON.parse(oxlint.stdout)).diagnostics) {
+      const path = join(folder, filename);
+      if (severity === 'error') found.set(path, [...(found.get(path) ?? []), code]);
     }
   };
 
@@ -76,9 +86,9 @@ const otherSins: readonly {
   says: RegExp;
 }[] = [
   {
-    sin: 'formatting that is not Prettier’s',
+    sin: 'code that is not formatted',
     plant: (workspace) => workspace.write('packages/local-cloud/src/sin-format.ts', 'export   const a=1\n'),
-    command: ['prettier', '--check', 'packages/local-cloud/src/sin-format.ts'],
+    command: ['oxfmt', '--check', 'packages/local-cloud/src/sin-format.ts'],
     says: /sin-format/,
   },
   {

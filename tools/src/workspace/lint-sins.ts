@@ -3,6 +3,7 @@ export interface LintSin {
   readonly sin: string;
   readonly path: string;
   readonly text: string;
+  /** As ESLint names it, or as Oxlint does: `plugin(rule)`. */
   readonly rule: string;
 }
 
@@ -138,43 +139,43 @@ export const lintSins: readonly LintSin[] = [
     sin: 'a promise is left floating',
     path: 'packages/local-cloud/src/sin-promise.ts',
     text: 'export function go(work: () => Promise<void>): void {\n  work();\n}\n',
-    rule: '@typescript-eslint/no-floating-promises',
+    rule: 'typescript(no-floating-promises)',
   },
   {
     sin: 'a switch forgets a case',
     path: 'packages/local-cloud/src/sin-switch.ts',
     text: "export function f(x: 'a' | 'b'): void {\n  switch (x) {\n    case 'a':\n  }\n}\n",
-    rule: '@typescript-eslint/switch-exhaustiveness-check',
+    rule: 'typescript(switch-exhaustiveness-check)',
   },
   {
     sin: 'a module has a default export',
     path: 'packages/local-cloud/src/sin-default.ts',
     text: 'export default 1;\n',
-    rule: 'no-restricted-exports',
+    rule: 'eslint(no-restricted-exports)',
   },
   {
     sin: 'a function takes five parameters',
     path: 'packages/local-cloud/src/sin-parameters.ts',
     text: 'export const f = (a: 1, b: 1, c: 1, d: 1, e: 1): number => a + b + c + d + e;\n',
-    rule: 'max-params',
+    rule: 'eslint(max-params)',
   },
   {
     sin: 'a function is longer than a screen',
     path: 'packages/local-cloud/src/sin-long.ts',
     text: `export function f(g: () => void): void {\n${'  g();\n'.repeat(81)}}\n`,
-    rule: 'max-lines-per-function',
+    rule: 'eslint(max-lines-per-function)',
   },
   {
     sin: 'a file outgrows the head',
     path: 'packages/local-cloud/src/sin-lines.ts',
     text: `export const lines = [\n${'  1,\n'.repeat(300)}];\n`,
-    rule: 'max-lines',
+    rule: 'eslint(max-lines)',
   },
   {
     sin: 'a function has more paths than a test would try',
     path: 'packages/local-cloud/src/sin-paths.ts',
     text: `export function f(x: number): number {\n${Array.from({ length: 13 }, (_, i) => `  if (x === ${String(i)}) return 1;\n`).join('')}  return 0;\n}\n`,
-    rule: 'complexity',
+    rule: 'eslint(complexity)',
   },
   {
     sin: 'a published package imports what it does not declare',

@@ -13,7 +13,7 @@ export async function fetchOutside(
   if (isLeftToNode && !hasProxySettings(environment)) return fetch(url, init);
   const [undici, dispatcher] = await Promise.all([import('undici'), proxyAgent(environment)]);
   // The same class as Node's own, which is an older copy of it.
-  return (await undici.fetch(url, { ...init, dispatcher })) as unknown as Response;
+  return undici.fetch(url, { ...init, dispatcher });
 }
 
 /** The same without a proxy, whatever the environment names. */

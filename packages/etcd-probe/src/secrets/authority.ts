@@ -76,7 +76,8 @@ export async function newKeptAuthority(
 /** The same authority with the same key, and another validity: certificates of either are good for whoever trusts the other. */
 export async function extendKeptAuthority(text: string, validity: Validity): Promise<string> {
   const { certificate, key, signs } = await readKept(text);
-  const publicKey = await certificate.publicKey.export(algorithm, ['verify']);
+  // The library declares the DOM's CryptoKey, which Node's types do not define.
+  const publicKey = (await certificate.publicKey.export(algorithm, ['verify'])) as Key;
   const extended = await selfSigned(certificate.subjectName, validity, { privateKey: signs, publicKey });
   return pemText(PemConverter.encode(key, 'PRIVATE KEY')) + pemText(extended.toString('pem'));
 }

@@ -84,5 +84,5 @@ export const sourceSchema: z.ZodType<Source> = z
   })
   .refine(({ release, variants }) => release !== undefined || variants.length > 0, {
     path: ['variants'],
-    message: 'needs at least one variant',
+    error: 'needs at least one variant',
   });

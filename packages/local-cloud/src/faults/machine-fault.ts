@@ -109,7 +109,7 @@ const schema: z.ZodType<MachineFault> = z.discriminatedUnion('kind', [
       operationsPerSecond: limit,
     })
     .refine((fault) => fault.bytesPerSecond !== undefined || fault.operationsPerSecond !== undefined, {
-      message: 'must be given, or operationsPerSecond',
+      error: 'must be given, or operationsPerSecond',
       path: ['bytesPerSecond'],
     }),
 ]);

@@ -8,6 +8,7 @@ const parser = new XMLParser({
   parseTagValue: false,
   trimValues: false,
   processEntities: true,
+  // oxlint-disable-next-line typescript/no-deprecated -- Its replacement needs a decoder from another package.
   htmlEntities: true,
 });
 

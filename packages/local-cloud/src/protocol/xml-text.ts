@@ -25,7 +25,7 @@ const entities: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', 
 function escapeXml(text: string): string {
   return (
     text
-      // eslint-disable-next-line no-control-regex -- exactly the characters that XML 1.0 forbids
+      // oxlint-disable-next-line no-control-regex -- exactly the characters that XML 1.0 forbids
       .replaceAll(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, '')
       .replaceAll(/[&<>\r]/g, (character) => entities[character] ?? '')
   );

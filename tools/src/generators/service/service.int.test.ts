@@ -27,7 +27,8 @@ test('the package of a new service is typed, formatted, clean, and passes the co
   expect(await scratch.read('packages/redis-probe/src/index.ts')).not.toMatch(/example/i);
   const steps = [
     ['tsc', '--build', 'packages/redis-probe/tsconfig.json'],
-    ['prettier', '--check', 'packages/redis-probe'],
+    ['oxfmt', '--check', 'packages/redis-probe'],
+    ['oxlint', 'packages/redis-probe'],
     ['vitest', 'run', '--root', 'packages/redis-probe'],
   ];
   for (const [program = '', ...args] of steps) {

@@ -12,35 +12,38 @@ if (process.env['NO_COLOR'] !== undefined) delete process.env['FORCE_COLOR'];
  * tests changes one: to load all of them anew for each file took three to five times as long as the tests themselves.
  */
 export function unitTests(projectRoot: string): ViteUserConfig {
-  const config = tests(projectRoot, 'unit', ['src/**/*.test.ts'], ['src/**/*.int.test.ts']);
+  const config = tests(projectRoot, ['src/**/*.test.ts'], ['src/**/*.int.test.ts']);
   // Some start shells and servers, on a machine that may have other work: who takes this long hangs.
   return { ...config, test: { ...config.test, isolate: false, testTimeout: 30_000 } };
 }
 
-/**
- * Integration tests: they start real machines, so the files of a project run one after the other, each in its own process.
- * `MOULT_LEFT_OUT` names files that do not run, by their paths from the root of the checkout, with commas between them.
- */
+/** Integration tests. Within one Vitest process the files run one at a time, because a project's files may share address blocks. */
 export function integrationTests(projectRoot: string): ViteUserConfig {
-  const folder = `${relative(import.meta.dirname, projectRoot)}/`;
-  const leftOut = (process.env['MOULT_LEFT_OUT'] ?? '').split(',').filter((file) => file.startsWith(folder));
-  const others = leftOut.map((file) => file.slice(folder.length));
-  const config = tests(projectRoot, 'int', ['src/**/*.int.test.ts'], others);
+  return slowTests(projectRoot, 'src/**/*.int.test.ts');
+}
+
+/** Campaigns: the soak tests, which are too slow for every change. */
+export function campaigns(projectRoot: string): ViteUserConfig {
+  return slowTests(projectRoot, 'src/**/*.campaign.ts');
+}
+
+function slowTests(projectRoot: string, include: string): ViteUserConfig {
+  const config = tests(projectRoot, [include], []);
   return {
     ...config,
     test: {
       ...config.test,
       fileParallelism: false,
-      // Of a small project all files may be left out.
-      passWithNoTests: others.length > 0,
-      // Only what hangs takes this long, on a busy host too.
+      // The test runner starts one process per file. With this cache, they do not all transform the workspace again.
+      experimental: { fsModuleCache: true },
+      // Only a test that hangs takes this long, even on a busy host.
       testTimeout: 900_000,
       hookTimeout: 900_000,
     },
   };
 }
 
-function tests(projectRoot: string, tier: string, include: string[], exclude: string[]): ViteUserConfig {
+function tests(projectRoot: string, include: string[], exclude: string[]): ViteUserConfig {
   return defineConfig({
     root: projectRoot,
     cacheDir: `${import.meta.dirname}/node_modules/.vite/${relative(import.meta.dirname, projectRoot)}`,
@@ -55,9 +58,6 @@ function tests(projectRoot: string, tier: string, include: string[], exclude: st
       chaiConfig: { truncateThreshold: 0 },
       // What is polled for comes or hangs; the default of one second would measure the host.
       expect: { poll: { timeout: 20_000 } },
-      // The verdict of `npm test` is counted from these files.
-      reporters: ['default', 'json'],
-      outputFile: { json: `${projectRoot}/test-output/${tier}.json` },
     },
   });
 }

@@ -9,6 +9,8 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 
 requireNode();
 installPackages();
+// Unit tests need nothing else, so they also run without root and Docker.
+if (process.argv.includes('--packages-only')) process.exit(0);
 const rest = spawnSync(
   process.execPath,
   ['--import', 'tsx', join(root, 'tools/src/bootstrap/main.ts'), ...process.argv.slice(2)],

@@ -2,15 +2,12 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { execa } from 'execa';
-import { sourcesEnvironment, toolEnvironment } from '../cloud/started-with.js';
+import { toolEnvironment } from '../cloud/started-with.js';
 import { workspace } from '../cloud/workspace.js';
 import { scenarios } from '../scenario/scenarios.js';
-import { outcomeSchema } from '../rehearse/outcome-schema.js';
-import { type CampaignRun, runOf, withoutReport } from './outcome.js';
+import type { CampaignRun } from './outcome.js';
+import { runRehearsal } from './run-rehearsal.js';
 import { withStory } from './table.js';
-
-/** Images are baked by the first one; a rehearsal of five nodes with EC2's times takes a quarter of an hour (ms). */
-const oneMs = 3_600_000;
 
 interface Flags {
   readonly service: string;
@@ -56,7 +53,7 @@ for (const profile of flags.latency) {
   for (const scenario of flags.only) {
     const runs: CampaignRun[] = [];
     for (let seed = flags.seed; seed < flags.seed + flags.runs; seed += 1) {
-      const run = await rehearsed(scenario, profile, seed);
+      const run = await runRehearsal({ service: flags.service, scenario, latency: profile, seed });
       if (run.verdict !== 'passed') red += 1;
       process.stderr.write(
         `${[`${scenario} ${profile} ${String(seed)}: ${run.verdict}`, ...run.causes].join('\n  ')}\n`,
@@ -70,34 +67,3 @@ for (const profile of flags.latency) {
 }
 process.stderr.write(red === 0 ? 'all passed\n' : `${String(red)} did not pass\n`);
 process.exitCode = red === 0 ? 0 : 1;
-
-/** In a process of its own: its memory is its own, and nothing is left of the one before. */
-async function rehearsed(scenario: string, latency: string, seed: number): Promise<CampaignRun> {
-  const main = join(workspace, 'e2e/src/rehearse/main.ts');
-  const asked = [
-    '--service',
-    flags.service,
-    '--scenario',
-    scenario,
-    '--latency',
-    latency,
-    '--seed',
-    String(seed),
-    '--json',
-    '--quiet',
-  ];
-  const node = ['--conditions=@moult/source', '--import', 'tsx', main, ...asked];
-  const { stdout, stderr } = await execa('node', node, {
-    cwd: workspace,
-    env: sourcesEnvironment(process.env),
-    extendEnv: false,
-    reject: false,
-    timeout: oneMs,
-  });
-  try {
-    return runOf(outcomeSchema.parse(JSON.parse(stdout)));
-  } catch {
-    // It was killed, or could not even begin.
-    return withoutReport(stderr.trim().split('\n').slice(-6).join(' '));
-  }
-}

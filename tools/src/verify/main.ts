@@ -1,95 +1,96 @@
-import { readFile, rm } from 'node:fs/promises';
-import { relative, resolve } from 'node:path';
+// The test runner behind `npm test`, `test:unit`, `test:machines` and `test:soak`.
+import { availableParallelism } from 'node:os';
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { execa } from 'execa';
-import { glob } from 'tinyglobby';
-import { readChange } from './read-change.js';
-import { selectAll, selectSuites } from './selection.js';
-import { rows, type Stage } from './stages.js';
-import { readSuites } from './suites.js';
-import { type Failure, failuresOf, stageTally, sum, type Tally, tallyOf } from './tally.js';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { z } from 'zod';
+import type { Job } from './jobs.js';
+import { partsOf, planQueues, type Request } from './plan.js';
+import { runQueue } from './queue.js';
+import { runJob } from './run-job.js';
+import { type Outcome, progressLine, summary } from './summary.js';
+import { affectedProjects, listTestFiles, readEnvironment } from './workspace.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
-interface Outcome {
-  readonly stage: Stage;
-  readonly tally: Tally;
-  readonly failures: readonly Failure[];
-  readonly seconds: number;
+const usage = `Usage: npm test | npm run test:unit | test:machines | test:soak [-- OPTIONS] [PATH...]
+
+  PATH          only test files whose path from the repository root starts with PATH
+  --base REF    only projects affected since REF; npm test also runs their machine tests
+  --part NAME   only this part of the machine tests or the soak (repeatable); npm test also runs it
+  --whole       npm test also runs all machine tests
+  --list        print the jobs and run nothing
+`;
+
+/**
+ * Jobs often wait for machines, so one more than there are cores keeps the cores busy. More than four would exceed the
+ * usual limit of 128 inotify instances, which is enough for about twenty machines.
+ */
+const lanes = Math.min(availableParallelism() + 1, 4);
+
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
+
+try {
+  await main();
+} catch (error) {
+  process.stderr.write(`${errorMessage(error)}\n`);
+  process.exitCode = 2;
 }
 
-const { values } = parseArgs({
-  options: { whole: { type: 'boolean', default: false }, base: { type: 'string' } },
-});
-const suites = await readSuites(root);
-const { leftOut, says } = values.whole
-  ? selectAll(suites)
-  : selectSuites(suites, await readChange(root, values.base));
-process.stdout.write(`${says}\n`);
-
-// A result left by an earlier run must not be counted; Nx puts cached ones back itself.
-await Promise.all((await resultFiles('**/test-output/*.json')).map((file) => rm(file)));
-
-const outcomes: Outcome[] = [];
-for (const row of rows)
-  outcomes.push(...(await Promise.all(row.map((stage, at) => run(stage, at < row.length - 1)))));
-report(outcomes);
-
-/** Runs a stage; what it says is shown as it comes, or at its end when another one speaks and it runs `beside`. */
-async function run(stage: Stage, beside: boolean): Promise<Outcome> {
-  if (!beside) process.stdout.write(`\n── ${stage.name}\n`);
-  const started = performance.now();
-  const [program, ...args] = stage.command;
-  const command = await execa(program, args, {
-    cwd: root,
-    env: { MOULT_LEFT_OUT: leftOut.join(',') },
-    preferLocal: true,
-    localDir: root,
-    stdin: 'ignore',
-    stdout: beside ? 'pipe' : 'inherit',
-    stderr: beside ? 'pipe' : 'inherit',
-    all: true,
-    reject: false,
-    timeout: stage.deadlineSeconds * 1000,
+async function main(): Promise<void> {
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: {
+      base: { type: 'string' },
+      part: { type: 'string', multiple: true, default: [] },
+      whole: { type: 'boolean', default: false },
+      list: { type: 'boolean', default: false },
+      help: { type: 'boolean', default: false },
+    },
   });
-  if (beside) process.stdout.write(`\n── ${stage.name}\n${command.all ?? ''}\n`);
-  if (command.failed) process.stdout.write(`\n✗ ${stage.name}: ${command.shortMessage ?? 'failed'}\n`);
-  const tests = stage.results === undefined ? undefined : await texts(stage.results);
-  return {
-    stage,
-    tally: stageTally(!command.failed, tests?.map(tallyOf)),
-    failures: tests?.flatMap(failuresOf) ?? [],
-    seconds: (performance.now() - started) / 1000,
-  };
+  if (values.help) return print(usage);
+  const [first, ...paths] = positionals;
+  const command = z.enum(['unit', 'check', 'machines', 'soak']).parse(first);
+  const known = Object.keys(partsOf(command));
+  const unknown = values.part.find((part) => !known.includes(part));
+  if (unknown !== undefined)
+    throw new Error(`--part ${unknown}: the parts are ${known.join(', ') || 'none'}.`);
+  const addsAllParts = values.whole || (values.base !== undefined && values.part.length === 0);
+  const parts = command === 'check' && addsAllParts ? known : values.part;
+  const request: Request = { command, parts, paths, ...(await limitTo(values.base)) };
+  const files = await listTestFiles(root);
+  const queues = planQueues(request, files);
+  refuseUnmatchedPaths(request, files);
+  if (values.list) return print(queues.flatMap((jobs) => jobs.map(({ name }) => name)).join('\n'));
+  await run(queues);
 }
 
-async function texts(pattern: string): Promise<string[]> {
-  const files = await resultFiles(pattern);
-  return Promise.all(files.map(async (file) => readFile(file, 'utf8')));
+async function limitTo(base: string | undefined): Promise<Pick<Request, 'affected'>> {
+  if (base === undefined) return {};
+  const affected = await affectedProjects(root, base);
+  print(`Affected since ${base}: ${affected.join(', ') || 'no project'}`);
+  return { affected };
 }
 
-async function resultFiles(pattern: string): Promise<string[]> {
-  return glob(pattern, {
-    cwd: root,
-    absolute: true,
-    ignore: ['**/node_modules', '.moult'],
-  });
-}
-
-/** What failed, the table, then the one line that a machine reads. */
-function report(all: readonly Outcome[]): void {
-  const width = Math.max(...all.map(({ stage }) => stage.name.length));
-  process.stdout.write('\n');
-  for (const { name, file, why } of all.flatMap(({ failures }) => failures))
-    process.stdout.write(`✗ ${relative(root, file)}: ${name}\n${why.replaceAll(/^/gmu, '    ')}\n\n`);
-  for (const { stage, tally, seconds } of all) {
-    const mark = tally.failed > 0 ? '✗' : '✓';
-    const counts = `${String(tally.passed)} passed, ${String(tally.failed)} failed`;
-    process.stdout.write(
-      `${mark} ${stage.name.padEnd(width)}  ${seconds.toFixed(1).padStart(6)} s  ${counts}\n`,
-    );
+/** A mistyped path must not look like a green run. */
+function refuseUnmatchedPaths({ command, parts, paths }: Request, files: readonly string[]): void {
+  for (const path of paths) {
+    const jobs = planQueues({ command, parts, paths: [path] }, files).flat();
+    if (jobs.every(({ kind }) => kind === 'command'))
+      throw new Error(`${path}: this command has no test there.`);
   }
-  const total = sum(all.map(({ tally }) => tally));
-  process.stdout.write(`\n${String(total.passed)} passed, ${String(total.failed)} failed\n`);
-  process.exitCode = total.failed > 0 ? 1 : 0;
+}
+
+async function run(queues: readonly (readonly Job[])[]): Promise<void> {
+  const env = await readEnvironment(root);
+  print(`Running ${queues.flat().length} jobs, ${lanes} at a time. Their logs are in test-output.`);
+  const runAndPrint = async (job: Job): Promise<Outcome> => {
+    const outcome = await runJob(job, root, env);
+    print(progressLine(outcome));
+    return outcome;
+  };
+  const outcomes: Outcome[] = [];
+  for (const jobs of queues) outcomes.push(...(await runQueue(jobs, lanes, runAndPrint)));
+  print(summary(outcomes));
+  process.exitCode = outcomes.some(({ tally }) => tally.failed > 0) ? 1 : 0;
 }

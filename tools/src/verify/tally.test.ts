@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { failuresOf, stageTally, sum, tallyOf } from './tally.js';
+import { failuresOf, jobTally, sum, tallyOf } from './tally.js';
 
 const file = (status: string, tests: number): object => ({
   name: 'a.test.ts',
@@ -26,18 +26,18 @@ describe('the tally', () => {
   });
 
   test('never calls a failed command a success, whatever its tests said', () => {
-    expect(stageTally(false, undefined)).toEqual({ passed: 0, failed: 1 });
-    expect(stageTally(false, [{ passed: 9, failed: 0 }])).toEqual({ passed: 9, failed: 1 });
-    expect(stageTally(false, [{ passed: 9, failed: 4 }])).toEqual({ passed: 9, failed: 4 });
+    expect(jobTally(false, undefined)).toEqual({ passed: 0, failed: 1 });
+    expect(jobTally(false, [{ passed: 9, failed: 0 }])).toEqual({ passed: 9, failed: 1 });
+    expect(jobTally(false, [{ passed: 9, failed: 4 }])).toEqual({ passed: 9, failed: 4 });
   });
 
   test('counts a command without tests as one check', () => {
-    expect(stageTally(true, undefined)).toEqual({ passed: 1, failed: 0 });
+    expect(jobTally(true, undefined)).toEqual({ passed: 1, failed: 0 });
   });
 
   test('calls a tier in which no test ran a failure', () => {
-    expect(stageTally(true, [])).toEqual({ passed: 0, failed: 1 });
-    expect(stageTally(true, [{ passed: 0, failed: 0 }])).toEqual({ passed: 0, failed: 1 });
+    expect(jobTally(true, [])).toEqual({ passed: 0, failed: 1 });
+    expect(jobTally(true, [{ passed: 0, failed: 0 }])).toEqual({ passed: 0, failed: 1 });
   });
 
   test('names what failed, with how why begins and ends, since the end of the output may be all that is kept', () => {

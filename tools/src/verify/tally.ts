@@ -15,6 +15,8 @@ const results = z.object({
     z.object({
       name: z.string(),
       status: z.string(),
+      startTime: z.number().default(0),
+      endTime: z.number().default(0),
       message: z.string().default(''),
       assertionResults: z.array(
         z.object({
@@ -74,11 +76,17 @@ export function failuresOf(json: string): Failure[] {
   });
 }
 
+/** How long the tests of each file in a vitest result file took, without the time to load the file. */
+export function timesOf(json: string): { readonly file: string; readonly seconds: number }[] {
+  const files = results.safeParse(parse(json)).data?.testResults ?? [];
+  return files.map(({ name, startTime, endTime }) => ({ file: name, seconds: (endTime - startTime) / 1000 }));
+}
+
 /**
- * The tally of a stage. A command that failed without a failed test (a crash, a deadline, a lint error) counts as one
+ * The tally of a job. A command that failed without a failed test (a crash, a deadline, a lint error) counts as one
  * failure, so that it can never hide behind the tests that passed before it.
  */
-export function stageTally(commandSucceeded: boolean, tests: readonly Tally[] | undefined): Tally {
+export function jobTally(commandSucceeded: boolean, tests: readonly Tally[] | undefined): Tally {
   const counted = sum(tests ?? []);
   // A tier in which no test ran has shown nothing: the files moved, or every test was skipped.
   const shown = tests === undefined ? { passed: 1, failed: 0 } : counted;
@@ -94,7 +102,8 @@ export function sum(tallies: readonly Tally[]): Tally {
   );
 }
 
-function gist(text: string): string {
+/** The beginning and the end of an error or a log, without colours. */
+export function gist(text: string): string {
   const whole = stripVTControlCharacters(text).trimEnd().split('\n');
   const lines = whole.map((line) => (line.length > lineOfAnError ? `…${line.slice(-lineOfAnError)}` : line));
   if (lines.length <= linesOfAnError) return lines.join('\n');

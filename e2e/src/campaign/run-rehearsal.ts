@@ -1,0 +1,34 @@
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { sourcesEnvironment } from '../cloud/started-with.js';
+import { workspace } from '../cloud/workspace.js';
+import { outcomeSchema } from '../rehearse/outcome-schema.js';
+import { type CampaignRun, runOf, withoutReport } from './outcome.js';
+
+/** The first rehearsal builds the images, and five nodes with EC2's delays take a quarter of an hour (ms). */
+export const rehearsalDeadlineMs = 3_600_000;
+
+/** Runs `npm run rehearse` with these flags in a new process, so that it has its own memory and no state from earlier runs. */
+export async function runRehearsal(flags: {
+  readonly service: string;
+  readonly scenario: string;
+  readonly latency: string;
+  readonly seed: number;
+}): Promise<CampaignRun> {
+  const main = join(workspace, 'e2e/src/rehearse/main.ts');
+  const options = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, String(value)]);
+  const node = ['--conditions=@moult/source', '--import', 'tsx', main, ...options, '--json', '--quiet'];
+  const { stdout, stderr } = await execa('node', node, {
+    cwd: workspace,
+    env: sourcesEnvironment(process.env),
+    extendEnv: false,
+    reject: false,
+    timeout: rehearsalDeadlineMs,
+  });
+  try {
+    return runOf(outcomeSchema.parse(JSON.parse(stdout)));
+  } catch {
+    // The process was killed or could not start.
+    return withoutReport(stderr.trim().split('\n').slice(-6).join(' '));
+  }
+}

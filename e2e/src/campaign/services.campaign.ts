@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import { services } from '../service/services.js';
+import { rehearsalDeadlineMs, runRehearsal } from './run-rehearsal.js';
+
+// The scenarios campaign covers plain Consul.
+test.each(Object.keys(services).filter((service) => service !== 'consul'))(
+  'the upgrade of %s passes its rehearsal',
+  async (service) => {
+    const { verdict, causes } = await runRehearsal({
+      service,
+      scenario: 'upgrade',
+      latency: 'fast',
+      seed: 1,
+    });
+    expect(verdict, causes.join('\n')).toBe('passed');
+  },
+  rehearsalDeadlineMs,
+);

@@ -1,0 +1,86 @@
+import { locksOf } from './locks.js';
+import type { Queued } from './queue.js';
+import { projectOf, type Tier } from './tiers.js';
+
+/** One command of a test run. */
+export interface Job extends Queued {
+  /** The row of the summary that it counts in. */
+  readonly stage: string;
+  readonly command: readonly [program: string, ...args: string[]];
+  /** Working directory, from the repository root. Default: the root. */
+  readonly folder?: string;
+  /** `file` and `files`: the command is Vitest, and its tests are counted. `command`: it counts as one check. */
+  readonly kind: 'command' | 'file' | 'files';
+  /** Runs with a lower CPU priority, so that it does not starve the cluster of a rehearsal. */
+  readonly background?: boolean;
+}
+
+const fromSources = ['node', '--conditions=@moult/source', '--import', 'tsx'] as const;
+
+function check(name: string, command: Job['command'], after: readonly string[] = []): Job {
+  return { name, stage: name, kind: 'command', command, after, background: true };
+}
+
+/** Type-checks all projects and writes each `dist`, from which tests run the commands. */
+export const types: Job = check('types', ['tsc', '--build']);
+
+/** Bundles the `moult` command. It does not go through Nx, whose cache would rewrite `dist` while tests read it. */
+export const bundle: Job = check('bundle', [...fromSources, 'tools/src/bundle/main.ts']);
+
+/** Also writes the project graph, which ESLint's rules for layers and dependencies read. */
+const references = check('project references', ['nx', 'sync:check']);
+
+/** Static checks, quickest feedback first. */
+export const staticChecks: readonly Job[] = [
+  check('formatting', ['oxfmt', '--check', '.']),
+  check('tidy', ['tsx', 'tools/src/tidy/main.ts']),
+  references,
+  check('lint', ['oxlint', '.'], [types.name]),
+  check('architecture lint', ['eslint', '.'], [references.name]),
+  check('unused code', ['knip']),
+  check('published packages', ['tsx', 'tools/src/packed/main.ts'], [types.name, bundle.name]),
+];
+
+/** Builds the two Consul images that most machine tests use, unless the image store has them. */
+export const sharedImages: Job = {
+  name: 'shared images',
+  stage: 'shared images',
+  kind: 'command',
+  command: [...fromSources, 'tools/src/bake/main.ts'],
+  locks: ['address blocks'],
+};
+
+/** Removes each safety rule in turn and expects its test to fail. */
+export const mutations: Job = {
+  name: 'mutations',
+  stage: 'mutations',
+  kind: 'command',
+  command: [...fromSources, 'tools/src/mutations/main.ts'],
+};
+
+/** The unit tests under these paths as one Vitest project, so that each module is loaded once per worker. */
+export function unitJob(paths: readonly string[]): Job {
+  const command = ['vitest', 'run', '--config', 'tools/vitest.unit.mts', ...paths] as const;
+  return { name: 'unit tests', stage: 'unit tests', kind: 'files', command, background: true };
+}
+
+/** The job that runs one integration test file or campaign in a process of its own. */
+export function fileJob(file: string, tier: Exclude<Tier, 'unit'>): Job {
+  const folder = projectOf(file);
+  const config = tier === 'soak' ? 'vitest.campaign.config.mts' : 'vitest.int.config.mts';
+  const command = ['vitest', 'run', '--config', config, file.slice(folder.length + 1)] as const;
+  const job = { name: file, kind: 'file', folder, command } as const;
+  const built = [types.name, bundle.name];
+  switch (tier) {
+    case 'rehearsal':
+      // It runs from the sources, so it can build its images from the first second.
+      return { ...job, stage: 'rehearsal' };
+    case 'integration':
+      return { ...job, stage: 'integration tests', after: built, background: true };
+    case 'machines':
+    case 'soak': {
+      const after = file.startsWith('packages/') ? built : [...built, sharedImages.name];
+      return { ...job, stage: tier === 'soak' ? 'campaigns' : 'machine tests', after, locks: locksOf(file) };
+    }
+  }
+}

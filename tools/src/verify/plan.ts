@@ -1,0 +1,92 @@
+import { bundle, fileJob, type Job, mutations, sharedImages, staticChecks, types, unitJob } from './jobs.js';
+import {
+  isUnder,
+  machineParts,
+  partOf,
+  type Parts,
+  projectOf,
+  soakParts,
+  type Tier,
+  tierOf,
+} from './tiers.js';
+
+/** The tests that a command line asks for. */
+export interface Request {
+  /** `check` is `npm test`. */
+  readonly command: 'unit' | 'check' | 'machines' | 'soak';
+  /** Names of parts of the machine tests or the soak. Empty means all, except for `check`, where it means none. */
+  readonly parts: readonly string[];
+  /** Path prefixes that limit the test files. Empty means no limit. */
+  readonly paths: readonly string[];
+  /** Folders of the projects that a change affects. Omit to test all projects. */
+  readonly affected?: readonly string[];
+}
+
+/** The longest files and the longest chains of locked files start first, so that no lane is idle at the end. */
+export const startFirst: readonly string[] = [
+  'tools/src/workspace/',
+  'e2e/src/account/',
+  'packages/local-cloud/',
+  'images/consul/',
+  'e2e/',
+  'infra/',
+  'tools/',
+  'images/',
+];
+
+/** The parts that a command accepts. */
+export function partsOf(command: Request['command']): Parts {
+  if (command === 'unit') return {};
+  return command === 'soak' ? soakParts : machineParts;
+}
+
+/** The queues that a request runs, one after the other. They depend only on the request and the file names. */
+export function planQueues(request: Request, files: readonly string[]): readonly (readonly Job[])[] {
+  const { command, parts } = request;
+  const unit = unitJobs(request, files);
+  if (command === 'unit') return [unit];
+  if (command === 'check') {
+    const rehearsal = fileJobs('rehearsal', request, files);
+    const integration = fileJobs('integration', request, files);
+    const checks = [...rehearsal, types, bundle, ...unit, ...staticChecks, ...integration];
+    return parts.length === 0 ? [checks] : [checks, withImages(fileJobs('machines', request, files))];
+  }
+  const tests = fileJobs(command, request, files);
+  const mutates =
+    command === 'soak' && (parts.includes('mutations') || parts.length + request.paths.length === 0);
+  return [tests.length === 0 ? [] : [types, bundle, ...withImages(tests)], mutates ? [mutations] : []];
+}
+
+function withImages(jobs: readonly Job[]): readonly Job[] {
+  return jobs.some(({ after = [] }) => after.includes(sharedImages.name)) ? [sharedImages, ...jobs] : jobs;
+}
+
+function unitJobs({ affected, paths }: Request, files: readonly string[]): readonly Job[] {
+  // The unit tests of `tools` read the sources of all projects, which Nx's graph does not show.
+  const projects = affected === undefined ? undefined : [...affected, 'tools'];
+  const unit = files.filter((file) => tierOf(file) === 'unit');
+  const selected = unit.filter((file) => isSelected(file, paths, projects));
+  if (selected.length === 0) return [];
+  return [
+    unitJob(paths.length > 0 ? selected : [...new Set(selected.map((file) => `${projectOf(file)}/src/`))]),
+  ];
+}
+
+function fileJobs(tier: Exclude<Tier, 'unit'>, request: Request, files: readonly string[]): readonly Job[] {
+  const { command, parts, paths, affected } = request;
+  const hasParts = parts.length > 0 && (tier === 'machines' || tier === 'soak');
+  return files
+    .filter((file) => tierOf(file) === tier && isSelected(file, paths, affected))
+    .filter((file) => !hasParts || parts.includes(partOf(file, partsOf(command)) ?? ''))
+    .toSorted((one, other) => rankOf(one) - rankOf(other))
+    .map((file) => fileJob(file, tier));
+}
+
+function isSelected(file: string, paths: readonly string[], projects?: readonly string[]): boolean {
+  return (paths.length === 0 || isUnder(file, paths)) && (projects?.includes(projectOf(file)) ?? true);
+}
+
+function rankOf(file: string): number {
+  const rank = startFirst.findIndex((prefix) => file.startsWith(prefix));
+  return rank === -1 ? startFirst.length : rank;
+}

@@ -1,0 +1,53 @@
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { Job } from './jobs.js';
+import { runJob } from './run-job.js';
+import { summary } from './summary.js';
+
+let root: string;
+beforeEach(async () => {
+  root = await mkdtemp(join(tmpdir(), 'moult-job-'));
+});
+afterEach(() => rm(root, { recursive: true }));
+
+const run = (kind: Job['kind'], script: string) =>
+  runJob({ name: 'job', stage: 'stage', kind, command: ['sh', '-c', script] }, root, process.env);
+
+const twoPassed = JSON.stringify({ numPassedTests: 2, numFailedTests: 0, testResults: [] });
+
+test('a failed command counts as a failure, and the summary quotes its output', async () => {
+  const outcome = await run('command', 'echo "a.ts: unused" | tr a b; exit 3');
+  expect(await readFile(join(root, outcome.log), 'utf8')).toBe('b.ts: unused\n');
+  expect(summary([outcome])).toContain('b.ts: unused');
+  expect(summary([outcome]).split('\n').at(-1)).toBe('0 passed, 1 failed');
+});
+
+test('tests are counted from the results file, but a crash after them still fails', async () => {
+  const write = `echo '${twoPassed}' > test-output/job.json`;
+  expect((await run('file', write)).tally).toEqual({ passed: 2, failed: 0 });
+  expect((await run('file', `${write}; exit 1`)).tally).toEqual({ passed: 2, failed: 1 });
+});
+
+test('the results of an earlier run do not count', async () => {
+  await mkdir(join(root, 'test-output'));
+  await writeFile(join(root, 'test-output/job.json'), twoPassed);
+  expect((await run('file', 'true')).tally).toEqual({ passed: 0, failed: 1 });
+});
+
+test('the summary gives the elapsed minutes of a stage and its five slowest files', () => {
+  const outcomes = [10, 60, 20, 50, 30, 40].map((seconds, at) => ({
+    name: `file-${seconds}`,
+    stage: 'machine tests',
+    log: '',
+    started: at * 10_000,
+    ended: at * 10_000 + seconds * 1000,
+    tally: { passed: 2, failed: 0 },
+    failures: [],
+    files: [{ file: `file-${seconds}`, seconds }],
+  }));
+  const text = summary(outcomes);
+  expect(text).toMatch(/✓ machine tests +1\.5 min {2}12 passed, 0 failed/);
+  expect(text.match(/file-\d+/g)).toEqual(['file-60', 'file-50', 'file-40', 'file-30', 'file-20']);
+});

@@ -1,0 +1,54 @@
+import { mkdir, open, readFile, rm } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
+import { execa } from 'execa';
+import type { Job } from './jobs.js';
+import type { Outcome } from './summary.js';
+import { failuresOf, gist, jobTally, tallyOf, timesOf } from './tally.js';
+
+/** Ends a job that hangs, so that the run still has a verdict (ms). The longest campaign takes about an hour. */
+const deadlineMs = 3 * 3_600_000;
+
+/** Runs a job in the repository at `root`, with its output in a file under `test-output`. A failed command is an outcome, not an error. */
+export async function runJob(job: Job, root: string, env: NodeJS.ProcessEnv): Promise<Outcome> {
+  const stem = join(root, 'test-output', job.name.replaceAll(' ', '-'));
+  const [log, results] = [`${stem}.log`, `${stem}.json`];
+  await mkdir(dirname(stem), { recursive: true });
+  // The results of an earlier run must not count for a command that crashes before it writes its own.
+  await rm(results, { force: true });
+  const reporters = ['--no-color', '--reporter=verbose', '--reporter=json', `--outputFile.json=${results}`];
+  const [program, ...args] = job.background === true ? ['nice', ...job.command] : job.command;
+  const output = await open(log, 'w');
+  const started = Date.now();
+  const command = await execa(program, job.kind === 'command' ? args : [...args, ...reporters], {
+    cwd: join(root, job.folder ?? '.'),
+    env,
+    preferLocal: true,
+    localDir: root,
+    // execa's types know only descriptors up to 9; any descriptor works.
+    stdio: ['ignore', output.fd as 1, output.fd as 2],
+    reject: false,
+    timeout: deadlineMs,
+  }).finally(() => output.close());
+  const ended = Date.now();
+  const json = job.kind === 'command' ? '' : await readFile(results, 'utf8').catch(() => '');
+  const tally = jobTally(!command.failed, job.kind === 'command' ? undefined : [tallyOf(json)]);
+  const failures = failuresOf(json).map((failure) => ({ ...failure, file: relative(root, failure.file) }));
+  if (tally.failed > 0 && failures.length === 0) {
+    const why = gist(`${await readFile(log, 'utf8')}\n${command.shortMessage ?? 'No test ran.'}`);
+    failures.push({ name: 'the command failed', file: job.name, why });
+  }
+  const files =
+    job.kind === 'file'
+      ? [{ file: job.name, seconds: (ended - started) / 1000 }]
+      : timesOf(json).map(({ file, seconds }) => ({ file: relative(root, file), seconds }));
+  return {
+    name: job.name,
+    stage: job.stage,
+    log: relative(root, log),
+    started,
+    ended,
+    tally,
+    failures,
+    files,
+  };
+}

@@ -1,0 +1,89 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { glob } from 'tinyglobby';
+import { expect, test } from 'vitest';
+import type { Job } from './jobs.js';
+import { sharedResources } from './locks.js';
+import { planQueues, type Request, startFirst } from './plan.js';
+import { isUnder, machineParts, soakParts, tierOf, withoutMachines } from './tiers.js';
+import { listTestFiles } from './workspace.js';
+
+const root = resolve(import.meta.dirname, '../../..');
+const read = (file: string): string => readFileSync(join(root, file), 'utf8');
+const files = await listTestFiles(root);
+
+const jobsOf = (command: Request['command'], more: Partial<Request> = {}): Job[] =>
+  planQueues({ command, parts: [], paths: [], ...more }, files).flat();
+
+/** The test files that the jobs run. */
+const filesOf = (jobs: readonly Job[]): string[] =>
+  jobs
+    .flatMap(({ kind, name, command }) => {
+      if (kind === 'files') return files.filter((file) => tierOf(file) === 'unit' && isUnder(file, command));
+      return kind === 'file' ? [name] : [];
+    })
+    .toSorted();
+
+test('every file that is named like a test runs in exactly one of npm test, test:machines and test:soak', async () => {
+  const named = await glob('**/*.{test,spec,campaign}.{ts,mts,cts,tsx,js,mjs}', {
+    cwd: root,
+    ignore: ['**/node_modules', '**/dist', '**/out-tsc', '**/test-output'],
+  });
+  expect(filesOf([...jobsOf('check'), ...jobsOf('machines'), ...jobsOf('soak')])).toEqual(named.toSorted());
+});
+
+test.each([
+  ['machines', machineParts],
+  ['soak', soakParts],
+] as const)('the parts of %s together run each of its files once, and none is empty', (command, parts) => {
+  const each = Object.keys(parts).map((part) => jobsOf(command, { parts: [part] }));
+  expect(each).not.toContainEqual([]);
+  expect(filesOf(each.flat())).toEqual(filesOf(jobsOf(command)));
+});
+
+test('every path prefix in the tables matches a test file', () => {
+  const tables = [machineParts, soakParts, sharedResources].flatMap((table) => Object.values(table));
+  const prefixes = [withoutMachines, startFirst, ...tables].flat();
+  expect(prefixes.filter((prefix) => !files.some((file) => file.startsWith(prefix)))).toEqual([]);
+});
+
+test('every file has the Vitest configuration that its job names', () => {
+  const jobs = [...jobsOf('check'), ...jobsOf('machines'), ...jobsOf('soak')];
+  const configs = jobs
+    .filter(({ kind }) => kind !== 'command')
+    .map(({ folder = '.', command }) => join(root, folder, command[3] ?? 'none'));
+  expect(configs.filter((config) => !existsSync(config))).toEqual([]);
+});
+
+test('npm test has the unit tests, one rehearsal and the static checks, and machine tests only on request', () => {
+  const jobs = jobsOf('check');
+  expect(filesOf(jobs)).toEqual(expect.arrayContaining(filesOf(jobsOf('unit'))));
+  expect(jobs.filter(({ stage }) => stage === 'rehearsal')).toHaveLength(1);
+  expect(jobs.map(({ name }) => name)).toEqual(expect.arrayContaining(['formatting', 'lint', 'types']));
+  const core = filesOf(jobsOf('machines', { parts: ['core'] }));
+  expect(filesOf(jobsOf('check', { parts: ['core'] }))).toEqual([...filesOf(jobs), ...core].toSorted());
+});
+
+test('a change limits the tests to the affected projects, plus the unit tests that read all projects', () => {
+  const affected = ['packages/etcd-probe'];
+  const inProject = files.filter((file) => file.startsWith('packages/etcd-probe/'));
+  expect(filesOf(jobsOf('machines', { affected }))).toEqual(
+    inProject.filter((file) => file.endsWith('.int.test.ts')),
+  );
+  const projects = filesOf(jobsOf('unit', { affected })).map((file) => file.split('/src/')[0]);
+  expect([...new Set(projects)]).toEqual(['packages/etcd-probe', 'tools']);
+  expect(jobsOf('machines', { affected: [] })).toEqual([]);
+});
+
+test('the whole soak includes the mutation run', () => {
+  expect(jobsOf('soak').map(({ name }) => name)).toContain('mutations');
+  expect(jobsOf('soak', { parts: ['etcd'] }).map(({ name }) => name)).not.toContain('mutations');
+});
+
+test.each([
+  ['ci', machineParts],
+  ['soak', soakParts],
+])('the workflow %s has a job for every part', (workflow, parts) => {
+  const listed = /^ +part:\s+\[([^\]]+)\]/m.exec(read(`.github/workflows/${workflow}.yml`))?.[1];
+  expect(listed?.match(/[\w-]+/g)).toEqual(Object.keys(parts));
+});

@@ -1,0 +1,94 @@
+/** The test tiers. `npm test` runs the first three. */
+export type Tier = 'unit' | 'integration' | 'rehearsal' | 'machines' | 'soak';
+
+/** Named subsets of a tier, as path prefixes. A file belongs to the first part that matches it. */
+export type Parts = Readonly<Record<string, readonly string[]>>;
+
+const rehearsal = 'e2e/src/rehearse.int.test.ts';
+
+/** Integration tests that start no machine and need no Docker. All other `*.int.test.ts` files are machine tests. */
+export const withoutMachines: readonly string[] = [
+  'tools/src/workspace/',
+  'tools/src/generators/',
+  'tools/src/bundle/',
+  'packages/site/',
+  'packages/report/',
+  'packages/local-cloud/src/bad-input.',
+  'packages/local-cloud/src/clients.',
+  'packages/local-cloud/src/endpoint/',
+  'packages/local-cloud/src/fault-control/',
+  'packages/local-cloud/src/faults/',
+  'packages/local-cloud/src/image-store/image-store.',
+  'packages/local-cloud/src/latency.',
+  'packages/local-cloud/src/moto/process.',
+  'packages/local-cloud/src/nothing-ignored.',
+  'packages/local-cloud/src/running-clouds.',
+  'packages/local-cloud/src/terraform.',
+  'packages/local-cloud/src/two-regions.',
+  'packages/aws/src/calls/',
+  'packages/aws/src/network/',
+  'packages/aws/src/ssh/',
+  'packages/cli/src/terraform/deadlines.',
+  'packages/cli/src/terraform/logged-process.',
+  'packages/member-probe/',
+];
+
+/** Parts of `npm run test:machines`. `.ci/run` runs `core`; GitHub runs each part in a job of its own. */
+export const machineParts: Parts = {
+  core: [
+    'infra/v2/src/life.',
+    'images/etcd/src/cluster.',
+    'packages/aws/src/s3/',
+    'packages/consul-probe/src/driver/',
+    'packages/etcd-probe/src/driver/driver.',
+    'packages/postgres-probe/src/driver/',
+  ],
+  e2e: ['e2e/'],
+  releases: ['infra/', 'tools/'],
+  images: ['images/'],
+  packages: ['packages/'],
+};
+
+/** Parts of `npm run test:soak`. The part `mutations` has no files: it runs `tools/src/mutations`. */
+export const soakParts: Parts = {
+  mutations: [],
+  packages: ['packages/'],
+  images: ['images/'],
+  'consul-kills': [
+    'infra/v2/src/kills.',
+    'infra/v2/src/remains.',
+    'infra/v2/src/terraform-killed.',
+    'infra/v2/src/two-runners.',
+  ],
+  consul: ['infra/v2/'],
+  'consul-v3': ['infra/v3/'],
+  etcd: ['infra/etcd-'],
+  postgres: ['infra/postgres-'],
+  packaging: ['tools/'],
+  scenarios: ['e2e/src/campaign/scenarios.'],
+  services: ['e2e/'],
+};
+
+/** Whether a path starts with one of the prefixes. */
+export function isUnder(file: string, prefixes: readonly string[]): boolean {
+  return prefixes.some((prefix) => file.startsWith(prefix));
+}
+
+/** The tier of a file, by its path from the repository root. Undefined if no tier runs it. */
+export function tierOf(file: string): Tier | undefined {
+  if (!/^(e2e|tools|(images|infra|packages)\/[^/]+)\/src\//.test(file)) return undefined;
+  if (file.endsWith('.campaign.ts')) return 'soak';
+  if (file === rehearsal) return 'rehearsal';
+  if (file.endsWith('.int.test.ts')) return isUnder(file, withoutMachines) ? 'integration' : 'machines';
+  return file.endsWith('.test.ts') ? 'unit' : undefined;
+}
+
+/** The name of the first part that matches a file. */
+export function partOf(file: string, parts: Parts): string | undefined {
+  return Object.entries(parts).find(([, prefixes]) => isUnder(file, prefixes))?.[0];
+}
+
+/** The folder of the project that contains a test file. */
+export function projectOf(file: string): string {
+  return file.slice(0, file.indexOf('/src/'));
+}

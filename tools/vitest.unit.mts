@@ -1,0 +1,19 @@
+import { resolve } from 'node:path';
+import type { ViteUserConfig } from 'vitest/config';
+import { unitTests } from '../vitest.shared.mjs';
+
+const unit = unitTests(resolve(import.meta.dirname, '..'));
+
+/** The unit tests of all projects as one Vitest project. A project each would load the whole workspace again each time. */
+const config: ViteUserConfig = {
+  ...unit,
+  test: {
+    ...unit.test,
+    include: ['{e2e,images/*,infra/*,packages/*,tools}/src/**/*.test.ts'],
+    exclude: ['**/*.int.test.ts', '**/node_modules'],
+    // Vitest's default of one worker fewer than there are cores would leave one of two cores idle.
+    maxWorkers: '100%',
+  },
+};
+
+export default config;

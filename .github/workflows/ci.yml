@@ -10,25 +10,54 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  test:
+  affected:
+    if: github.event_name == 'pull_request'
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
-    env:
-      # A pull request runs what its author gets from the same command; a push to main runs all integration tests.
-      WHICH: ${{ github.event_name == 'pull_request' && format('--base={0}', github.event.pull_request.base.sha) || '--whole' }}
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v4
         with: { fetch-depth: 0 }
-      - uses: actions/setup-node@v4
-        with: { node-version-file: .nvmrc, cache: npm }
-      # The local cloud needs root for loop devices, routes and network namespaces.
-      - run: sudo --preserve-env=CI env PATH="$PATH" npm test -- "$WHICH"
-      # Images are baked by now. The report of every push is kept; its seed is fixed, so that one commit has one outcome.
-      - if: github.event_name == 'push'
-        run: sudo --preserve-env=CI env PATH="$PATH" npm run rehearse -- --seed 1
-      - if: always() && github.event_name == 'push'
-        uses: actions/upload-artifact@v4
+      - uses: ./.github/actions/prepare
+      - uses: ./.github/actions/test
+        with:
+          script: test
+          options: --base ${{ github.event.pull_request.base.sha }}
+          artifact: output-affected
+
+  test:
+    if: github.event_name == 'push'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      # The compatibility tests check out released commits, so every job needs the full history.
+      - uses: actions/checkout@v4
+        with: { fetch-depth: 0 }
+      - uses: ./.github/actions/prepare
+      - uses: ./.github/actions/test
+        with: { script: test, artifact: output-test }
+      # The report of every push is kept. Its seed is fixed, so that one commit has one outcome.
+      - uses: ./.github/actions/test
+        with: { script: rehearse, options: --seed 1, artifact: output-rehearsal }
+      - uses: actions/upload-artifact@v4
         with:
           name: rehearsal
           path: .moult/reports
           include-hidden-files: true
+
+  machines:
+    if: github.event_name == 'push'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [core, e2e, releases, images, packages]
+    steps:
+      - uses: actions/checkout@v4
+        with: { fetch-depth: 0 }
+      - uses: ./.github/actions/prepare
+      - uses: ./.github/actions/test
+        with:
+          script: test:machines
+          options: --part ${{ matrix.part }}
+          artifact: output-${{ matrix.part }}

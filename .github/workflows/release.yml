@@ -11,8 +11,26 @@ permissions:
   contents: read
 
 jobs:
-  packages:
+  tested:
     if: github.ref == 'refs/heads/main'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    permissions:
+      actions: read
+    steps:
+      - name: Require a green ci run for this commit
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          result=$(gh run list --repo "$GITHUB_REPOSITORY" --workflow ci.yml --event push --commit "$GITHUB_SHA" \
+            --limit 1 --json conclusion --jq '.[0].conclusion // ""')
+          if [ "$result" != success ]; then
+            echo "::error::The ci workflow has not passed for $GITHUB_SHA (${result:-not finished})."
+            exit 1
+          fi
+
+  packages:
+    needs: tested
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
@@ -28,13 +46,14 @@ jobs:
       - uses: actions/setup-node@v4
         with: { node-version-file: .nvmrc, cache: npm }
       - run: npm ci --ignore-scripts
-      - run: npx nx run-many -t lint typecheck test build pack-check --exclude=tag:bakes
+      - run: npx nx run-many -t build pack-check --exclude=tag:bakes
       - run: |
           git config user.name "github-actions[bot]"
           git config user.email "github-actions[bot]@users.noreply.github.com"
       # A version, a changelog and a tag for every package that has changed.
       - run: npx nx release --skip-publish ${{ inputs.first && '--first-release' || '' }}
-      - run: git push --follow-tags
+      # Fails before anything is published if main has moved on.
+      - run: git push --follow-tags --atomic --dry-run
       - id: released
         run: echo "commit=$(git rev-parse HEAD)" >> "$GITHUB_OUTPUT"
       # Provenance is refused unless the manifest names the repository it was built from; only this run knows it.
@@ -45,6 +64,8 @@ jobs:
         env:
           NPM_CONFIG_PROVENANCE: 'true'
           NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+      # Tags are pushed only for versions that were published. After a failure, a new run publishes the remaining packages.
+      - run: git push --follow-tags --atomic
       - run: npx tsx tools/src/pack-release/main.ts packed
       - uses: actions/attest-build-provenance@v2
         with: { subject-path: packed/*.tgz }

@@ -1,0 +1,43 @@
+name: prepare
+description: Installs Node.js and the npm packages, and restores the caches that the tests use.
+inputs:
+  node-version:
+    description: Overrides the version in .nvmrc.
+    default: ''
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-node@v4
+      with:
+        node-version: ${{ inputs.node-version }}
+        node-version-file: ${{ inputs.node-version == '' && '.nvmrc' || '' }}
+        cache: npm
+    # Installed as the runner's user, because npm under sudo would not use the cache of setup-node.
+    - run: npm ci --ignore-scripts
+      shell: bash
+    - uses: hashicorp/setup-terraform@v3
+      with: { terraform_version: 1.11.4, terraform_wrapper: false }
+    - id: provider
+      uses: actions/cache@v4
+      with:
+        path: /opt/terraform-mirror
+        key: aws-provider-${{ runner.os }}-${{ runner.arch }}-${{ hashFiles('tools/src/bootstrap/provider.ts') }}
+    # Bootstrap finds mirrors below /opt. Without one, every Terraform working directory downloads the provider again.
+    - if: steps.provider.outputs.cache-hit != 'true'
+      shell: bash
+      run: |
+        cd "$(mktemp -d)"
+        echo 'terraform {
+          required_providers {
+            aws = { source = "hashicorp/aws", version = "5.100.0" }
+          }
+        }' >main.tf
+        terraform init -input=false
+        mkdir -p /opt/terraform-mirror
+        cp -RL .terraform/providers/. /opt/terraform-mirror
+    # Downloads for images, verified by checksum on use. Built images live in Docker and are not cached.
+    - uses: actions/cache@v4
+      with:
+        path: .moult/sources
+        key: image-sources-${{ github.job }}-${{ hashFiles('images/**/image.ts', 'images/**/sources.lock.json') }}
+        restore-keys: image-sources-

@@ -1,0 +1,58 @@
+name: soak
+on:
+  schedule:
+    - cron: '17 1 * * *'
+  workflow_dispatch:
+permissions:
+  contents: read
+concurrency: soak
+
+jobs:
+  soak:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        part:
+          [
+            mutations,
+            packages,
+            images,
+            consul-kills,
+            consul,
+            consul-v3,
+            etcd,
+            postgres,
+            packaging,
+            scenarios,
+            services,
+          ]
+    steps:
+      - uses: actions/checkout@v4
+        with: { fetch-depth: 0 }
+      - uses: ./.github/actions/prepare
+      - uses: ./.github/actions/test
+        with:
+          script: test:soak
+          options: --part ${{ matrix.part }}
+          artifact: output-${{ matrix.part }}
+
+  # The other versions that `engines` in package.json promises.
+  node:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        node: ['22', '24']
+    steps:
+      - uses: actions/checkout@v4
+        with: { fetch-depth: 0 }
+      - uses: ./.github/actions/prepare
+        with:
+          node-version: ${{ matrix.node }}
+      - uses: ./.github/actions/test
+        with:
+          script: test
+          artifact: output-node-${{ matrix.node }}

@@ -1,86 +1,120 @@
-import { resolve } from 'node:path';
-import { DeregisterImageCommand, DescribeInstancesCommand } from '@aws-sdk/client-ec2';
+import { DeregisterImageCommand, DescribeImagesCommand, DescribeInstancesCommand } from '@aws-sdk/client-ec2';
+import { S3CurrentRun, S3Journal } from '@moult/aws';
 import { consulService } from '@moult/cli';
 import { bakerySubnet, Laboratory, scripts, takeBlock } from '@moult/laboratory';
+import { nothingYet, type Progress, replay } from '@moult/rolling-upgrade';
 import { execa } from 'execa';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { recordFixture, releasedCommits, root } from './baseline.js';
 import { type Checkout, checkOut } from './checkout.js';
-
-/** It counts as released: clusters that its commands made stay in the hands of those that follow. */
-const commit = 'b7c88574767d83a62d729a8134d7c8cdfafd2183';
+import { recordCloud } from './record-cloud.js';
 
 /** The seed of the cloud: its delays are the same each time. */
 const seed = 0;
 
-/** Of the blocks that are this suite's own. */
-let cidr: string;
+const prefix = 'moult/dev/consul/';
 
-let released: Checkout;
-let lab: Laboratory;
-/** Of its first release, built by the released commit. */
-let image = '';
+describe.each(releasedCommits)('%s', (commit) => {
+  let cidr: string;
+  let released: Checkout;
+  let lab: Laboratory;
+  /** Image v1, as the released commit builds it. */
+  let image = '';
+  /** Images that the store had before. The builder reuses one if its recipe is unchanged, and that one must stay. */
+  let sharedImages: readonly (string | undefined)[] = [];
 
-beforeAll(async () => {
-  cidr = `10.${String(await takeBlock(142, 3))}.0.0/16`;
-  released = await checkOut(resolve(import.meta.dirname, '../../..'), commit);
-  lab = await Laboratory.open(consulService, seed);
-  const subnet = await bakerySubnet(lab.clients.ec2);
-  const built = await typed(['packages/image-builder', 'build', 'images/consul/v1', '--subnet', subnet]);
-  // Its base is named before it.
-  image = built.data.match(/\bami-[0-9a-f]{17}\b/g)?.at(-1) ?? '';
-  if (image === '') throw new Error(`the released image was not built: ${built.said}`);
-}, 900_000);
+  beforeAll(async () => {
+    cidr = `10.${String(await takeBlock(142, 3))}.0.0/16`;
+    released = await checkOut(root, commit);
+    lab = await Laboratory.open(consulService, seed);
+    const { Images = [] } = await lab.clients.ec2.send(new DescribeImagesCommand({ Owners: ['self'] }));
+    sharedImages = Images.map(({ ImageId }) => ImageId);
+    image = await buildImage();
+  }, 900_000);
 
-afterAll(async () => {
-  try {
-    // The next cloud of this checkout would take it for the newest of its name.
-    if (image !== '') await lab.clients.ec2.send(new DeregisterImageCommand({ ImageId: image }));
-  } finally {
-    await lab[Symbol.asyncDispose]();
-  }
-});
-
-/** Types a command of the released commit; `killedAt`: it is killed, without a word, once it says a line like this. */
-async function typed(
-  [program, ...args]: readonly [program: string, ...string[]],
-  killedAt?: RegExp,
-): Promise<{ readonly code: number | undefined; readonly said: string; readonly data: string }> {
-  const command = execa(process.execPath, [...released.program(program), ...args], {
-    cwd: released.folder,
-    env: { ...lab.env('dev'), MOULT_CIDR: cidr },
-    stdin: 'ignore',
-    reject: false,
+  afterAll(async () => {
+    try {
+      // The next cloud of this checkout would take it for the newest of its name.
+      if (image !== '' && !sharedImages.includes(image))
+        await lab.clients.ec2.send(new DeregisterImageCommand({ ImageId: image }));
+    } finally {
+      await lab[Symbol.asyncDispose]();
+    }
   });
-  for await (const line of command.iterable({ from: 'stderr' }))
-    if (killedAt?.test(line) === true) command.kill('SIGKILL');
-  const { exitCode, stderr, stdout } = await command;
-  return { code: exitCode, said: stderr, data: stdout };
-}
 
-test('a cluster that released commands made, and left in the middle of its upgrade, is upgraded by today’s', async () => {
-  const created = await typed(['infra/v1', 'create']);
-  expect(created.code, created.said).toBe(0);
-  const { Reservations = [] } = await lab.clients.ec2Reads.send(
-    new DescribeInstancesCommand({ InstanceIds: [...(await lab.instances())] }),
-  );
-  const images = Reservations.flatMap(({ Instances = [] }) => Instances.map(({ ImageId }) => ImageId));
-  expect(images).toEqual([image, image, image]);
-  const [instances, volumes] = [await lab.instances(), await lab.volumes()];
-  const values = new Map([['kept/released', commit]]);
-  {
-    await using before = await lab.openForObservation();
-    await consulService.members(before.reach).write(values);
+  /** Runs a command of the released commit, and kills it at the first line that matches `killAt`. Its output never changes. */
+  async function runReleased([program, ...args]: readonly [program: string, ...string[]], killAt?: RegExp) {
+    const command = execa(process.execPath, [...released.program(program), ...args], {
+      cwd: released.folder,
+      env: { ...lab.env('dev'), MOULT_CIDR: cidr },
+      stdin: 'ignore',
+      reject: false,
+    });
+    for await (const line of command.iterable({ from: 'stderr' }))
+      if (killAt?.test(line) === true) command.kill('SIGKILL');
+    return await command;
   }
-  const begun = await typed(['infra/v2', 'upgrade'], /attach-volume .*✓/);
-  expect(begun.code, begun.said).toBeUndefined();
 
-  const end = await lab.type([scripts.consul.v2, 'upgrade']);
-  expect(end.said).toContain('a second plan of Terraform is empty, and a second plan of the roll is too');
-  expect(end.code, end.said).toBe(0);
-  const after = await lab.instances();
-  expect(after).toHaveLength(3);
-  expect(after.filter((id) => instances.includes(id))).toEqual([]);
-  expect(await lab.volumes()).toEqual(volumes);
-  await using now = await lab.openForObservation();
-  expect(await consulService.members(now.reach).missing(values)).toEqual([]);
-}, 900_000);
+  async function buildImage(): Promise<string> {
+    const subnet = await bakerySubnet(lab.clients.ec2);
+    const built = await runReleased([
+      'packages/image-builder',
+      'build',
+      'images/consul/v1',
+      '--subnet',
+      subnet,
+    ]);
+    // The id of the base image is printed first.
+    const id = built.stdout.match(/\bami-[0-9a-f]{17}\b/g)?.at(-1);
+    if (id === undefined) throw new Error(`the released image was not built: ${built.stderr}`);
+    return id;
+  }
+
+  async function progressOf(run: string): Promise<Progress> {
+    const journal = new S3Journal(lab.clients.s3, { bucket: lab.bucket, prefix: `${prefix}journal/${run}/` });
+    return replay(nothingYet, await journal.read(0));
+  }
+
+  test('an upgrade that the released commands began and were killed in is finished by today’s', async () => {
+    const created = await runReleased(['infra/v1', 'create']);
+    expect(created.exitCode, created.stderr).toBe(0);
+    const [instances, volumes] = [await lab.instances(), await lab.volumes()];
+    const { Reservations = [] } = await lab.clients.ec2Reads.send(
+      new DescribeInstancesCommand({ InstanceIds: [...instances] }),
+    );
+    const images = Reservations.flatMap(({ Instances = [] }) => Instances.map(({ ImageId }) => ImageId));
+    expect(images).toEqual([image, image, image]);
+    const values = new Map([['kept/released', commit]]);
+    {
+      await using before = await lab.openForObservation();
+      await consulService.members(before.reach).write(values);
+    }
+    const isRecording = process.env['MOULT_RECORD'] === commit;
+    if (isRecording)
+      recordFixture(
+        commit,
+        'identity',
+        `${await lab.root('consul-1', 'cat /var/lib/moult/data/identity')}\n`,
+      );
+
+    const begun = await runReleased(['infra/v2', 'upgrade'], /attach-volume .*✓/);
+    expect(begun.signal, begun.stderr).toBe('SIGKILL');
+    if (isRecording) await recordCloud(lab.clients, commit, '');
+    const { record } = await new S3CurrentRun(lab.clients.s3, { bucket: lab.bucket, prefix }).read();
+    const run = record?.run ?? '';
+    expect((await progressOf(run)).phase).toEqual({ kind: 'running' });
+
+    const resumed = await lab.type([scripts.consul.v2, 'upgrade']);
+    expect(resumed.code, resumed.said).toBe(0);
+    expect((await progressOf(run)).phase).toEqual({ kind: 'finished', outcome: 'done', left: [] });
+    // `plan` exits with 0 only if neither Terraform nor the rollout has a change left.
+    const planned = await lab.type([scripts.consul.v2, 'plan']);
+    expect(planned.code, planned.said).toBe(0);
+    const after = await lab.instances();
+    expect(after).toHaveLength(3);
+    expect(after.filter((id) => instances.includes(id))).toEqual([]);
+    expect(await lab.volumes()).toEqual(volumes);
+    await using now = await lab.openForObservation();
+    expect(await consulService.members(now.reach).missing(values)).toEqual([]);
+  }, 900_000);
+});

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { newLoginKey, poll, RootSshPool, SshFailed, type SshSession } from '@moult/aws';
 import { loadDefinition } from '@moult/image-builder';
+import { bakerySubnet } from '@moult/laboratory';
 import { execa } from 'execa';
 import { z } from 'zod';
 import { openCloud, type RehearsalCloud } from '../cloud/rehearsal-cloud.js';
@@ -235,5 +236,6 @@ async function baked(
     if (event.kind === 'step-started') say(`${folder}: the next step`);
   };
   const { signal } = new AbortController();
-  return (await provideImage(definition, { clients, watch, signal })).imageId;
+  const subnetId = await bakerySubnet(clients.ec2);
+  return (await provideImage(definition, { clients, watch, signal, subnetId })).imageId;
 }

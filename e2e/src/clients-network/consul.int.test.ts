@@ -2,7 +2,7 @@ import { GetSubnetCidrReservationsCommand } from '@aws-sdk/client-ec2';
 import { ClusterSecrets } from '@moult/aws';
 import { loadDefinition } from '@moult/image-builder';
 import { join } from 'node:path';
-import { expectReason } from '@moult/laboratory';
+import { bakerySubnet, expectReason } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
 import { provideImage } from '../cloud/images.js';
@@ -65,9 +65,16 @@ beforeAll(async () => {
   company = await Company.make(say);
   const { signal } = new AbortController();
   const { clients } = company.place;
+  const subnetId = await bakerySubnet(clients.ec2);
   for (const version of ['v2', 'v3']) {
     const definition = await loadDefinition(join(workspace, 'images/consul', version));
-    await provideImage(definition, { clients, watch: () => undefined, signal, sourceKind: 'debian' });
+    await provideImage(definition, {
+      clients,
+      watch: () => undefined,
+      signal,
+      sourceKind: 'debian',
+      subnetId,
+    });
   }
 });
 

@@ -1,4 +1,5 @@
 import { loadDefinition } from '@moult/image-builder';
+import { bakerySubnet } from '@moult/laboratory';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
@@ -22,9 +23,16 @@ beforeAll(async () => {
   company = await Company.make(say);
   const { signal } = new AbortController();
   const { clients } = company.place;
+  const subnetId = await bakerySubnet(clients.ec2);
   for (const version of ['v2', 'v3']) {
     const definition = await loadDefinition(join(workspace, 'images/etcd', version));
-    await provideImage(definition, { clients, watch: () => undefined, signal, sourceKind: 'debian' });
+    await provideImage(definition, {
+      clients,
+      watch: () => undefined,
+      signal,
+      sourceKind: 'debian',
+      subnetId,
+    });
   }
 });
 

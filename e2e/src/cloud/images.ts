@@ -11,18 +11,21 @@ export interface BakeParts {
   readonly signal: AbortSignal;
   /** `debian`: nobody but Debian's archive is asked for the service. */
   readonly sourceKind?: 'debian';
+  /** Omit to build in the default VPC, whose address block only one cloud on a host can use at a time. */
+  readonly subnetId?: string;
 }
 
 /** Finds the image of a definition, or bakes and tests it when the definition has changed. */
 export async function provideImage(
   definition: LoadedDefinition,
-  { clients, watch, signal, sourceKind }: BakeParts,
+  { clients, watch, signal, sourceKind, subnetId }: BakeParts,
 ): Promise<BuildResult> {
   const { version } = definition.definition;
   return build(definition, {
     ec2: clients.ec2Reads,
     mode: 'publish',
     ...(sourceKind === undefined ? {} : { sourceKind }),
+    ...(subnetId === undefined ? {} : { subnetId }),
     watch: (event) => {
       watch(version, event);
     },

@@ -1,4 +1,5 @@
-import { DeregisterImageCommand, DescribeImagesCommand, DescribeInstancesCommand } from '@aws-sdk/client-ec2';
+import { join } from 'node:path';
+import { DescribeInstancesCommand } from '@aws-sdk/client-ec2';
 import { S3CurrentRun, S3Journal } from '@moult/aws';
 import { consulService } from '@moult/cli';
 import { bakerySubnet, Laboratory, scripts, takeBlock } from '@moult/laboratory';
@@ -20,27 +21,17 @@ describe.each(releasedCommits)('%s', (commit) => {
   let lab: Laboratory;
   /** Image v1, as the released commit builds it. */
   let image = '';
-  /** Images that the store had before. The builder reuses one if its recipe is unchanged, and that one must stay. */
-  let sharedImages: readonly (string | undefined)[] = [];
 
   beforeAll(async () => {
     cidr = `10.${String(await takeBlock(142, 3))}.0.0/16`;
     released = await checkOut(root, commit);
-    lab = await Laboratory.open(consulService, seed);
-    const { Images = [] } = await lab.clients.ec2.send(new DescribeImagesCommand({ Owners: ['self'] }));
-    sharedImages = Images.map(({ ImageId }) => ImageId);
+    // In the shared store, other suites would take the released image for the newest v1.
+    const imageStore = join(root, '.moult', `images-of-${commit}`);
+    lab = await Laboratory.open(consulService, seed, ['images/consul/v2'], { imageStore });
     image = await buildImage();
   }, 900_000);
 
-  afterAll(async () => {
-    try {
-      // The next cloud of this checkout would take it for the newest of its name.
-      if (image !== '' && !sharedImages.includes(image))
-        await lab.clients.ec2.send(new DeregisterImageCommand({ ImageId: image }));
-    } finally {
-      await lab[Symbol.asyncDispose]();
-    }
-  });
+  afterAll(() => lab[Symbol.asyncDispose]());
 
   /** Runs a command of the released commit, and kills it at the first line that matches `killAt`. Its output never changes. */
   async function runReleased([program, ...args]: readonly [program: string, ...string[]], killAt?: RegExp) {

@@ -11,6 +11,7 @@ export const withoutMachines: readonly string[] = [
   'tools/src/workspace/',
   'tools/src/generators/',
   'tools/src/bundle/',
+  'tools/src/released/signatures.',
   'packages/site/',
   'packages/report/',
   'packages/local-cloud/src/bad-input.',

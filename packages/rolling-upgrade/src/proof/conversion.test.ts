@@ -99,15 +99,24 @@ test('who stops or aborts a run in the middle of a conversion waits for its end'
 });
 
 // Safety rule: a member that is away has no file that the leader's last commits could be in, and would need a copy at once.
-test('while a member is away nobody converts', async () => {
+test.each(['kv-1', 'kv-2', 'kv-3'])('while a member is away nobody converts: %s', async (lost) => {
   const scenario = scenarioHere();
   const plan = await planned(scenario);
-  const end = await scenario.runOnce(plan, scenario.hands(), (event) => {
-    if (event.kind === 'recorded' && event.entry.fact.kind === 'step-started')
-      if (event.entry.fact.step === 'convert-data') scenario.world.lose('kv-1');
+  const hands = scenario.hands();
+  // The member is lost between two runners, so the second one observes the loss before it decides.
+  await scenario.runOnce(plan, hands, (event) => {
+    if (event.kind === 'recorded' && event.entry.fact.kind === 'step-passed')
+      if (event.entry.fact.step === 'check-data') hands.wish = 'now';
   });
+  scenario.world.lose(lost);
+  scenario.world.time.pass(plan.settings.leaseMs);
+  const end = await scenario.runOnce(null);
   expect(end).toMatchObject({ kind: 'halted', halt: { step: 'convert-data' } });
   expect(scenario.world.service.converted.size).toBe(0);
+  const orders = (await scenario.world.journal.read(0)).flatMap(({ fact }) =>
+    fact.kind === 'effect-intended' && fact.effect.kind === 'convert-data' ? [fact.effect.act] : [],
+  );
+  expect(orders).not.toContain('convert');
 });
 
 test('data that cannot be converted halts the run before anything is stopped, and it goes on once that is mended', async () => {

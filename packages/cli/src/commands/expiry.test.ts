@@ -24,19 +24,25 @@ const results: Readonly<Record<string, string>> = {
   DescribeSnapshots: `<snapshotSet><item><snapshotId>snap-1</snapshotId>${snapshotTags}</item></snapshotSet>`,
 };
 
-/** `openSession` creates its own clients, so this account is faked at the HTTP level. It rejects and records every write. */
-function readOnlyAccount(): { readonly options: SessionOptions; readonly writes: readonly string[] } {
+interface Request {
+  readonly method: string;
+  readonly headers: object;
+  readonly query: object;
+  readonly body?: string;
+}
+
+/** `openSession` creates its own clients, so this account is faked at the HTTP level. It records writes to EC2, IAM and S3. */
+function httpAccount(): { readonly options: SessionOptions; readonly writes: readonly string[] } {
   const writes: string[] = [];
   const reply = (statusCode: number, xml: string) =>
     Promise.resolve({ response: { statusCode, headers: {}, body: Buffer.from(xml) } });
-  const handle = ({ method, body }: { readonly method: string; readonly body?: string }) => {
-    if (method === 'HEAD') return reply(200, '');
+  const handle = ({ method, headers, query, body }: Request) => {
+    if (method === 'HEAD' || 'list-type' in query) return reply(200, '<ListBucketResult></ListBucketResult>');
     if (method === 'GET') return reply(404, '<Error><Code>NoSuchKey</Code></Error>');
+    // SSM uses JSON.
+    if ('x-amz-target' in headers) return reply(200, '{}');
     const action = new URLSearchParams(body).get('Action') ?? method;
-    if (!/^(Describe|Get|List)/.test(action)) {
-      writes.push(action);
-      return Promise.reject(new Error(`unexpected request: ${action}`));
-    }
+    if (!/^(Describe|Get|List)/.test(action)) writes.push(action);
     const result = results[action] ?? '';
     // IAM and STS wrap their results, and EC2 does not.
     const content = action.startsWith('Describe') ? result : `<${action}Result>${result}</${action}Result>`;
@@ -50,7 +56,7 @@ function readOnlyAccount(): { readonly options: SessionOptions; readonly writes:
 }
 
 test('a dry run of the sweep command lists the expired environments and deletes nothing', async () => {
-  const { options, writes } = readOnlyAccount();
+  const { options, writes } = httpAccount();
   const listed: string[] = [];
   await sweepAll(options, {
     dryRun: true,
@@ -60,7 +66,7 @@ test('a dry run of the sweep command lists the expired environments and deletes 
 });
 
 test('an expiry time on the command line does not make a lasting environment a throwaway', async () => {
-  const { options } = readOnlyAccount();
+  const { options } = httpAccount();
   await using session = await openSession({ ...options, config: { ...options.config, expires: future } });
   expect(session.lifetime).toEqual({ kind: 'lasting' });
 });

@@ -63,19 +63,27 @@ test('a red verdict is 1, and so is none; each says why above its last line', as
 test('what a person stopped is 130, with how to have the same again', () => {
   const stopped = said({ kind: 'stopped', left });
   expect(stopped.code).toBe(130);
-  expect(stopped.err).toEqual([expect.stringMatching(/^rehearsal: interrupted; no leftover resources/)]);
+  expect(stopped.err).toEqual([
+    expect.stringMatching(/^rehearsal: interrupted; no leftover resources/),
+    'reason: interrupted',
+  ]);
   expect(read(stopped)).toMatchObject({ outcome: 'stopped', next: again, left });
 });
 
 test('a scenario that could not be played is 1, with its sentence and its next step for a person and for a program', () => {
-  const error = new CommandFailed(
+  const error = CommandFailed.of(
+    'authentication-failed',
     1,
     'Authentication with AWS failed: expired.',
     'aws sts get-caller-identity',
   );
   const failed = said({ kind: 'failed', error, left });
   expect(failed.code).toBe(1);
-  expect(failed.err.slice(0, 2)).toEqual([`rehearsal: ${error.message}`, `next: ${error.next ?? ''}`]);
+  expect(failed.err.slice(0, 3)).toEqual([
+    `rehearsal: ${error.message}`,
+    'reason: authentication-failed',
+    `next: ${error.next ?? ''}`,
+  ]);
   expect(read(failed)).toEqual({ outcome: 'failed', error: error.message, next: error.next, left });
   expect(read(said({ kind: 'failed', error: 'what?', left }))).toMatchObject({ error: 'what?', next: null });
 });

@@ -1,4 +1,4 @@
-import { CommandFailed } from '@moult/cli';
+import { CommandFailed, type Reason, reasonLines } from '@moult/cli';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { type Leftovers, describeLeftovers } from '../leftovers/leftovers.js';
 import type { RehearsalOutcome } from './outcome-schema.js';
@@ -36,7 +36,7 @@ export function outputOf(result: RehearsalResult, { json, again }: Wanted): Outp
       return {
         code: 130,
         out: out({ outcome: 'stopped', error, next: again, left: result.left }),
-        err: [`rehearsal: interrupted; ${describeLeftovers(result.left)}`],
+        err: [`rehearsal: interrupted; ${describeLeftovers(result.left)}`, ...reasonLines('interrupted')],
       };
     }
     case 'failed': {
@@ -55,13 +55,28 @@ export function refusal(because: readonly string[], json: boolean): Output {
   const left: Leftovers = { kind: 'nothing' };
   const error = because.join('; ');
   const next = `${rehearseAs(process.env)} --help`;
-  return { code: 1, out: json ? printed({ outcome: 'failed', error, next, left }) : '', err: because };
+  return {
+    code: 1,
+    out: json ? printed({ outcome: 'failed', error, next, left }) : '',
+    err: [...because, ...reasonLines('invalid-input')],
+  };
+}
+
+/** An error ended the command before a rehearsal began. Pure. */
+export function notStarted(thrown: unknown, json: boolean): Output {
+  const { error, next } = failure(thrown);
+  return { ...refusal(next === null ? [error] : [error, `next: ${next}`], json), err: failureLines(thrown) };
 }
 
 /** What went wrong, and what to do next. Pure. */
 export function failureLines(thrown: unknown): readonly [string, ...string[]] {
   const { error, next } = failure(thrown);
-  return [error, ...(next === null ? [] : [`next: ${next}`])];
+  return [error, ...reasonLines(...reasonsOf(thrown)), ...(next === null ? [] : [`next: ${next}`])];
+}
+
+function reasonsOf(thrown: unknown): readonly Reason[] {
+  if (thrown instanceof CommandFailed) return thrown.reasons;
+  return [thrown instanceof Error && thrown.name === 'AbortError' ? 'interrupted' : 'unexpected-error'];
 }
 
 function failure(thrown: unknown): { readonly error: string; readonly next: string | null } {

@@ -85,9 +85,15 @@ test.each([
   [['--sed', '7'], "error: unknown option '--sed' (Did you mean --seed?)"],
   [['upgrade'], 'error: too many arguments. Expected 0 arguments but got 1.'],
 ])('%j is 1 and one sentence, and nothing is begun', async (args, sentence) => {
-  expect(await typed(args)).toEqual({ code: 1, out: '', err: `${sentence}\n`, asked: [], account: [] });
+  expect(await typed(args)).toEqual({
+    code: 1,
+    out: '',
+    err: `${sentence}\nreason: invalid-input\n`,
+    asked: [],
+    account: [],
+  });
   const { code, out, err } = await typed(['--json', ...args]);
-  expect([code, err]).toEqual([1, `${sentence}\n`]);
+  expect([code, err]).toEqual([1, `${sentence}\nreason: invalid-input\n`]);
   expect(outcomeSchema.parse(JSON.parse(out))).toMatchObject({ outcome: 'failed', error: sentence });
 });
 
@@ -119,14 +125,18 @@ test('on AWS a person agrees before anything is rehearsed, and on the local clou
 });
 
 test('who does not agree, or whose account cannot bear it, has nothing rehearsed and reads why', async () => {
-  const no = () => Promise.reject(new CommandFailed(1, 'Nothing was made.', 'try again'));
+  const no = () => Promise.reject(CommandFailed.of('declined', 1, 'Nothing was made.', 'try again'));
   expect(await typed(['--cloud', 'aws'], undefined, no)).toMatchObject({
     code: 1,
-    err: 'Nothing was made.\nnext: try again\n',
+    err: 'Nothing was made.\nreason: declined\nnext: try again\n',
     asked: [],
   });
   const stop = () => Promise.reject(new DOMException('nothing was changed', 'AbortError'));
-  expect(await typed(['--cloud', 'aws'], undefined, stop)).toMatchObject({ code: 130, asked: [] });
+  expect(await typed(['--cloud', 'aws'], undefined, stop)).toMatchObject({
+    code: 130,
+    err: 'nothing was changed\nreason: interrupted\n',
+    asked: [],
+  });
 });
 
 test('--clean-up removes and rehearses nothing', async () => {

@@ -1,7 +1,7 @@
 import { Command, CommanderError } from 'commander';
 import { scenarios } from '../scenario/scenarios.js';
 import { services } from '../service/services.js';
-import { failureLines, type Output, outputOf, refusal } from './exit-code-and-output.js';
+import { notStarted, type Output, outputOf, refusal } from './exit-code-and-output.js';
 import { commandOf, readRequest, type RehearsalRequest } from '../request/request.js';
 import type { RehearsalResult } from './result.js';
 
@@ -58,7 +58,7 @@ async function beforehand(request: RehearsalRequest, parts: ProgramParts): Promi
     await account[request.cleanUp ? 'cleanUp' : 'agree'](request, environment, say);
     return request.cleanUp ? { code: 0, out: '', err: [] } : null;
   } catch (error) {
-    const output = refusal(failureLines(error), request.json);
+    const output = notStarted(error, request.json);
     return error instanceof Error && error.name === 'AbortError' ? { ...output, code: 130 } : output;
   }
 }

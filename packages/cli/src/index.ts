@@ -64,7 +64,7 @@ export { confirmer, type Terminal, terminalOf } from './program/confirm.js';
 export { childEnvironment, type ChildProgram } from './program/child-environment.js';
 export { CommandFailed, type ExitCode } from './program/command-failed.js';
 export type { GateName, HaltCause, StepName } from '@moult/rolling-upgrade';
-export { parseReasons, type Reason, reasonCodes } from './program/reason.js';
+export { parseReasons, type Reason, reasonCodes, reasonLines } from './program/reason.js';
 export { type Interrupts, neverInterrupted, onSignals } from './program/interrupts.js';
 export { moultProgram } from './command-line/moult-program.js';
 export { setupProgram } from './command-line/setup-program.js';

@@ -111,7 +111,7 @@ test('a snapshot that is lost while its run is dead halts the run, and a rollbac
   const halted = await lab.type([v2, 'upgrade'], { env });
   await expectHalted(
     halted,
-    { step: 'snapshot-volume', cause: 'deadline-exceeded', gate: 'data-snapshot' },
+    { step: 'snapshot-volume', cause: 'deadline-exceeded', gate: 'snapshot-taken' },
     before,
   );
   expect(halted.said).toMatch(new RegExp(`^ {2}safe: .*(${before.join('|')})`, 'm'));

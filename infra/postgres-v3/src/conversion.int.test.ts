@@ -11,6 +11,7 @@ import {
   scripts,
   seenOfPostgres,
   writeToPostgres,
+  takeBlock,
 } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { plant } from './testing/planted.js';
@@ -49,6 +50,7 @@ async function expectUnharmed(): Promise<void> {
 
 beforeAll(async () => {
   const seed = Number(process.env['MOULT_SEED'] ?? 1);
+  process.env['MOULT_CIDR'] = `10.${String(await takeBlock(64, 26))}.0.0/16`;
   lab = await Laboratory.open(postgresService, seed, ['images/postgres/v3'], { imageStore });
   const made = await lab.type([scripts.postgres.v3, 'create'], { env: { MOULT_SETTINGS: postgresSettings } });
   expect(made.code, made.said).toBe(0);

@@ -11,14 +11,12 @@ export interface Job extends Queued {
   readonly folder?: string;
   /** `file` and `files`: the command is Vitest, and its tests are counted. `command`: it counts as one check. */
   readonly kind: 'command' | 'file' | 'files';
-  /** Runs with a lower CPU priority, so that it does not starve the cluster of a rehearsal. */
-  readonly background?: boolean;
 }
 
 const fromSources = ['node', '--conditions=@moult/source', '--import', 'tsx'] as const;
 
 function check(name: string, command: Job['command'], after: readonly string[] = []): Job {
-  return { name, stage: name, kind: 'command', command, after, background: true };
+  return { name, stage: name, kind: 'command', command, after };
 }
 
 /** Type-checks all projects and writes each `dist`, from which tests run the commands. */
@@ -41,27 +39,22 @@ export const staticChecks: readonly Job[] = [
   check('published packages', ['tsx', 'tools/src/packed/main.ts'], [types.name, bundle.name]),
 ];
 
+/** Frees the address blocks of clouds that were killed. */
+export const cleanUp: Job = check('clean-up', [...fromSources, 'tools/src/clean-up/main.ts']);
+
 /** Builds the two Consul images that most machine tests use, unless the image store has them. */
 export const sharedImages: Job = {
-  name: 'shared images',
-  stage: 'shared images',
-  kind: 'command',
-  command: [...fromSources, 'tools/src/bake/main.ts'],
-  locks: ['address blocks'],
+  ...check('shared images', [...fromSources, 'tools/src/bake/main.ts'], [cleanUp.name]),
+  locks: ['fixed blocks of local-cloud'],
 };
 
 /** Removes each safety rule in turn and expects its test to fail. */
-export const mutations: Job = {
-  name: 'mutations',
-  stage: 'mutations',
-  kind: 'command',
-  command: [...fromSources, 'tools/src/mutations/main.ts'],
-};
+export const mutations: Job = check('mutations', [...fromSources, 'tools/src/mutations/main.ts']);
 
 /** The unit tests under these paths as one Vitest project, so that each module is loaded once per worker. */
 export function unitJob(paths: readonly string[]): Job {
   const command = ['vitest', 'run', '--config', 'tools/vitest.unit.mts', ...paths] as const;
-  return { name: 'unit tests', stage: 'unit tests', kind: 'files', command, background: true };
+  return { name: 'unit tests', stage: 'unit tests', kind: 'files', command };
 }
 
 /** The job that runs one integration test file or campaign in a process of its own. */
@@ -76,10 +69,10 @@ export function fileJob(file: string, tier: Exclude<Tier, 'unit'>): Job {
       // It runs from the sources, so it can build its images from the first second.
       return { ...job, stage: 'rehearsal' };
     case 'integration':
-      return { ...job, stage: 'integration tests', after: built, background: true };
+      return { ...job, stage: 'integration tests', after: built };
     case 'machines':
     case 'soak': {
-      const after = file.startsWith('packages/') ? built : [...built, sharedImages.name];
+      const after = [...built, cleanUp.name, ...(file.startsWith('packages/') ? [] : [sharedImages.name])];
       return { ...job, stage: tier === 'soak' ? 'campaigns' : 'machine tests', after, locks: locksOf(file) };
     }
   }

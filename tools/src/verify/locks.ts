@@ -3,30 +3,34 @@ import { isUnder, projectOf } from './tiers.js';
 /** A job with this lock runs while no other job does. */
 export const exclusive = '*';
 
+/** These files create a cluster in a random free address block, which could be the fixed block of a test that starts later. */
+const randomBlock = ['e2e/src/account/', 'e2e/src/interrupted.'];
+
 /** Resources that test files of several projects share, with the path prefixes of those files. */
 export const sharedResources: Readonly<Record<string, readonly string[]>> = {
-  // All clouds use the host's routing table. These files either have fixed address blocks, or create a cluster in a
-  // random block, which could be one of the fixed ones.
-  'address blocks': [
-    'packages/local-cloud/',
-    'packages/aws/',
-    'packages/cli/',
-    'e2e/src/account/',
-    'e2e/src/campaign/',
-    'e2e/src/interrupted.',
-    'e2e/src/leftovers/',
-    'infra/v2/src/test-create.',
-  ],
-  // The image builder refuses to build an image that another process is building for the same image store.
-  'Consul v3 image': ['images/consul/src/tokens.', 'e2e/src/clients-network/consul.'],
-  'etcd images': ['images/etcd/', 'e2e/src/clients-network/etcd.'],
+  // All clouds use the host's routing table.
+  'fixed blocks of local-cloud': ['packages/local-cloud/', ...randomBlock],
+  'fixed blocks of other projects': ['packages/aws/', 'packages/cli/', 'e2e/src/leftovers/', ...randomBlock],
+  // These files build or retag the images in the shared image store. The builder refuses a second build of one image.
+  'Consul v3 image': ['images/consul/src/tokens.', 'e2e/src/clients-network/consul.', 'infra/v3/'],
+  'etcd images': ['images/etcd/', 'e2e/src/clients-network/etcd.', 'infra/etcd-'],
   'PostgreSQL images': ['images/postgres/', 'infra/postgres-'],
   'images of adopted clusters': ['e2e/src/adopted/'],
-  // It revokes the images that all other files use.
-  [exclusive]: ['infra/v2/src/refusals.'],
+  [exclusive]: [
+    // Revokes the images that all other files use.
+    'infra/v2/src/refusals.',
+    // Measure durations.
+    'infra/v2/src/commands.',
+    'e2e/src/campaign/',
+    // Use fixed blocks, while most campaigns of releases use random ones.
+    'packages/local-cloud/src/cli/killed-up.',
+    'packages/local-cloud/src/machines/cleanup.campaign.',
+    'packages/local-cloud/src/many-clouds.',
+    'packages/local-cloud/src/terraform-instances.',
+  ],
 };
 
-/** Projects whose files each reserve an address block at run time. The files of any other project run one at a time. */
+/** Projects whose files choose their address blocks at run time. The files of any other project run one at a time. */
 const parallelProjects: readonly string[] = ['e2e', 'infra/v2'];
 
 /** The locks that a machine test or campaign holds while it runs. */

@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { onStopSignals } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { z } from 'zod';
 import type { Job } from './jobs.js';
@@ -84,13 +85,19 @@ function refuseUnmatchedPaths({ command, parts, paths }: Request, files: readonl
 async function run(queues: readonly (readonly Job[])[]): Promise<void> {
   const env = await readEnvironment(root);
   print(`Running ${queues.flat().length} jobs, ${lanes} at a time. Their logs are in test-output.`);
-  const runAndPrint = async (job: Job): Promise<Outcome> => {
-    const outcome = await runJob(job, root, env);
-    print(progressLine(outcome));
-    return outcome;
-  };
+  const stop = new AbortController();
+  onStopSignals(() => stop.abort());
   const outcomes: Outcome[] = [];
-  for (const jobs of queues) outcomes.push(...(await runQueue(jobs, lanes, runAndPrint)));
+  const runAndPrint = async (job: Job): Promise<void> => {
+    const outcome = stop.signal.aborted ? undefined : await runJob(job, root, env, stop.signal);
+    if (outcome === undefined || stop.signal.aborted) return;
+    outcomes.push(outcome);
+    print(progressLine(outcome));
+  };
+  for (const jobs of queues) await runQueue(jobs, lanes, runAndPrint);
   print(summary(outcomes));
-  process.exitCode = outcomes.some(({ tally }) => tally.failed > 0) ? 1 : 0;
+  if (stop.signal.aborted)
+    print(`Interrupted: ${queues.flat().length - outcomes.length} jobs did not finish.`);
+  const failed = outcomes.some(({ tally }) => tally.failed > 0);
+  process.exitCode = stop.signal.aborted ? 130 : Number(failed);
 }

@@ -1,4 +1,14 @@
-import { bundle, fileJob, type Job, mutations, sharedImages, staticChecks, types, unitJob } from './jobs.js';
+import {
+  bundle,
+  cleanUp,
+  fileJob,
+  type Job,
+  mutations,
+  sharedImages,
+  staticChecks,
+  types,
+  unitJob,
+} from './jobs.js';
 import {
   isUnder,
   machineParts,
@@ -26,6 +36,7 @@ export interface Request {
 export const startFirst: readonly string[] = [
   'tools/src/workspace/',
   'e2e/src/account/',
+  'e2e/src/interrupted.',
   'packages/local-cloud/',
   'images/consul/',
   'e2e/',
@@ -49,16 +60,19 @@ export function planQueues(request: Request, files: readonly string[]): readonly
     const rehearsal = fileJobs('rehearsal', request, files);
     const integration = fileJobs('integration', request, files);
     const checks = [...rehearsal, types, bundle, ...unit, ...staticChecks, ...integration];
-    return parts.length === 0 ? [checks] : [checks, withImages(fileJobs('machines', request, files))];
+    return parts.length === 0 ? [checks] : [checks, withSetup(fileJobs('machines', request, files))];
   }
   const tests = fileJobs(command, request, files);
   const mutates =
     command === 'soak' && (parts.includes('mutations') || parts.length + request.paths.length === 0);
-  return [tests.length === 0 ? [] : [types, bundle, ...withImages(tests)], mutates ? [mutations] : []];
+  return [tests.length === 0 ? [] : [types, bundle, ...withSetup(tests)], mutates ? [mutations] : []];
 }
 
-function withImages(jobs: readonly Job[]): readonly Job[] {
-  return jobs.some(({ after = [] }) => after.includes(sharedImages.name)) ? [sharedImages, ...jobs] : jobs;
+function withSetup(jobs: readonly Job[]): readonly Job[] {
+  const needed = [cleanUp, sharedImages].filter(({ name }) =>
+    jobs.some(({ after }) => after?.includes(name)),
+  );
+  return [...needed, ...jobs];
 }
 
 function unitJobs({ affected, paths }: Request, files: readonly string[]): readonly Job[] {

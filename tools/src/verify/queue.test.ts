@@ -7,13 +7,12 @@ import { type Queued, runQueue } from './queue.js';
 async function startsOf(jobs: readonly Queued[], lanes: number): Promise<string[]> {
   const running = new Set<string>();
   const starts: string[] = [];
-  const results = await runQueue(jobs, lanes, async ({ name }) => {
+  await runQueue(jobs, lanes, async ({ name }) => {
     starts.push([...running.add(name)].join('+'));
     await setImmediate();
     running.delete(name);
-    return name;
   });
-  expect(results.toSorted()).toEqual(jobs.map(({ name }) => name).toSorted());
+  expect([...running]).toEqual([]);
   return starts;
 }
 

@@ -21,28 +21,25 @@ export function nextJob<T extends Queued>(waiting: readonly T[], running: readon
 }
 
 /**
- * Runs all jobs in order of priority, at most `lanes` at a time, and returns their results in order of completion.
+ * Runs all jobs in order of priority, at most `lanes` at a time.
  * Throws if the remaining jobs wait for each other.
  */
-export async function runQueue<T extends Queued, R>(
+export async function runQueue<T extends Queued>(
   jobs: readonly T[],
   lanes: number,
-  run: (job: T) => Promise<R>,
-): Promise<R[]> {
+  run: (job: T) => Promise<void>,
+): Promise<void> {
   const waiting = [...jobs];
   const running = new Map<T, Promise<void>>();
-  const results: R[] = [];
   while (waiting.length + running.size > 0) {
     const job = running.size < lanes ? nextJob(waiting, [...running.keys()]) : undefined;
     if (job !== undefined) {
       waiting.splice(waiting.indexOf(job), 1);
-      const finish = (result: R): void => {
-        results.push(result);
-        running.delete(job);
-      };
-      running.set(job, run(job).then(finish));
+      running.set(
+        job,
+        run(job).then(() => void running.delete(job)),
+      );
     } else if (running.size > 0) await Promise.race(running.values());
     else throw new Error(`These jobs wait for each other: ${waiting.map(({ name }) => name).join(', ')}`);
   }
-  return results;
 }

@@ -9,14 +9,19 @@ import { failuresOf, gist, jobTally, tallyOf, timesOf } from './tally.js';
 const deadlineMs = 3 * 3_600_000;
 
 /** Runs a job in the repository at `root`, with its output in a file under `test-output`. A failed command is an outcome, not an error. */
-export async function runJob(job: Job, root: string, env: NodeJS.ProcessEnv): Promise<Outcome> {
+export async function runJob(
+  job: Job,
+  root: string,
+  env: NodeJS.ProcessEnv,
+  signal?: AbortSignal,
+): Promise<Outcome> {
   const stem = join(root, 'test-output', job.name.replaceAll(' ', '-'));
   const [log, results] = [`${stem}.log`, `${stem}.json`];
   await mkdir(dirname(stem), { recursive: true });
   // The results of an earlier run must not count for a command that crashes before it writes its own.
   await rm(results, { force: true });
   const reporters = ['--no-color', '--reporter=verbose', '--reporter=json', `--outputFile.json=${results}`];
-  const [program, ...args] = job.background === true ? ['nice', ...job.command] : job.command;
+  const [program, ...args] = job.command;
   const output = await open(log, 'w');
   const started = Date.now();
   const command = await execa(program, job.kind === 'command' ? args : [...args, ...reporters], {
@@ -28,6 +33,7 @@ export async function runJob(job: Job, root: string, env: NodeJS.ProcessEnv): Pr
     stdio: ['ignore', output.fd as 1, output.fd as 2],
     reject: false,
     timeout: deadlineMs,
+    ...(signal === undefined ? {} : { cancelSignal: signal }),
   }).finally(() => output.close());
   const ended = Date.now();
   const json = job.kind === 'command' ? '' : await readFile(results, 'utf8').catch(() => '');

@@ -6,7 +6,7 @@ export type Parts = Readonly<Record<string, readonly string[]>>;
 
 const rehearsal = 'e2e/src/rehearse.int.test.ts';
 
-/** Integration tests that start no machine and need no Docker. All other `*.int.test.ts` files are machine tests. */
+/** Integration tests that create neither a machine nor a network on the host. All other `*.int.test.ts` files are machine tests. */
 export const withoutMachines: readonly string[] = [
   'tools/src/workspace/',
   'tools/src/generators/',
@@ -26,6 +26,12 @@ export const withoutMachines: readonly string[] = [
   'packages/local-cloud/src/running-clouds.',
   'packages/local-cloud/src/terraform.',
   'packages/local-cloud/src/two-regions.',
+  'packages/local-cloud/src/cloud.',
+  'packages/local-cloud/src/moto/find.',
+  'packages/image-builder/src/steps/',
+  'infra/setup/',
+  'packages/aws/src/s3/',
+  'packages/aws/src/ssm/',
   'packages/aws/src/calls/',
   'packages/aws/src/network/',
   'packages/aws/src/ssh/',
@@ -39,7 +45,6 @@ export const machineParts: Parts = {
   core: [
     'infra/v2/src/life.',
     'images/etcd/src/cluster.',
-    'packages/aws/src/s3/',
     'packages/consul-probe/src/driver/',
     'packages/etcd-probe/src/driver/driver.',
     'packages/postgres-probe/src/driver/',

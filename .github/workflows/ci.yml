@@ -56,6 +56,8 @@ jobs:
       - uses: actions/checkout@v4
         with: { fetch-depth: 0 }
       - uses: ./.github/actions/prepare
+        with:
+          part: ${{ matrix.part }}
       - uses: ./.github/actions/test
         with:
           script: test:machines

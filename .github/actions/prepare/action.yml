@@ -4,6 +4,9 @@ inputs:
   node-version:
     description: Overrides the version in .nvmrc.
     default: ''
+  part:
+    description: The part of a matrix, so that each part has a cache of its own.
+    default: ''
 runs:
   using: composite
   steps:
@@ -38,6 +41,8 @@ runs:
     # Downloads for images, verified by checksum on use. Built images live in Docker and are not cached.
     - uses: actions/cache@v4
       with:
-        path: .moult/sources
-        key: image-sources-${{ github.job }}-${{ hashFiles('images/**/image.ts', 'images/**/sources.lock.json') }}
+        path: |
+          .moult/sources
+          .moult/cache
+        key: image-sources-${{ github.job }}-${{ inputs.part }}-${{ hashFiles('images/**/image.ts', 'images/**/sources.lock.json') }}
         restore-keys: image-sources-

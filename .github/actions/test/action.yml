@@ -20,7 +20,7 @@ runs:
         OPTIONS: ${{ inputs.options }}
       run: |
         read -ra options <<<"$OPTIONS"
-        sudo --preserve-env=CI env PATH="$PATH" npm run "$SCRIPT" -- "${options[@]}"
+        sudo --preserve-env=CI env PATH="$PATH" XDG_CACHE_HOME="$PWD/.moult/cache" npm run "$SCRIPT" -- "${options[@]}"
     # Caches and uploads are read by the runner's user.
     - if: always()
       shell: bash

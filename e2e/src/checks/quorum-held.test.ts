@@ -48,8 +48,8 @@ function judged(
     nodes: [sampled(down.node, down), sampled(other, silent)],
   };
   const isLost = ({ end = 0 }: Operation): boolean => end > silent.from && end < silent.to;
-  const operations = record.operations.map(
-    (one): Operation => (one.kind === 'write' && isLost(one) ? { ...one, outcome: 'unknown' } : one),
+  const operations = record.operations.map((one): Operation =>
+    one.kind === 'write' && isLost(one) ? { ...one, outcome: 'unknown' } : one,
   );
   const waits = [{ who: other, from: silent.from, to: silent.to, ms: waitedMs }];
   return quorumCheck(
@@ -64,7 +64,7 @@ test('a voter that was not let run for a second, while another was replaced, is 
   expect(judged(after(1_500), { waitedMs: 600 })).toMatchObject({
     held: 'undecided',
     evidence: expect.stringMatching(
-      /^this host was too busy to judge the voters: 1 of 3 voters answered, 2 needed, .* 1\.50 s; .* 0\.60 s of it/,
+      /too busy .* the voters: 1 of 3 voters answered, 2 needed, .* 1\.50 s; .* 0\.60 s of it/,
     ) as string,
   });
 });

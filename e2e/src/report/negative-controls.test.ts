@@ -78,6 +78,8 @@ test('a stale read is red and named', () => {
   expect(says).toContain('stale read');
 });
 
+const oneAtATime = 'no node was taken down while another was out';
+
 test('a node taken down while another is out is red and names both', () => {
   const down = seen.run.entries.find(
     ({ fact }) => fact.kind === 'effect-intended' && fact.step === 'take-down' && fact.subject !== 'kv-1',
@@ -90,7 +92,7 @@ test('a node taken down while another is out is red and names both', () => {
   );
   const { kind, says } = verdictAnywhere({ watched: { ...seen.watched, samples } });
   expect(kind).toBe('failed');
-  expect(says).toContain('Did not hold: no node was taken down while another was out');
+  expect(says).toContain(`Did not hold: ${oneAtATime}`);
   expect(says).toContain(`${down.fact.subject} was taken down`);
   expect(says).toContain('while kv-1 was out');
   expect(says).toContain('Did not hold: the quorum held throughout');
@@ -102,7 +104,7 @@ test('a node taken down right after another, before that one was proved to be ba
   );
   const { kind, says } = verdictAnywhere({ run: { ...seen.run, entries } });
   expect(kind).toBe('failed');
-  expect(says).toContain('Did not hold: no node was taken down while another was out');
+  expect(says).toContain(`Did not hold: ${oneAtATime}`);
   expect(says).toMatch(/kv-\d was taken down before kv-1 was proved to be back/);
 });
 
@@ -142,12 +144,14 @@ function standingStill(from: number, ms: number): Pick<Evidence, 'watched'> {
   return { watched: { ...seen.watched, samples } };
 }
 
+const alwaysSampled = 'every member was asked all the time';
+
 test('a short standstill of the sampler is nobody’s absence, a long one or many leave the quorum open', () => {
   const from = (seen.watched.samples[0]?.asked ?? 0) + 5_000;
   expect(verdictOn(standingStill(from, 1_000))).toEqual({ kind: 'passed', says: '' });
   const { kind, says } = verdictOn(standingStill(from, 8_000));
   expect(kind).toBe('no-verdict');
-  expect(says).toContain('Could not be decided: every member was asked all the time (kv-1: ');
+  expect(says).toContain(`Could not be decided: ${alwaysSampled} (kv-1: `);
   const often = seen.watched.samples.map((one, index) =>
     index % 30 < 3 ? { ...one, answer: { kind: 'not-sampled', because: 'planted' } as const } : one,
   );
@@ -167,7 +171,7 @@ test('clients or a sampler that ended before the run give no verdict: nobody saw
     watched: { ...seen.watched, samples: samples.filter(({ asked }) => asked < end) },
   });
   expect(sampler.kind).not.toBe('passed');
-  expect(sampler.says).toContain('every member was asked all the time');
+  expect(sampler.says).toContain(alwaysSampled);
 });
 
 test('a member that left and came back is red', () => {
@@ -208,12 +212,11 @@ test('an upgrade that was refused before it began is red with the sentence, on e
   expect(verdict.kind).toBe('failed');
   expect(verdict.says).toContain(`exit code 4: ${says}`);
   expect(verdict.says).toContain('No run was begun.');
-  expect(verdict.says).toContain('every member was asked all the time (no run was begun)');
+  expect(verdict.says).toContain(`${alwaysSampled} (no run was begun)`);
 });
 
 test('a roll that is done and leaves something is red, although its journal is complete', () => {
-  const says =
-    'The roll is done, but the cluster has not converged: terraform would update aws_launch_template.node.';
+  const says = 'Example failure after the last step.';
   const verdict = verdictAnywhere({ scenario: [provedCheck({ code: 3, says })] });
   expect(verdict.kind).toBe('failed');
   expect(verdict.says).toContain(says);

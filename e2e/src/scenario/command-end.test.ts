@@ -7,7 +7,7 @@ const groundThatIs = (wish: 'none' | 'now'): ClusterSession =>
   ({ interrupts: { ...neverInterrupted(), wish: () => wish } }) as unknown as ClusterSession;
 
 test('a roll that leaves something is an end with its sentence, and red', async () => {
-  const sentence = 'The roll is done, but the cluster has not converged: kv-1: it runs the old image.';
+  const sentence = 'Example failure on kv-1.';
   const end = await endOf(groundThatIs('none'), () => Promise.reject(new CommandFailed(3, sentence)));
   expect(end).toEqual({ code: 3, says: sentence });
   expect(provedCheck(end)).toMatchObject({ held: 'no', evidence: `exit code 3: ${sentence}` });

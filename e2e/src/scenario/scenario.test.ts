@@ -18,7 +18,7 @@ function stageThat(first: AbortSignal, say: (line: string) => void): ScenarioCon
   return { session, say, created: { run: 'created' } as RunRead } as unknown as ScenarioContext;
 }
 
-const play = (): Promise<never> => Promise.reject(new Error('there is no member left to lose'));
+const play = (): Promise<never> => Promise.reject(new Error('example failure'));
 
 test('a scenario that cannot go on leaves what was seen to be judged, and what it promised open', async () => {
   const said: string[] = [];
@@ -30,11 +30,11 @@ test('a scenario that cannot go on leaves what was seen to be judged, and what i
       {
         name: 'the scenario ran to its end',
         held: 'undecided',
-        evidence: 'there is no member left to lose',
+        evidence: 'example failure',
       },
     ],
   });
-  expect(said).toEqual(['the scenario stopped: there is no member left to lose']);
+  expect(said).toEqual(['the scenario stopped: example failure']);
 });
 
 test('a scenario that a person stops is not judged', async () => {

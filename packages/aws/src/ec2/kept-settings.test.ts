@@ -197,6 +197,8 @@ test('tags of AWS and of Moult are not anybody’s to keep', () => {
   });
 });
 
+const keptIfAllowed = 'the same where these credentials may launch with it, else none';
+
 test('what a launch cannot be given is named, with before and after', () => {
   const [primary] = launched.NetworkInterfaces ?? [];
   const changed: Instance = {
@@ -230,12 +232,8 @@ test('what a launch cannot be given is named, with before and after', () => {
     ['the additional private address', '10.0.0.77', 'none'],
     ['the additional network interface', 'eni-theirs', 'none'],
     ['the additional volume', 'vol-theirs at /dev/sdg', 'detached'],
-    ['the licence', 'arn:lic', 'the same where these credentials may launch with it, else none'],
-    [
-      'the added security group',
-      'sg-theirs',
-      'the same where these credentials may launch with it, else none',
-    ],
+    ['the licence', 'arn:lic', keptIfAllowed],
+    ['the added security group', 'sg-theirs', keptIfAllowed],
     ['the instance profile', 'theirs', 'prod-consul'],
     ['the capacity reservation', 'cr-1', 'any that fits'],
     ['migration at a reboot', 'disabled', 'default'],

@@ -53,9 +53,11 @@ test.each([
   expect(way(url, both)).toBeUndefined();
 });
 
+const notAnAddress = 'is not an address of a proxy';
+
 test('a variable that holds no address is named', () => {
-  expect(() => way(ec2, { HTTPS_PROXY: 'http://[' })).toThrow('HTTPS_PROXY is not an address of a proxy');
-  expect(() => way(ec2, { ALL_PROXY: 'http://[' })).toThrow('ALL_PROXY is not an address of a proxy');
+  expect(() => way(ec2, { HTTPS_PROXY: 'http://[' })).toThrow(`HTTPS_PROXY ${notAnAddress}`);
+  expect(() => way(ec2, { ALL_PROXY: 'http://[' })).toThrow(`ALL_PROXY ${notAnAddress}`);
 });
 
 test.each(['socks5h://127.0.0.1:1080', 'socks5://user:secret@proxy', 'SOCKS4://proxy:1080', 'ftp://proxy'])(

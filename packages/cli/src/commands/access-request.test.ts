@@ -16,6 +16,8 @@ test('an application gets the keys below its own name for 90 days, unless more i
   expect(accessRequest(['end', 'billing'], {})).toEqual({ does: 'end', name: 'billing' });
 });
 
+const invalidDays = '--days: must be a whole number from 1 to 365.';
+
 test.each([
   [['revoke', 'billing'], {}, 'access revoke: must be issue NAME, list, end NAME or enable.'],
   [['issue'], {}, 'access issue: give the name of the application.'],
@@ -23,8 +25,8 @@ test.each([
   [['list', 'billing'], {}, 'access list does not take billing.'],
   [['issue', 'Billing'], {}, 'Billing: must be 1 to 40 lower-case letters'],
   [['issue', 'billing'], { prefix: '' }, '--prefix: must not be empty'],
-  [['issue', 'billing'], { days: '0' }, '--days: must be a whole number from 1 to 365.'],
-  [['issue', 'billing'], { days: 'soon' }, '--days: must be a whole number from 1 to 365.'],
+  [['issue', 'billing'], { days: '0' }, invalidDays],
+  [['issue', 'billing'], { days: 'soon' }, invalidDays],
 ])('%j with %j is refused in words', (words, options, says) => {
   expect(() => accessRequest(words, options)).toThrow(says);
 });

@@ -13,7 +13,7 @@ const ends = '2027-03-21T12:00:00.000Z';
 /** Access to a service that keeps a list in memory. */
 function given(isAsked: boolean): { readonly access: ServiceAccess; readonly names: string[] } {
   const names: string[] = [];
-  const grant = (name: string) => ({ name, may: `read and write keys that begin with ${name}/`, ends });
+  const grant = (name: string) => ({ name, may: `use ${name}/`, ends });
   return {
     names,
     access: {
@@ -64,7 +64,7 @@ test('what is issued goes into a new folder that only its owner may open', async
   expect((await stat(folder)).mode & 0o777).toBe(0o700);
   expect((await stat(join(folder, 'key.pem'))).mode & 0o777).toBe(0o600);
   expect(await readFile(join(folder, 'key.pem'), 'utf8')).toBe('key');
-  expect(said.join('\n')).toContain('billing may read and write keys that begin with billing/');
+  expect(said.join('\n')).toContain('billing may use billing/');
 });
 
 test('nothing is issued for a folder that exists, and none is left where nothing was issued', async () => {

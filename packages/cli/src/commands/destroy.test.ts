@@ -61,6 +61,20 @@ test('nothing ends while others have something in the VPC, and each thing is nam
   );
 });
 
+test('in an existing VPC, destroy is refused while another resource uses a security group of the cluster', async () => {
+  const { session } = onAws(
+    holding([own, { NetworkInterfaceId: 'eni-2' }], {
+      DescribeVpcsCommand: {},
+      DescribeSecurityGroupsCommand: { SecurityGroups: [{ GroupId: 'sg-0a', GroupName: 'consul', Tags }] },
+    }),
+  );
+  await expect(destroy(session, refused)).rejects.toMatchObject({
+    reasons: ['security-group-in-use'],
+    message:
+      'network interface eni-2 uses a security group of this cluster (sg-0a). AWS deletes no group that is in use: take it off first. Nothing was changed.',
+  });
+});
+
 test('what is the cluster’s own is in nobody’s way', async () => {
   const { session, said } = onAws(holding([own, { NetworkInterfaceId: 'eni-5', TagSet: Tags }]));
   expect(await destroy(session, refused)).toBe(1);

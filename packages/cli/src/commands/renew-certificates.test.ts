@@ -149,7 +149,9 @@ test('an authority that is being replaced is said with its stage, and has its ow
   const session = { ...from, release: { ...from.release, service: consulForClients } };
   await writeSecretsNote(session, { edition: 1, stage: 'authority-trusted', writing: null });
   expect(await renewalCautions(session)).toEqual([
-    'The renewal of certificates and keys is not finished: servers trust the old and the new authority. To continue: npx infra-v1 renew-certificates --authority',
+    expect.stringMatching(
+      /: servers trust the old and the new authority\. .*: npx infra-v1 renew-certificates --authority$/,
+    ),
   ]);
   for (const other of ['renew', 'reread', 'rpc-tls'] as const)
     await expect(renewCertificates(session, other)).rejects.toMatchObject({

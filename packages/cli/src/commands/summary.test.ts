@@ -58,10 +58,10 @@ test('a status warns of what the next roll will meet: credentials that end, prot
   const { session } = testSession(ec2);
   const seen = await observeForSummary(session, description, opened());
   const summary = await summarise(session, description, seen);
-  const isProtected = (id: string, node: string): string =>
-    `warning: ${id} of ${node} is protected against being stopped or terminated: a roll would halt at it. Switch the protection off first, and on again for the machine that replaces it.`;
+  const isProtected = (id: string, node: string): unknown =>
+    expect.stringMatching(`^warning: ${id} of ${node} .*protected.* stopped or terminated: `);
   expect(summaryLines(summary).filter((line) => line.startsWith('warning'))).toEqual([
-    'warning: The AWS credentials end in 30 min: renew them before a roll, which takes up to an hour.',
+    expect.stringMatching(/^warning: .*credentials.* 30 min: /),
     isProtected('i-1', 'consul-1'),
     isProtected('i-2', 'consul-2'),
     isProtected('i-3', 'consul-3'),

@@ -92,7 +92,7 @@ describe('the end of a run', () => {
         evidence: { voters: ['consul-1', 'consul-3'], needed: 3 },
       },
     ],
-    safe: ['consul-2 is out; no other node is touched until it is back.'],
+    safe: ['Example note about consul-2.'],
     next: [
       { command: 'resume', when: 'once the cause is fixed' },
       { command: 'abort', when: 'to end the run here' },
@@ -105,7 +105,7 @@ describe('the end of a run', () => {
       '  seen: voters: 2 of 3 are voters',
       '        voters = consul-1, consul-3',
       '        needed = 3',
-      '  safe: consul-2 is out; no other node is touched until it is back.',
+      '  safe: Example note about consul-2.',
       '  resume: once the cause is fixed',
       '  abort: to end the run here',
       'reason: halted',

@@ -40,11 +40,13 @@ async function upgraded(sick: 'sick' | 'good' = 'good'): Promise<RunReportInput>
   };
 }
 
+const convergenceCheck = 'the run ended with the proof that nothing is left to do';
+
 test('an upgrade that is done passes on what was seen, without traffic, and can be read back and shown', async () => {
   const report = runReport(await upgraded());
   expect(report.verdict).toEqual({ kind: 'passed', causes: [] });
   expect(report.checks.map(({ name }) => name)).toEqual([
-    'the run ended with the proof that nothing is left to do',
+    convergenceCheck,
     'every node kept its volume',
     'every node kept its address',
     'every planned node has a new instance',
@@ -67,9 +69,7 @@ test('an upgrade that halted is red at its step, and no proof is claimed', async
   const report = runReport({ ...seen, ended: { kind: 'code', code: 3 } });
   expect(report.verdict.causes[0]?.says).toMatch(/^The run halted at kv-1, prove/);
   expect(report.stop?.next.length).toBeGreaterThan(0);
-  expect(report.checks.map(({ name }) => name)).not.toContain(
-    'the run ended with the proof that nothing is left to do',
-  );
+  expect(report.checks.map(({ name }) => name)).not.toContain(convergenceCheck);
 });
 
 test('a cluster that cannot be looked at afterwards gets no verdict', async () => {

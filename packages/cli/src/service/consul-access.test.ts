@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { ClusterSecrets } from '@moult/aws';
+import { consulAccess } from '@moult/consul-probe';
 import { excludesDomain, newKeptAuthority } from '@moult/etcd-probe';
 import { expect, onTestFinished, test } from 'vitest';
 import { description } from '../testing/test-session.js';
@@ -215,4 +216,14 @@ test('what is wrong with the right to replace it is said at once', async () => {
   const { place, own } = await cluster('require', true);
   own.early.push({ status: 403, json: 'Permission denied' });
   await expect(issue(place)).rejects.toThrow('403');
+});
+
+test('enabling access control on Consul 1.8 is refused with the minimum version', async () => {
+  const { place } = await cluster('use');
+  await place.secrets.replace(consulAccess.secretNames.servers.mode, 'off');
+  expect(await accessToConsul.enable(place, 'now')).toMatchObject({
+    kind: 'refused',
+    because:
+      'While servers begin to ask for tokens, Consul 1.8.7 refuses everybody who has none, and Moult as well. It needs 1.15 or later: upgrade it first, or create a new cluster.',
+  });
 });

@@ -45,17 +45,19 @@ test('three subnets are a network, in which nothing is public or reserved unless
   });
 });
 
+const needsThreeZones = 'must be in three zones of one VPC';
+
 test.each<[string, object[], string]>([
   [
     'one that does not exist',
     [subnet('subnet-0000000a', 0)],
     'subnet-0000000b, subnet-0000000c does not exist',
   ],
-  ['two in one zone', ids.map((id, at) => subnet(id, at % 2)), 'must be in three zones of one VPC'],
+  ['two in one zone', ids.map((id, at) => subnet(id, at % 2)), needsThreeZones],
   [
     'subnets of two VPCs',
     ids.map((id, at) => subnet(id, at, { VpcId: `vpc-${String(at)}` })),
-    'must be in three zones of one VPC',
+    needsThreeZones,
   ],
 ])('%s is refused', async (_, Subnets, says) => {
   await expect(findNetwork(inAccount({ DescribeSubnetsCommand: { Subnets } }), anew)).rejects.toThrow(says);

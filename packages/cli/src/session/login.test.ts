@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import type { Clients } from '@moult/aws';
 import { newLoginKey } from '@moult/aws';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { awsClients } from '../testing/aws-clients.js';
 import { loginFor } from './login.js';
 
 const operator = newLoginKey('operator');
@@ -129,4 +130,12 @@ test('a file with the wrong key is refused with both ways to name another', asyn
   ).rejects.toThrow(
     /wrong does not hold .*; name the right file with --identity-file or MOULT_IDENTITY_FILE\.$/,
   );
+});
+
+test('a key pair that EC2 does not have is refused by name', async () => {
+  const clients = awsClients({ DescribeKeyPairsCommand: {} });
+  await expect(loginFor({ keyPair }, clients, { HOME: home })).rejects.toMatchObject({
+    reasons: ['key-pair-not-found'],
+    message: 'EC2 has no key pair operator in this region.',
+  });
 });

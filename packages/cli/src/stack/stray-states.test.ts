@@ -35,14 +35,16 @@ test('a state that a run with TF_WORKSPACE has made is named, with what the clus
   ]);
 });
 
+const unused = 'which Moult does not use: remove it';
+
 test('one whose things a new cluster takes over, and one that cannot be read, are named alone', async () => {
   const s3 = storeWith({
     'env:/staging/terraform/prod/consul': state('vpc-2'),
     'env:/b/terraform/prod/consul': 'x',
   });
   expect(await strayLines(s3, at, null)).toEqual([
-    'a run with TF_WORKSPACE=staging has made a second state, s3://moult-state/env:/staging/terraform/prod/consul, which Moult does not use: remove it',
-    'a run with TF_WORKSPACE=b has made a second state, s3://moult-state/env:/b/terraform/prod/consul, which Moult does not use: remove it',
+    `a run with TF_WORKSPACE=staging has made a second state, s3://moult-state/env:/staging/terraform/prod/consul, ${unused}`,
+    `a run with TF_WORKSPACE=b has made a second state, s3://moult-state/env:/b/terraform/prod/consul, ${unused}`,
   ]);
 });
 

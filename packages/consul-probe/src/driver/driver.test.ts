@@ -1,4 +1,4 @@
-import type { SnapshotStore } from '@moult/member-probe';
+import { leaseEnded, type SnapshotStore } from '@moult/member-probe';
 import type { ServiceDriver } from '@moult/rolling-upgrade';
 import { describe, expect, it } from 'vitest';
 import { fakeAgent, type FakeAnswer, fresh, type Say } from '../test-support/fake-agent.js';
@@ -134,7 +134,7 @@ describe('a change', () => {
     const { driver, asked } = cluster(nothing, { now: () => 60_000 });
     expect(await driver.restoreGuard({ CleanupDeadServers: 'true', MinQuorum: '0' }, call)).toMatchObject({
       kind: 'again',
-      because: 'the lease ended before this could be sent',
+      because: leaseEnded.message,
     });
     expect(asked()).toBe(0);
   });

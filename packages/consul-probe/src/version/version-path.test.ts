@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { versionPath, wayBack } from './version-path.js';
 
+const noDowngrade = 'Consul does not support going to an older version on data a newer one has written';
+
+const noInstructions = 'HashiCorp has no instructions for this step to another major version';
+
 describe('the version path', () => {
   it.each([
     ['1.8.7', '1.8.7'],
@@ -24,29 +28,17 @@ describe('the version path', () => {
   it.each([
     ['1.12.0', '1.15.2', 'at most 2 minor versions at once are supported; go to 1.14 first'],
     ['1.6.0', '1.10.12', 'at most 2 minor versions at once are supported; go to 1.8 first'],
-    ['1.10.1', '1.8.7', 'Consul does not support going to an older version on data a newer one has written'],
-    ['1.8.7', '1.8.6', 'Consul does not support going to an older version on data a newer one has written'],
-    [
-      '1.20.0',
-      '2.0.0',
-      'HashiCorp has no instructions for this step to another major version; go to 1.22 first',
-    ],
-    [
-      '1.10.1',
-      '2.1.0',
-      'HashiCorp has no instructions for this step to another major version; go to 1.12 first',
-    ],
+    ['1.10.1', '1.8.7', noDowngrade],
+    ['1.8.7', '1.8.6', noDowngrade],
+    ['1.20.0', '2.0.0', `${noInstructions}; go to 1.22 first`],
+    ['1.10.1', '2.1.0', `${noInstructions}; go to 1.12 first`],
     ['1.21.6+ent', '2.0.4+ent', 'it needs a licence from IBM, which agents accept since 1.21.7'],
     [
       '1.15.14+ent',
       '1.21.7+ent',
       'at most 2 minor versions at once are supported, or one release with long-term support to the next; go to 1.18 first',
     ],
-    [
-      '1.22.7',
-      '2.1.0',
-      'HashiCorp has no instructions for this step to another major version; go to 2.0 first',
-    ],
+    ['1.22.7', '2.1.0', `${noInstructions}; go to 2.0 first`],
     ['1.15.14', '1.18.2', 'at most 2 minor versions at once are supported; go to 1.17 first'],
     [
       '1.12.3',

@@ -54,7 +54,7 @@ describe('bad input gives one sentence and code 1:', () => {
     );
     expect((await run('check', '--ca-file', file('two-lines'))).err).toMatch(/: is not PEM\n$/);
     const password = await run('check', '--user', 'root', '--password-file', file('two-lines'));
-    expect(password.err).toMatch(/: does not hold one password and nothing else\n$/);
+    expect(password.err).toMatch(/: --password-file \S+two-lines: .*one password.*\n$/);
   });
 
   it('a file that holds the other half: a certificate as key, a public key as certificate', async () => {

@@ -1,3 +1,4 @@
+import { leaseEnded } from '@moult/member-probe';
 import { describe, expect, it } from 'vitest';
 import type { FakeAnswer } from '../test-support/fake-member.js';
 import { fakeCluster } from '../test-support/fake-cluster.js';
@@ -52,7 +53,7 @@ describe('a change', () => {
     const { driver, asked } = fakeCluster({ now: () => 60_000 });
     expect(await driver.transferLeadership('a', 'b', call)).toEqual({
       kind: 'again',
-      because: 'the lease ended before this could be sent',
+      because: leaseEnded.message,
     });
     expect(asked()).toBe(0);
   });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { versionPath } from '../version/version-path.js';
 import { etcdRules } from './rules.js';
 
 const rules = etcdRules({ electionTimeoutMs: 1_000 });
@@ -14,7 +15,7 @@ test('another minor version is refused while a member is not healthy, a patch le
 });
 
 test('what is refused for the path itself says so first', () => {
-  expect(rules.versionPath('3.4.23', '3.6.5', ['etcd-2'])).toMatchObject({
-    because: 'etcd goes one minor version at a time; go to 3.5 first',
-  });
+  const refusal = versionPath('3.4.23', '3.6.5');
+  expect(refusal.kind).toBe('refused');
+  expect(rules.versionPath('3.4.23', '3.6.5', ['etcd-2'])).toEqual(refusal);
 });

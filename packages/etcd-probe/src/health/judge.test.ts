@@ -28,6 +28,8 @@ it('a whole cluster is healthy, and may lose one', () => {
   );
 });
 
+const isLearner = 'is a learner and has no vote';
+
 describe('a cluster is not healthy any more', () => {
   it.each<[string, ClusterSeen, string]>([
     [
@@ -63,7 +65,7 @@ describe('a cluster is not healthy any more', () => {
       withFacts('etcd-2', { live: 'not-live' }),
       'etcd-2 could not read its own data (/livez)',
     ],
-    ['is a learner', withStatus('etcd-2', { learner: true }), 'etcd-2 is a learner and has no vote'],
+    ['is a learner', withStatus('etcd-2', { learner: true }), `etcd-2 ${isLearner}`],
   ])('when a member %s', (_, seen, sentence) => {
     expect(judge(seen).kind).toBe('unhealthy');
     expect(reasons(seen)).toContain(sentence);
@@ -111,7 +113,7 @@ it('a learner that never started takes no vote from anybody: health is that of t
   const seen = seenWith((facts) => ({ ...facts, members: [...facts.members, late] }));
   expect(judge(seen)).toMatchObject({ kind: 'healthy', healthyVoters: 3, failureTolerance: 1 });
   expect(judge(seen).notes).toEqual([
-    'ff (https://10.0.0.4:2380) is a learner and has no vote; promote it or remove it before a roll, or before another is added',
+    `ff (https://10.0.0.4:2380) ${isLearner}; promote it or remove it before a roll, or before another is added`,
   ]);
   expect(judge(seenWith())).not.toHaveProperty('notes');
 });

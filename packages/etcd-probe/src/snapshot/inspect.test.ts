@@ -23,6 +23,8 @@ function resealed(change: (data: Buffer) => Buffer): Buffer {
 
 const inspect = (bytes: Buffer): Promise<SnapshotVerdict> => inspectSnapshot(memoryFile(bytes));
 
+const noValidHead = 'neither copy of its head is valid';
+
 describe('a snapshot', () => {
   it.each(Object.keys(stated))('of %s is whole, and holds what etcdctl says', async (version) => {
     const { hash, revision, totalKey } = stated[version] ?? { hash: 0, revision: 0, totalKey: 0 };
@@ -55,7 +57,7 @@ describe('a snapshot', () => {
 
   it('without a valid head is refused', async () => {
     const verdict = await inspect(resealed((data) => data.fill(0, 0, 2 * 4096)));
-    expect(verdict).toEqual({ kind: 'bad', because: 'neither copy of its head is valid' });
+    expect(verdict).toEqual({ kind: 'bad', because: noValidHead });
   });
 
   it('with a head that its own checksum does not fit is refused', async () => {
@@ -66,7 +68,7 @@ describe('a snapshot', () => {
         return data;
       }),
     );
-    expect(verdict).toEqual({ kind: 'bad', because: 'neither copy of its head is valid' });
+    expect(verdict).toEqual({ kind: 'bad', because: noValidHead });
   });
 
   it('with one head torn is read by the other', async () => {

@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { versionPath, wayBack } from './version-path.js';
 
+const oneMinorVersion = 'etcd goes one minor version at a time';
+
+const defragmentationFault = 'data may be damaged when a snapshot is applied while a member defragments';
+
 describe('the version path', () => {
   it.each([
     ['3.4.23', '3.4.23'],
@@ -16,8 +20,8 @@ describe('the version path', () => {
   });
 
   it.each([
-    ['3.4.23', '3.6.5', 'etcd goes one minor version at a time; go to 3.5 first'],
-    ['3.3.27', '3.5.16', 'etcd goes one minor version at a time; go to 3.4 first'],
+    ['3.4.23', '3.6.5', `${oneMinorVersion}; go to 3.5 first`],
+    ['3.3.27', '3.5.16', `${oneMinorVersion}; go to 3.4 first`],
     [
       '3.5.31',
       '3.6.5',
@@ -53,11 +57,7 @@ describe('the version path', () => {
       '3.4.21',
       '3.4.21 is not to be used: a member added while access control is on may come to differ',
     ],
-    [
-      '3.5.33',
-      '3.6.4',
-      '3.6.4 is not to be used: data may be damaged when a snapshot is applied while a member defragments; 3.6.5 cures it',
-    ],
+    ['3.5.33', '3.6.4', `3.6.4 is not to be used: ${defragmentationFault}; 3.6.5 cures it`],
     ['3.5.16', '3.4.34', 'this is a step back; it has rules of its own'],
     ['3.5.16', '4.0.0', 'etcd has no instructions for this step to another major version'],
     ['unknown', '3.5.16', '"unknown" is not a version'],
@@ -82,8 +82,7 @@ describe('while access control is on', () => {
 it('a version with a fault that its successor cures is named, and still gone to', () => {
   expect(versionPath('3.4.23', '3.5.16')).toEqual({
     kind: 'allowed',
-    caution:
-      'etcd 3.5.16: part of a write transaction may be applied, and data may be damaged when a snapshot is applied while a member defragments; 3.5.23 cures both.',
+    caution: `etcd 3.5.16: part of a write transaction may be applied, and ${defragmentationFault}; 3.5.23 cures both.`,
   });
 });
 

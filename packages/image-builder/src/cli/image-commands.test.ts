@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { Writable } from 'node:stream';
+import { PassThrough, Writable } from 'node:stream';
 import { EC2Client } from '@aws-sdk/client-ec2';
 import { Command } from 'commander';
 import { expect, test } from 'vitest';
@@ -70,7 +70,10 @@ test('a number that makes no sense is named with its option', async () => {
 });
 
 test('a folder that holds no definition is refused before anything is asked of EC2', async () => {
-  await expect(moult('', 'build', '/nowhere')).rejects.toThrow('/nowhere: there is no image.ts in it.');
+  await expect(moult('', 'build', '/nowhere')).rejects.toMatchObject({
+    kind: 'definition',
+    message: expect.stringMatching(/^\/nowhere: .*image\.ts/) as string,
+  });
   await expect(moult('', 'build', '/nowhere', '--set', 'SIZE')).rejects.toThrow(
     '--set SIZE: it must be NAME=value.',
   );
@@ -81,4 +84,19 @@ test('a version of the service that no publisher can have is refused before anyt
   await expect(moult('', 'build', folder, '--service-version', '1.12')).rejects.toThrow(
     '--service-version 1.12: ',
   );
+});
+
+test('a build that fails after an interrupt reports the interrupt, and keeps the failure as its cause', async () => {
+  const program = imageCommands(new Command('image').exitOverride(), {
+    answer: () => undefined,
+    screen: new PassThrough(),
+    environment: {},
+    signal: AbortSignal.abort(),
+    ec2: ec2With(''),
+  });
+  await expect(program.parseAsync(['build', '/nowhere'], { from: 'user' })).rejects.toMatchObject({
+    kind: 'interrupted',
+    message: 'The build was interrupted; what could be undone has been undone.',
+    cause: { kind: 'definition' },
+  });
 });

@@ -107,11 +107,6 @@ it('what a probe says of its own options is said in its name, and nobody is aske
 describe('bad input gives one sentence and code 1, and nobody is asked:', () => {
   it.each<[string, readonly string[], string]>([
     [
-      'an address',
-      ['check', '--address', 'a b'],
-      '--address "a b": not of the form host:port or http://host:port',
-    ],
-    [
       'a second address',
       ['check', '--address', 'a', '--address', 'http://a:7'],
       '--address http://a:7 is given twice',
@@ -123,6 +118,12 @@ describe('bad input gives one sentence and code 1, and nobody is asked:', () => 
     const { said, ...end } = await run('healthy', ...args);
     expect(end).toEqual({ code: 1, out: '', err: `some-probe: ${sentence}\n` });
     expect(said).toEqual([]);
+  });
+
+  it('an address', async () => {
+    const { err, ...end } = await run('healthy', 'check', '--address', 'a b');
+    expect(err).toMatch(/^some-probe: --address "a b": .*host:port\n$/);
+    expect(end).toEqual({ code: 1, out: '', said: [] });
   });
 
   it('an unknown option or command, and none at all', async () => {

@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { printAddress, readAddress } from './address.js';
 
+const malformed = 'not of the form host:port or http://host:port';
+
+const hasPathOrQuery = 'an address has no path or query';
+
 describe('an address', () => {
   it.each([
     ['10.0.0.1', 'http://10.0.0.1:8500'],
@@ -16,13 +20,13 @@ describe('an address', () => {
   });
 
   it.each([
-    ['', 'not of the form host:port or http://host:port'],
-    ['a b', 'not of the form host:port or http://host:port'],
-    ['host:99999', 'not of the form host:port or http://host:port'],
+    ['', malformed],
+    ['a b', malformed],
+    ['host:99999', malformed],
     ['host:0', 'port 0 cannot be asked'],
     ['ftp://host', 'only http and https can be asked'],
-    ['http://host/v1', 'an address has no path or query'],
-    ['http://host?token=1', 'an address has no path or query'],
+    ['http://host/v1', hasPathOrQuery],
+    ['http://host?token=1', hasPathOrQuery],
   ])('"%s" is refused: %s', (text, why) => {
     expect(readAddress(text, 8500)).toEqual({ kind: 'bad', because: `address "${text}": ${why}` });
   });

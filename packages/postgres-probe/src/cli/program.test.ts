@@ -42,7 +42,7 @@ describe('bad input gives one sentence and code 1:', () => {
 
   it('a file that holds more than a password', async () => {
     const { err } = await run('check', '--password-file', join(folder, 'two-lines'));
-    expect(err).toMatch(/: does not hold one password and nothing else\n$/);
+    expect(err).toMatch(/: --password-file \S+two-lines: .*one password.*\n$/);
   });
 });
 

@@ -1,3 +1,4 @@
+import { leaseEnded } from '@moult/member-probe';
 import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
 import { describe, expect, it } from 'vitest';
 import { PatroniRefused, PostgresRefused } from '../client/refusal.js';
@@ -67,10 +68,8 @@ describe('a change', () => {
     expect(await late.driver.saveSnapshot('plan', 'pg-1', call)).toMatchObject({ kind: 'again' });
     let looks = 0;
     const frozen = fakeCluster({ now: () => ((looks += 1) > 1 ? 60_000 : 1_000) });
-    expect(await frozen.driver.saveSnapshot('plan', 'pg-1', call)).toEqual({
-      kind: 'again',
-      because: 'the lease ended before this could be sent',
-    });
+    const outcome = await frozen.driver.saveSnapshot('plan', 'pg-1', call);
+    expect(outcome).toEqual({ kind: 'again', because: leaseEnded.message });
     expect([...late.changes, ...frozen.changes]).toEqual([]);
   });
 

@@ -154,6 +154,8 @@ describe('after a partition', () => {
   });
 });
 
+const noCandidate = 'no other member may lead if the leader is lost';
+
 describe('nobody would take over', () => {
   it('when no standby is synchronous, by the leader’s own words', () => {
     const bare = withDatabase('pg-1', { standbys: [{ name: 'pg-2', state: 'streaming', sync: 'async' }] });
@@ -169,11 +171,11 @@ describe('nobody would take over', () => {
     const barred = everywhere(({ members }) => ({
       members: members.map((one) => ({ ...one, mayLead: one.name === 'pg-1' })),
     }));
-    expect(reasons(barred)).toEqual(['no other member may lead if the leader is lost']);
+    expect(reasons(barred)).toEqual([noCandidate]);
     const late = everywhere(({ members }) => ({
       members: members.map((one) => (one.name === 'pg-1' ? one : { ...one, role: 'replica' })),
     }));
-    expect(reasons(late)).toEqual(['no other member may lead if the leader is lost']);
+    expect(reasons(late)).toEqual([noCandidate]);
   });
 
   it('while Patroni is paused', () => {

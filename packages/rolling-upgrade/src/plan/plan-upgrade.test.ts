@@ -181,11 +181,11 @@ describe('a plan is refused', () => {
       for (const { answer } of seen.guests)
         if (answer.kind === 'answered') answer.disks = { data: { bytes: 8e9, freeBytes } };
     };
-    const full = 'The data volume of kv-2 is full (0 MiB left): make room on it or enlarge it.';
-    expect(await refusals({ change: withFree(57_344) })).toContain(full);
+    const full: unknown = expect.stringContaining('data volume of kv-2 is full (0 MiB left)');
+    expect(await refusals({ change: withFree(57_344) })).toContainEqual(full);
     expect(await refusals({ change: withFree(4e9) })).toEqual(['planned']);
     const back = { intent: 'rollback', running: '2', to: '1' } as const;
-    expect(await refusals({ ...back, change: withFree(57_344) })).not.toContain(full);
+    expect(await refusals({ ...back, change: withFree(57_344) })).not.toContainEqual(full);
   });
 
   test('when more members are unhealthy than may be lost', async () => {

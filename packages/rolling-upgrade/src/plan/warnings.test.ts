@@ -5,6 +5,9 @@ import type { Writable } from '../test-support/at-step.js';
 import { planUpgrade } from './plan-upgrade.js';
 import { warningsOf } from './warnings.js';
 
+const protectionAdvice =
+  'a roll would halt at it. Switch the protection off first, and on again for the machine that replaces it.';
+
 test('a plan warns of a machine that may not be ended, and of disks with little room', async () => {
   const scenario = new Scenario({ seed: 1, nodes: 3 });
   scenario.world.time.pass(10_000);
@@ -17,7 +20,7 @@ test('a plan warns of a machine that may not be ended, and of disks with little 
   expect(planned).toMatchObject({
     plan: {
       cautions: [
-        'i-002 of kv-2 is protected against termination: a roll would halt at it. Switch the protection off first, and on again for the machine that replaces it.',
+        `i-002 of kv-2 is protected against termination: ${protectionAdvice}`,
         'The root disk of kv-1 is nearly full (190 MiB left): make room on it or enlarge it.',
       ],
     },
@@ -89,18 +92,20 @@ test('a machine that may not be stopped, and what its successor will lack, is wa
   };
   first.losses = [loss];
   expect(warningsOf({ cloud, guests })).toEqual([
-    'i-001 of kv-1 is protected against being stopped or terminated: a roll would halt at it. Switch the protection off first, and on again for the machine that replaces it.',
+    `i-001 of kv-1 is protected against being stopped or terminated: ${protectionAdvice}`,
     'Once kv-1 is replaced, the Elastic IP address of i-001 changes: 203.0.113.9 → none. Associate it.',
   ]);
   first.state = 'terminated';
   expect(warningsOf({ cloud, guests })).toEqual([]);
 });
 
+const credentialsAdvice = 'renew them before a roll, which takes up to an hour.';
+
 test.each([
   ['never', []],
   [61, []],
-  [59, ['The AWS credentials end in 59 min: renew them before a roll, which takes up to an hour.']],
-  [0, ['The AWS credentials have ended: renew them before a roll, which takes up to an hour.']],
+  [59, [`The AWS credentials end in 59 min: ${credentialsAdvice}`]],
+  [0, [`The AWS credentials have ended: ${credentialsAdvice}`]],
 ] as const)('credentials that end in %s minutes', async (minutes, warnings) => {
   const { at, cloud, guests } = await new Scenario({ seed: 1, nodes: 3 }).observe();
   const credentialsEnd = minutes === 'never' ? minutes : at + minutes * 60_000;

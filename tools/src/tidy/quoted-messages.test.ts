@@ -38,6 +38,36 @@ test('unit tests may pin a message, and a library’s tests are not compared wit
   expect(linesOf(text, 'packages/local-cloud/src/up.int.test.ts')).toEqual([]);
 });
 
+const sentence = 'The example volume is too small for this release, so enlarge it first.';
+const source = { path: 'packages/cli/src/volume/check.ts', text: `say('${sentence}');` };
+const pin = { path: 'packages/cli/src/volume/check.test.ts', text: `expect(said).toBe('${sentence}');` };
+const other = 'packages/cli/src/commands/plan.test.ts';
+
+test.each([
+  pin.text,
+  'expect(said).toMatch(/for this release, so enlarge it first/);',
+  `const input = '${sentence}';`,
+  `test.each(['${sentence}'])('a case', () => {});`,
+])('a sentence that a second unit test file quotes is reported once in each file: %s', (text) => {
+  expect(quotedMessages([source, pin, { path: other, text: `\n${text}\n${text}` }])).toMatchObject([
+    { path: pin.path, line: 1 },
+    { path: other, line: 2, message: expect.stringContaining(`${source.path}:1`) as string },
+  ]);
+});
+
+test.each([
+  "expect(said).toContain('The example volume is too small');",
+  `test('${sentence}', () => {});`,
+  `// not-a-message: etcd says this.\n${pin.text}`,
+])('six words, a test name and an exempt line are not a second pin: %s', (text) => {
+  expect(quotedMessages([source, pin, { path: other, text }])).toEqual([]);
+});
+
+test('two source files with the same sentence may each have a pin beside them', () => {
+  const second = { ...source, path: 'packages/cli/src/commands/plan.ts' };
+  expect(quotedMessages([source, second, pin, { ...pin, path: other }])).toEqual([]);
+});
+
 test.each(Object.entries(phraseSources))(
   'the laboratory’s phrase %s is still in its source file',
   async (_, [phrase, path]) => {

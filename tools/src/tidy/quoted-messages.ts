@@ -1,5 +1,12 @@
+import { dirname } from 'node:path';
 import ts from 'typescript';
 import type { Rule, SourceFile, Violation } from './rule.js';
+
+interface Literal {
+  readonly path: string;
+  readonly line: number;
+  readonly text: string;
+}
 
 /** Shorter runs of words, such as "there is no", also occur by chance. */
 const phraseWords = 4;
@@ -7,6 +14,10 @@ const phraseWords = 4;
 /** A run of words that is shorter than a phrase counts from this length, if the product has all of it. */
 const fewestWords = 3;
 
+/** A unit test pins a sentence if it quotes this many words in a row. Different sentences often share fewer. */
+const pinWords = 7;
+
+const unitTest = /(?<!\.int)\.test\.ts$/;
 const machineTest = /\.(int\.test|campaign)\.ts$/;
 const notProduct = /\.(test|campaign)\.ts$|\/(testing|test-support|simulator|conformance)\//;
 
@@ -25,28 +36,75 @@ const toolTest = /^tools\/src\/(bootstrap|generators|workspace)\//;
 /** Exempts the next line, where another program's message has the same words. The comment says which program. */
 const exemption = '// not-a-message: ';
 
-/** Machine tests and campaigns that quote a message of the product. They run too rarely to follow a change of wording. */
+/**
+ * Machine tests and campaigns that quote a message of the product: they run too rarely to follow a change of wording.
+ * Also sentences that several unit test files quote, so that rewording a sentence changes one test.
+ */
 export const quotedMessages: Rule = (files) => {
-  const sources = sourcesByPhrase(files);
-  return files
-    .filter(({ path }) => machineTest.test(path) && !toolTest.test(path))
-    .flatMap((file) => violationsIn(file, sources));
+  const messages = productLiterals(files);
+  const sources = sourcesByPhrase(messages);
+  const tests = files.filter(({ path }) => !toolTest.test(path));
+  return [
+    ...tests.filter(({ path }) => machineTest.test(path)).flatMap((file) => violationsIn(file, sources)),
+    ...repeatedPins(
+      messages,
+      tests.filter(({ path }) => unitTest.test(path)),
+    ),
+  ];
 };
 
-function sourcesByPhrase(files: readonly SourceFile[]): ReadonlyMap<string, ReadonlySet<string>> {
+function productLiterals(files: readonly SourceFile[]): readonly Literal[] {
+  return files.filter(({ path }) => product.test(path) && !notProduct.test(path)).flatMap(literalsOf);
+}
+
+function repeatedPins(messages: readonly Literal[], tests: readonly SourceFile[]): Violation[] {
+  const sentences = new Map<string, Literal[]>();
+  for (const run of messages.flatMap(pinsIn))
+    sentences.set(run.text, [...(sentences.get(run.text) ?? []), run]);
+  const pins = tests
+    .flatMap(quotationsIn)
+    .flatMap(pinsIn)
+    .flatMap((pin) => {
+      const printable = sentences.get(pin.text)?.filter(({ path }) => canPrint(pin.path, path)) ?? [];
+      // If two source files have the same words, each may have its own pin beside it.
+      const source = printable.find(({ path }) => dirname(path) === dirname(pin.path)) ?? printable[0];
+      return source === undefined ? [] : [{ ...pin, source: `${source.path}:${String(source.line)}` }];
+    });
+  return pins.flatMap((pin) => {
+    const { path, line, text, source } = pin;
+    const same = pins.filter((one) => one.source === source);
+    const other = same.find((one) => one.path !== path);
+    if (other === undefined || same.find((one) => one.path === path) !== pin) return [];
+    const advice = 'keep one pin beside the source, and assert a reason code or data elsewhere';
+    return [{ path, line, message: `"${text}" of ${source} is also pinned in ${other.path}: ${advice}` }];
+  });
+}
+
+function pinsIn(literal: Literal): readonly Literal[] {
+  return wordRuns(literal.text).flatMap((run) =>
+    windows(run, pinWords).map((text) => ({ ...literal, text })),
+  );
+}
+
+function quotationsIn(file: SourceFile): readonly Literal[] {
+  const lines = file.text.split('\n');
+  return literalsOf(file).filter(
+    ({ text, line }) => !stepNames.has(text) && lines[line - 2]?.includes(exemption) !== true,
+  );
+}
+
+function sourcesByPhrase(messages: readonly Literal[]): ReadonlyMap<string, ReadonlySet<string>> {
   const sources = new Map<string, Set<string>>();
-  for (const file of files.filter(({ path }) => product.test(path) && !notProduct.test(path))) {
-    const runs = literalsOf(file).flatMap(({ text }) => wordRuns(text));
+  for (const { path, text } of messages) {
+    const runs = wordRuns(text);
     for (const phrase of runs.flatMap((run) => [...windows(run, fewestWords), ...windows(run, phraseWords)]))
-      sources.set(phrase, (sources.get(phrase) ?? new Set<string>()).add(file.path));
+      sources.set(phrase, (sources.get(phrase) ?? new Set<string>()).add(path));
   }
   return sources;
 }
 
 function violationsIn(file: SourceFile, sources: ReadonlyMap<string, ReadonlySet<string>>): Violation[] {
-  const lines = file.text.split('\n');
-  return literalsOf(file).flatMap(({ text, line }) => {
-    if (stepNames.has(text) || lines[line - 2]?.includes(exemption) === true) return [];
+  return quotationsIn(file).flatMap(({ text, line }) => {
     for (const phrase of phrasesOf(text)) {
       const source = [...(sources.get(phrase) ?? [])].find((path) => canPrint(file.path, path));
       if (source === undefined) continue;
@@ -80,13 +138,10 @@ function windows(words: readonly string[], size: number): readonly string[] {
 }
 
 /** Strings, parts of templates and regular expressions, without the names of tests. */
-export function literalsOf({
-  path,
-  text,
-}: SourceFile): readonly { readonly text: string; readonly line: number }[] {
+export function literalsOf({ path, text }: SourceFile): readonly Literal[] {
   const source = ts.createSourceFile(path, text, ts.ScriptTarget.Latest);
-  const found: { text: string; line: number }[] = [];
-  const isTest = machineTest.test(path);
+  const found: Literal[] = [];
+  const isTest = machineTest.test(path) || unitTest.test(path);
   const visit = (node: ts.Node): void => {
     if (
       ts.isStringLiteralLike(node) ||
@@ -94,6 +149,7 @@ export function literalsOf({
       ts.isRegularExpressionLiteral(node)
     )
       found.push({
+        path,
         text: node.text,
         line: source.getLineAndCharacterOfPosition(node.getStart(source)).line + 1,
       });
@@ -111,6 +167,9 @@ function ownWords(node: ts.Node, source: ts.SourceFile): ts.Node | undefined {
   if (ts.isPropertyAssignment(node))
     return node.name.getText(source) === 'what' ? node.initializer : undefined;
   if (!ts.isCallExpression(node) && !ts.isNewExpression(node)) return undefined;
-  const isOwn = /^(test|it|describe|eventually|Error)\b/.test(node.expression.getText(source));
+  const callee = node.expression.getText(source);
+  // Unit tests often list the expected sentences in the table of `test.each`.
+  if (unitTest.test(source.fileName) && /\.(each|for)$/.test(callee)) return undefined;
+  const isOwn = /^(test|it|describe|eventually|Error)\b/.test(callee);
   return isOwn ? node.arguments?.[0] : undefined;
 }

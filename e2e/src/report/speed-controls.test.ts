@@ -27,8 +27,8 @@ function silentFrom(
 ): Pick<Evidence, 'watched'> {
   const isSilent = (end = 0): boolean => silences.some(([from, ms]) => end > from && end < from + ms);
   return withOperations(
-    seen.watched.record.operations.map(
-      (one): Operation => (one.kind === 'write' && isSilent(one.end) ? { ...one, outcome: 'unknown' } : one),
+    seen.watched.record.operations.map((one): Operation =>
+      one.kind === 'write' && isSilent(one.end) ? { ...one, outcome: 'unknown' } : one,
     ),
   );
 }

@@ -22,7 +22,7 @@ function screenOn(
     },
   );
   const pass = (ms: number): void => {
-    for (const end = now + ms; now < end; ) {
+    for (const end = now + ms; now < end;) {
       now += 250;
       for (const timer of timers) if (now % timer.ms === 0) timer.run();
     }

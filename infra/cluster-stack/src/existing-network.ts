@@ -20,8 +20,10 @@ export interface ExistingNetwork {
 }
 
 /** The same as a stack tells it; subnets and service addresses are told with the nodes. */
-export interface DescribedNetwork
-  extends Pick<ExistingNetwork, 'blocks' | 'publicAddresses' | 'reservedAddresses'> {
+export interface DescribedNetwork extends Pick<
+  ExistingNetwork,
+  'blocks' | 'publicAddresses' | 'reservedAddresses'
+> {
   /** By zone, the network interface that has the service addresses of nodes without a machine. */
   readonly holders: Readonly<Record<string, string>>;
 }

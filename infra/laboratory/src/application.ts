@@ -48,7 +48,7 @@ export class Application {
   }
 
   async #writeAll(prefix: string): Promise<void> {
-    for (let at = 0; !this.#end.signal.aborted; ) {
+    for (let at = 0; !this.#end.signal.aborted;) {
       await using opened = await this.#lab.openForObservation();
       const { nodes } = opened.reach;
       const node = nodes[at % nodes.length] ?? '';

@@ -43,7 +43,7 @@ export class OwnClient {
 
   async #write(): Promise<void> {
     let last = Date.now();
-    for (let at = 0; !this.#end.signal.aborted; ) {
+    for (let at = 0; !this.#end.signal.aborted;) {
       // The next node each time: the one before may be the one that is out.
       await this.#connected(at, async (member) => {
         while (!this.#end.signal.aborted) {

@@ -30,7 +30,7 @@ export async function typedWithTerraformKilled(
 
 async function kill(lab: Laboratory, { pid, kill: send }: Child, death: TerraformDeath): Promise<void> {
   const { at, isTime = () => Promise.resolve(true), who } = death;
-  for (const until = Date.now() + 60_000; Date.now() < until; ) {
+  for (const until = Date.now() + 60_000; Date.now() < until;) {
     await sleep(50);
     if (!terraformRuns(pid, at) || !(await isTime(lab))) continue;
     if (who === 'both') send('SIGSTOP');

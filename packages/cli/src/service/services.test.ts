@@ -59,23 +59,21 @@ test('an operator of etcd needs a certificate; one of Consul reads no secret', (
 });
 
 const seen = (...versions: string[]): ServiceSeen => ({
-  members: versions.map(
-    (version, at): MemberSeen => ({
-      node: `consul-${String(at + 1)}`,
-      at: 0,
-      answer: {
-        kind: 'answered',
-        healthy: true,
-        version,
-        term: 2,
-        leader: 'consul-1',
-        voters: [],
-        appliedIndex: 9,
-        sentinel: 'unread',
-        digest: '',
-      },
-    }),
-  ),
+  members: versions.map((version, at): MemberSeen => ({
+    node: `consul-${String(at + 1)}`,
+    at: 0,
+    answer: {
+      kind: 'answered',
+      healthy: true,
+      version,
+      term: 2,
+      leader: 'consul-1',
+      voters: [],
+      appliedIndex: 9,
+      sentinel: 'unread',
+      digest: '',
+    },
+  })),
   guard: { kind: 'unread' },
   unsafe: [],
   electionTimeoutMs: 5_000,

@@ -119,7 +119,7 @@ export class LockRecord {
     const { terraform: by, startedAt, ended } = running;
     const everyMs = this.#at.everyMs ?? lookMs;
     // Its bound is the end of the terraform that it watches, which has a deadline.
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       isLast = ended.signal.aborted;
       // A look that fails is made again: what is lost by it is a proof, and a person can still judge.
       const lock = await readLock(this.#at.s3, this.#at.state).catch(() => null);

@@ -45,17 +45,15 @@ const raft = z
     last_contact: z.string(),
     protocol_version: digits,
   })
-  .transform(
-    (stats): RaftStats => ({
-      state: states[stats.state] ?? 'other',
-      term: stats.term,
-      appliedIndex: stats.applied_index,
-      commitIndex: stats.commit_index,
-      lastLogIndex: stats.last_log_index,
-      lastContactMs: goDurationMs(stats.last_contact),
-      protocolVersion: stats.protocol_version,
-    }),
-  );
+  .transform((stats): RaftStats => ({
+    state: states[stats.state] ?? 'other',
+    term: stats.term,
+    appliedIndex: stats.applied_index,
+    commitIndex: stats.commit_index,
+    lastLogIndex: stats.last_log_index,
+    lastContactMs: goDurationMs(stats.last_contact),
+    protocolVersion: stats.protocol_version,
+  }));
 
 const self: z.ZodType<AgentSelf> = z
   .object({

@@ -41,15 +41,13 @@ const entry = z
     CreateIndex: z.number().int().positive(),
     ModifyIndex: z.number().int().positive(),
   })
-  .transform(
-    (one): KeyValue => ({
-      key: one.Key,
-      value: Buffer.from(one.Value ?? '', 'base64'),
-      flags: one.Flags,
-      createIndex: one.CreateIndex,
-      modifyIndex: one.ModifyIndex,
-    }),
-  );
+  .transform((one): KeyValue => ({
+    key: one.Key,
+    value: Buffer.from(one.Value ?? '', 'base64'),
+    flags: one.Flags,
+    createIndex: one.CreateIndex,
+    modifyIndex: one.ModifyIndex,
+  }));
 
 const freshness = z
   .object({

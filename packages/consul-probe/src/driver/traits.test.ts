@@ -6,26 +6,24 @@ import { traitsOf } from './traits.js';
 const unread = { version: '1.15.0', electionTimeoutMs: 1_000 };
 
 function seen(versions: readonly (string | null)[], electionTimeoutMs?: number): ServiceSeen {
-  const members = versions.map(
-    (version, at): MemberSeen => ({
-      node: `consul-${String(at + 1)}`,
-      at: 0,
-      answer:
-        version === null
-          ? { kind: 'silent', because: 'gone' }
-          : {
-              kind: 'answered',
-              healthy: true,
-              version,
-              term: 2,
-              leader: 'consul-1',
-              voters: [],
-              appliedIndex: 9,
-              sentinel: 'unread',
-              digest: '',
-            },
-    }),
-  );
+  const members = versions.map((version, at): MemberSeen => ({
+    node: `consul-${String(at + 1)}`,
+    at: 0,
+    answer:
+      version === null
+        ? { kind: 'silent', because: 'gone' }
+        : {
+            kind: 'answered',
+            healthy: true,
+            version,
+            term: 2,
+            leader: 'consul-1',
+            voters: [],
+            appliedIndex: 9,
+            sentinel: 'unread',
+            digest: '',
+          },
+  }));
   return {
     members,
     guard: { kind: 'unread' },

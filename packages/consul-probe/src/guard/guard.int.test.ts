@@ -91,7 +91,7 @@ describe('before and after a roll of a real cluster', () => {
     for (let at = 0; at < 40; at += 1) {
       const position = 10 + Math.floor(((bytes.length - 11) * at) / 40);
       const damaged = Buffer.from(bytes);
-      damaged.writeUInt8(damaged.readUInt8(position) ^ (1 << at % 8), position);
+      damaged.writeUInt8(damaged.readUInt8(position) ^ (1 << (at % 8)), position);
       await writeFile(path, damaged);
       await using kept = await store.open('roll');
       if (kept === null) throw new Error('the snapshot was expected to be there');

@@ -71,7 +71,7 @@ describe('a snapshot', () => {
     const accepted: number[] = [];
     for (let at = 0; at < recorded.length; at += 1) {
       const flipped = Buffer.from(recorded);
-      flipped.writeUInt8(flipped.readUInt8(at) ^ (1 << at % 8), at);
+      flipped.writeUInt8(flipped.readUInt8(at) ^ (1 << (at % 8)), at);
       const verdict = await inspect(flipped);
       if (verdict.kind === 'bad') continue;
       expect(verdict, `byte ${String(at)}`).toEqual(good);

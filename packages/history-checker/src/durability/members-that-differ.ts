@@ -13,9 +13,10 @@ interface Answer extends Held {
  */
 export function membersThatDiffer(history: KeyHistory, members: FinalReads): Finding[] {
   const { key } = history;
-  const answers = [...members].map(
-    ([member, keys]): Answer => ({ member, ...(keys.get(key) ?? { value: null }) }),
-  );
+  const answers = [...members].map(([member, keys]): Answer => ({
+    member,
+    ...(keys.get(key) ?? { value: null }),
+  }));
   const certain = answers.filter(({ value }) => !mayHaveJustArrived(history, value));
   const split =
     new Set(certain.map(({ value }) => value)).size > 1 || answers.some((one) => contradicted(one, answers));

@@ -9,17 +9,15 @@ import type { FinalReads } from './final-reads.js';
 export function withFinalReads(history: History, members: FinalReads): History {
   const after = history.operations.reduce((latest, { start, end }) => Math.max(latest, end ?? start), 0) + 1;
   const reads = byKey(history).flatMap(({ key }) =>
-    [...members].map(
-      ([member, keys]): Operation => ({
-        client: `final read of ${member}`,
-        key,
-        kind: 'read',
-        start: after,
-        end: after + 1,
-        outcome: 'ok',
-        returned: keys.get(key)?.value ?? null,
-      }),
-    ),
+    [...members].map(([member, keys]): Operation => ({
+      client: `final read of ${member}`,
+      key,
+      kind: 'read',
+      start: after,
+      end: after + 1,
+      outcome: 'ok',
+      returned: keys.get(key)?.value ?? null,
+    })),
   );
   return { ...history, operations: [...history.operations, ...reads] };
 }

@@ -13,7 +13,7 @@ export function shrink(calls: readonly Call[], decide: Decide): Call[] {
   while (again) {
     again = false;
     for (let size = Math.ceil(rest.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-      for (let from = 0; from < rest.length; ) {
+      for (let from = 0; from < rest.length;) {
         const candidate = without(rest, new Set(rest.slice(from, from + size)));
         if (candidate.length < rest.length && decide(candidate) === 'none') {
           rest = candidate;

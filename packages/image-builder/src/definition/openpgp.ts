@@ -80,7 +80,7 @@ function fingerprintOf(body: Buffer): string {
 /** Section 3.2: each number has its length in bits before it. */
 function numbersAt(body: Buffer, start: number): readonly Buffer[] {
   const numbers: Buffer[] = [];
-  for (let at = start; at + 2 <= body.length; ) {
+  for (let at = start; at + 2 <= body.length;) {
     const end = at + 2 + Math.ceil(body.readUInt16BE(at) / 8);
     if (end > body.length) break;
     numbers.push(body.subarray(at + 2, end));
@@ -92,7 +92,7 @@ function numbersAt(body: Buffer, start: number): readonly Buffer[] {
 /** Section 4.2. What is cut short or has a length that only streams have ends the list. */
 function packetsOf(bytes: Buffer): readonly Packet[] {
   const packets: Packet[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const first = bytes[at] ?? 0;
     const length = first < 0x80 ? undefined : lengthAt(bytes, at);
     if (length === undefined || length.end > bytes.length) break;

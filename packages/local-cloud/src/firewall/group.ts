@@ -26,13 +26,11 @@ export interface Group {
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_IpPermission.html
  */
 export function readGroups(answer: ParsedXml): ReadonlyMap<string, Group> {
-  const groups = members(answer, 'securityGroupInfo').map(
-    (group): Group => ({
-      id: leaf(group, 'groupId'),
-      ingress: members(group, 'ipPermissions').flatMap(readPermission),
-      egress: members(group, 'ipPermissionsEgress').flatMap(readPermission),
-    }),
-  );
+  const groups = members(answer, 'securityGroupInfo').map((group): Group => ({
+    id: leaf(group, 'groupId'),
+    ingress: members(group, 'ipPermissions').flatMap(readPermission),
+    egress: members(group, 'ipPermissionsEgress').flatMap(readPermission),
+  }));
   return new Map(groups.map((group) => [group.id, group]));
 }
 
@@ -50,12 +48,10 @@ function readPermission(permission: ParsedXml): GroupRule[] {
   const peers: Peer[] = [
     ...members(permission, 'ipRanges').map((range): Peer => ({ kind: 'cidr', cidr: leaf(range, 'cidrIp') })),
     ...members(permission, 'groups').map((pair): Peer => ({ kind: 'group', groupId: leaf(pair, 'groupId') })),
-    ...members(permission, 'prefixListIds').map(
-      (list): Peer => ({
-        kind: 'prefix-list',
-        prefixListId: leaf(list, 'prefixListId'),
-      }),
-    ),
+    ...members(permission, 'prefixListIds').map((list): Peer => ({
+      kind: 'prefix-list',
+      prefixListId: leaf(list, 'prefixListId'),
+    })),
   ];
   return peers.map((peer) => ({ match, peer }));
 }

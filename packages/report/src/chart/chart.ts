@@ -55,8 +55,8 @@ function place(tracks: readonly Track[], from: number): readonly Placed[] {
 
 function drawTrack({ y, label, note, drawn }: Placed): Markup {
   return html`<g transform="translate(0 ${at(y)})"
-    ><text class="label" x="0" y="14">${label}</text>${note === ''
-      ? null
-      : html`<text class="note" x="0" y="27">${note}</text>`}${drawn}</g
+    ><text class="label" x="0" y="14">${label}</text>${
+      note === '' ? null : html`<text class="note" x="0" y="27">${note}</text>`
+    }${drawn}</g
   > `;
 }

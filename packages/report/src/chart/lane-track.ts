@@ -24,9 +24,9 @@ export function laneTrack(report: RunReport, frame: Frame, lane: Lane): Track {
     note: row?.outMs == null || row.outMs === 0 ? '' : `out ${duration(row.outMs)}`,
     height: lane.node === null ? barTop + barHeight + 4 : outTop + outHeight + 5,
     drawn: html`<g data-lane="${lane.node ?? 'cluster'}"
-      >${inRows(lane.spans).map((placed) => segment(report, frame, placed))}${sampled === undefined
-        ? null
-        : outBars(report, frame, sampled)}</g
+      >${inRows(lane.spans).map((placed) => segment(report, frame, placed))}${
+        sampled === undefined ? null : outBars(report, frame, sampled)
+      }</g
     >`,
   };
 }

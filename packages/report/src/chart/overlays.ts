@@ -50,8 +50,8 @@ export function markLines(
 ): readonly Markup[] {
   return report.timeline.marks.map((mark, index) => {
     const x = at(frame.x(mark.at));
-    return html`<g class="mark ${mark.kind}" data-mark="${mark.kind}"
-      ><title>${markSays(report, mark)}</title>
+    return html`<g class="mark ${mark.kind}" data-mark="${mark.kind}">
+      <title>${markSays(report, mark)}</title>
       <line x1="${x}" x2="${x}" y1="${at(top + 18)}" y2="${at(bottom)}" /><circle
         cx="${x}"
         cy="${at(top + 9)}"

@@ -37,10 +37,9 @@ function drawLeaderTerm(report: RunReport, frame: Frame, reign: LeaderTerm, inde
   const kind = reign.leader === null ? 'none' : index % 2 === 0 ? 'even' : 'odd';
   const says = `${who}, term ${reign.term}: ${sinceStart(report, reign.from)} to ${sinceStart(report, reign.to)} (${duration(reign.to - reign.from)})`;
   return html`<g class="reign ${kind}"
-    ><title>${says}</title><rect x="${at(x)}" y="2" width="${at(width)}" height="${termHeight}" />${text ===
-    null
-      ? null
-      : html`<text x="${at(x + width / 2)}" y="17" text-anchor="middle">${text}</text>`}</g
+    ><title>${says}</title><rect x="${at(x)}" y="2" width="${at(width)}" height="${termHeight}" />${
+      text === null ? null : html`<text x="${at(x + width / 2)}" y="17" text-anchor="middle">${text}</text>`
+    }</g
   > `;
 }
 

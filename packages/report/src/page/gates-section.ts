@@ -39,9 +39,11 @@ function ofNode(report: RunReport, node: string | null): Markup {
         figures: [1, 2, 3],
       })}
     </details>
-    ${proof === undefined
-      ? null
-      : html`<p class="proof">${name} was accepted as healthy because: ${proof.says.join('; ')}.</p>`}`;
+    ${
+      proof === undefined
+        ? null
+        : html`<p class="proof">${name} was accepted as healthy because: ${proof.says.join('; ')}.</p>`
+    }`;
 }
 
 function row(report: RunReport, gate: Gate): readonly (string | Markup)[] {

@@ -52,9 +52,10 @@ export async function act(ports: Ports, held: Held, what: What): Promise<Acted> 
     decision.attempt,
   );
   const call = { token, notAfter: answer.held.until };
-  const outcome = await perform(ports, decision.effect, call).catch(
-    (cause: unknown): Outcome => ({ kind: 'unknown', because: String(cause) }),
-  );
+  const outcome = await perform(ports, decision.effect, call).catch((cause: unknown): Outcome => ({
+    kind: 'unknown',
+    because: String(cause),
+  }));
   const { subject, step } = decision;
   const because = outcome.kind === 'refused' ? outcome.because : '';
   const refused = (progress: Progress, observation: Observation): AfterRefusal => {

@@ -73,7 +73,17 @@ const purity = {
 
 const workspace = [
   ...nx.configs['flat/base'],
-  { ignores: ['**/dist', '**/out-tsc', '**/cdktf.out', '**/test-output', '**/vitest.*.timestamp*'] },
+  {
+    ignores: [
+      '.moult',
+      '.nx',
+      '**/dist',
+      '**/out-tsc',
+      '**/cdktf.out',
+      '**/test-output',
+      '**/vitest.*.timestamp*',
+    ],
+  },
   {
     files: ['**/*.ts', '**/*.mts'],
     languageOptions: { parser: tseslint.parser, parserOptions: { tsconfigRootDir: import.meta.dirname } },

@@ -10,7 +10,7 @@ export type TestRun =
     };
 
 /** The first error of a failed test. */
-export interface TestFailure {
+interface TestFailure {
   /** The error's class, such as `AssertionError`. */
   readonly name: string;
   readonly message: string;

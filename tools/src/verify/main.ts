@@ -49,7 +49,10 @@ async function main(): Promise<void> {
       help: { type: 'boolean', default: false },
     },
   });
-  if (values.help) return print(usage);
+  if (values.help) {
+    print(usage);
+    return;
+  }
   const [first, ...paths] = positionals;
   const command = z.enum(['unit', 'check', 'machines', 'soak']).parse(first);
   const known = Object.keys(partsOf(command));
@@ -62,8 +65,8 @@ async function main(): Promise<void> {
   const files = await listTestFiles(root);
   const queues = planQueues(request, files);
   refuseUnmatchedPaths(request, files);
-  if (values.list) return print(queues.flatMap((jobs) => jobs.map(({ name }) => name)).join('\n'));
-  await run(queues);
+  if (values.list) print(queues.flatMap((jobs) => jobs.map(({ name }) => name)).join('\n'));
+  else await run(queues);
 }
 
 async function limitTo(base: string | undefined): Promise<Pick<Request, 'affected'>> {

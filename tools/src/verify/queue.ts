@@ -10,7 +10,7 @@ export interface Queued {
 }
 
 /** The first waiting job that may start now. */
-export function nextJob<T extends Queued>(waiting: readonly T[], running: readonly T[]): T | undefined {
+function nextJob<T extends Queued>(waiting: readonly T[], running: readonly T[]): T | undefined {
   const unfinished = new Set([...waiting, ...running].map(({ name }) => name));
   const held = new Set(running.flatMap(({ locks = [] }) => locks));
   if (held.has(exclusive)) return undefined;

@@ -4,7 +4,7 @@ import { MemoryObjects } from './memory-objects.js';
 import { account, description, testSession } from './test-session.js';
 
 /** An AWS request that is not a read. */
-export interface RecordedWrite {
+interface RecordedWrite {
   /** Without the suffix `Command`, such as `DeleteVolume`. */
   readonly name: string;
   readonly input: unknown;

@@ -6,7 +6,7 @@ import {
   BasicConstraintsExtension,
   ExtendedKeyUsage,
   ExtendedKeyUsageExtension,
-  type Extension,
+  Extension,
   KeyUsageFlags,
   KeyUsagesExtension,
   PemConverter,
@@ -67,10 +67,14 @@ export async function newKeptAuthority(
   { excludes, uri }: { readonly excludes?: string; readonly uri?: string } = {},
 ): Promise<string> {
   const { certificate, keys } = await makeAuthority(name, validity, 'kept', [
-    ...(excludes === undefined ? [] : [excludedDomain(excludes)]),
+    ...(excludes === undefined ? [] : [criticalExtension(excludedDomain(excludes))]),
     ...(uri === undefined ? [] : [new SubjectAlternativeNameExtension([{ type: 'url', value: uri }])]),
   ]);
   return (await keyText(keys.privateKey)) + pemText(certificate.toString('pem'));
+}
+
+function criticalExtension({ type, value }: ReturnType<typeof excludedDomain>): Extension {
+  return new Extension(type, true, value);
 }
 
 /** The same authority with the same key, and another validity: certificates of either are good for whoever trusts the other. */

@@ -1,6 +1,6 @@
 // The certificate library finds its own parts by metadata that this defines; it must come first.
 import 'reflect-metadata';
-import { Extension, X509Certificate } from '@peculiar/x509';
+import { X509Certificate } from '@peculiar/x509';
 
 /** Name constraints: https://www.rfc-editor.org/rfc/rfc5280#section-4.2.1.10 */
 const nameConstraints = '2.5.29.30';
@@ -8,9 +8,12 @@ const nameConstraints = '2.5.29.30';
 /** Tags of ASN.1 in there. */
 const tags = { sequence: 0x30, excluded: 0xa1, dnsName: 0x82 } as const;
 
-/** What an authority's certificate has, so that no certificate below it is good that names a host of this domain, or all hosts of it. */
-export function excludedDomain(domain: string): Extension {
-  return new Extension(nameConstraints, true, exclusionOf(domain));
+/**
+ * The extension of a CA certificate that invalidates every certificate for this domain or a host in it. It is plain data,
+ * because the certificate library's types need the DOM's and must stay out of the published declarations.
+ */
+export function excludedDomain(domain: string): { readonly type: string; readonly value: Buffer } {
+  return { type: nameConstraints, value: exclusionOf(domain) };
 }
 
 /** Whether the certificate of an authority (PEM) excludes exactly this domain. */

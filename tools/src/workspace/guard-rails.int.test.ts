@@ -155,6 +155,21 @@ const otherSins: readonly {
     says: /e2e\/src\/sin\.test\.ts:1 {2}test\.only proves nothing/,
   },
   {
+    sin: 'a campaign that quotes a message',
+    plant: async (workspace) => {
+      await workspace.write(
+        'packages/cli/src/sin-said.ts',
+        "export const said = 'The planted volume is gone.';\n",
+      );
+      await workspace.write(
+        'infra/v2/src/sin.campaign.ts',
+        "export const heard = 'planted volume is gone';\n",
+      );
+    },
+    command: tidy,
+    says: /infra\/v2\/src\/sin\.campaign\.ts:1 .* is a message of packages\/cli\/src\/sin-said\.ts/,
+  },
+  {
     sin: 'an absolute path of this machine',
     plant: (workspace) => workspace.write('docs/sin-place.md', `cd ${workspace.root}/docs\n`),
     command: tidy,
@@ -221,10 +236,29 @@ describe('the build refuses', () => {
     for (const { path } of lintSins) await scratch.remove(path);
   });
 
-  test.each(otherSins)('$sin', async ({ plant, command: [program, ...args], says }) => {
-    await plant(scratch);
-    const answer = await scratch.run(program, args);
-    expect(answer.all).toMatch(says);
-    expect(answer.exitCode).not.toBe(0);
+  const expectRefused = ({ all, exitCode }: { all: string; exitCode: number }, says: RegExp): void => {
+    expect(all).toMatch(says);
+    expect(exitCode).not.toBe(0);
+  };
+
+  // Tidy reports every violation, so one run serves for all of them.
+  describe('through tidy', () => {
+    const sins = otherSins.filter(({ command }) => command === tidy);
+    let answer: { all: string; exitCode: number };
+
+    beforeAll(async () => {
+      for (const { plant } of sins) await plant(scratch);
+      answer = await scratch.run(tidy[0], tidy.slice(1));
+    });
+
+    test.each(sins)('$sin', ({ says }) => expectRefused(answer, says));
   });
+
+  test.each(otherSins.filter(({ command }) => command !== tidy))(
+    '$sin',
+    async ({ plant, command: [program, ...args], says }) => {
+      await plant(scratch);
+      expectRefused(await scratch.run(program, args), says);
+    },
+  );
 });

@@ -11,7 +11,7 @@ import { openCloud, type RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { provideImage } from '../cloud/images.js';
 import { runTerraform } from '../cloud/run-terraform.js';
 import { unusedBlock } from '../cloud/unused-block.js';
-import { startedBy, workspace } from '../cloud/workspace.js';
+import { workspace } from '../cloud/workspace.js';
 
 const nodesSchema = z.record(
   z.string(),
@@ -135,8 +135,7 @@ export class OwnersCluster implements AsyncDisposable {
     onLine: (line: string, stop: () => void) => void = () => undefined,
     env: Readonly<Record<string, string>> = {},
   ): Promise<Ended> {
-    const { execArgv, file } = startedBy('packages/cli/src/main');
-    const child = execa(process.execPath, [...execArgv, file, ...args], {
+    const child = execa(process.execPath, ['packages/cli/dist/main.js', ...args], {
       cwd: workspace,
       env: {
         ...this.#env,

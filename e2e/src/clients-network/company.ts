@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { openCloud, type RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { type OwnersConfiguration, runTerraform } from '../cloud/run-terraform.js';
 import { unusedBlock } from '../cloud/unused-block.js';
-import { startedBy, workspace } from '../cloud/workspace.js';
+import { workspace } from '../cloud/workspace.js';
 import { acceptBastion, consoleMs, noteShownPages, shownPages } from './operators-path.js';
 
 const networkSchema = z.object({
@@ -100,8 +100,7 @@ export class Company implements AsyncDisposable {
 
   /** Types a command of a release (`infra/etcd-v2`) as an operator would. */
   async type(release: string, args: readonly string[]): Promise<Ended> {
-    const { execArgv, file } = startedBy(`${release}/src/main`);
-    const { exitCode, stdout, stderr } = await execa(process.execPath, [...execArgv, file, ...args], {
+    const { exitCode, stdout, stderr } = await execa(process.execPath, [`${release}/dist/main.js`, ...args], {
       cwd: workspace,
       env: {
         ...this.place.access.env,

@@ -34,6 +34,7 @@ export interface Request {
 
 /** The longest files and the longest chains of locked files start first, so that no lane is idle at the end. */
 export const startFirst: readonly string[] = [
+  'infra/setup/',
   'tools/src/workspace/',
   'e2e/src/account/',
   'e2e/src/interrupted.',

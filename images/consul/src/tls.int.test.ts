@@ -69,6 +69,14 @@ const reading = (): Promise<string> => agent.root('consul kv get moult/test 2>&1
 const journal = (node: TestNode): Promise<string> =>
   node.root('journalctl -u consul.service -o cat --no-pager -n 400');
 
+/** journald reads a unit's output asynchronously, so a line can arrive after `systemctl start` has failed. */
+const untilLogged = (line: string): Promise<string> =>
+  eventually(
+    line,
+    () => journal(agent),
+    (text) => text.includes(line),
+  );
+
 test('three servers with certificates form a cluster that speaks TLS only', async () => {
   await eventually(
     'three voters',
@@ -173,7 +181,7 @@ test('a secret that is configured and absent fails the boot test by name, and Co
 test('half of TLS is not taken for all of it, and a client is not given the servers’ key', async () => {
   await expect(restartAgent('gossip-key,tls-ca')).rejects.toThrow();
   // not-a-message: the image's script logs this.
-  expect(await journal(agent)).toContain('tls-client-cert is not there');
+  await untilLogged('tls-client-cert is not there');
   await expect(restartAgent('gossip-key,tls-ca,tls-cert,tls-key')).rejects.toThrow();
-  expect(await journal(agent)).toContain('a client agent must not hold the servers');
+  await untilLogged('a client agent must not hold the servers');
 });

@@ -54,6 +54,9 @@ test('servers are brought together before there is a leader who knows a token', 
 });
 
 test('their agents register themselves with a token of their own, and complain of nothing', async () => {
+  // Consul before 1.11 starts with legacy ACLs, and switches a moment after the election.
+  const policies = () => withToken('consul acl policy list 2>&1 || :');
+  await eventually('the built-in policy', policies, (said) => said.includes('global-management'));
   await withToken(`consul acl policy create -name agents -rules - >/dev/null <<'END'
 node_prefix "" { policy = "write" }
 service_prefix "" { policy = "read" }

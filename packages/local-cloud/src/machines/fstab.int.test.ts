@@ -6,6 +6,8 @@ let cloud: TestCloud;
 beforeAll(async () => {
   cloud = await startTestCloud(53);
   await cloud.launch('i-a', 10);
+  // `systemctl enable` fails until systemd has started.
+  await cloud.settled('i-a');
 });
 afterAll(() => cloud[Symbol.asyncDispose]());
 

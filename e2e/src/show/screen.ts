@@ -17,9 +17,16 @@ const tellMs = 10_000;
 /** Between two looks at whether somebody waits without knowing for what (ms). */
 const dueMs = 1_000;
 
+/** Longest silence of the short output without a terminal (ms). CI systems stop jobs that print nothing. */
+const heartbeatMs = 30_000;
+
 /** What a screen is made with; time is an argument. */
 export interface ScreenOptions {
   readonly quiet: boolean;
+  /** Print details instead of their summaries. */
+  readonly verbose?: boolean;
+  /** Receives the verbose lines, whatever is printed. */
+  readonly log?: (line: string) => void;
   readonly now: () => number;
   /** Does something again and again; what it gives takes that back. */
   readonly every?: (ms: number, run: () => void) => () => void;
@@ -37,6 +44,8 @@ function everyInterval(ms: number, run: () => void): () => void {
 export class Screen implements Show {
   readonly #out: Terminal;
   readonly #quiet: boolean;
+  readonly #verbose: boolean;
+  readonly #log: (line: string) => void;
   readonly #now: () => number;
   readonly #began: number;
   readonly #phases: { name: string; part: PhasePart | undefined; from: number; to: number | null }[] = [];
@@ -45,6 +54,8 @@ export class Screen implements Show {
   readonly #silences: Waits;
   #silence: Wait | null = null;
   #watched: Now | null = null;
+  #lastDetail = '';
+  #printedAt: number;
   #drawn = 0;
   #isOver = false;
   readonly #stops: readonly (() => void)[];
@@ -52,30 +63,48 @@ export class Screen implements Show {
   constructor(out: Terminal, options: ScreenOptions) {
     this.#out = out;
     this.#quiet = options.quiet;
+    this.#verbose = options.verbose ?? false;
+    this.#log = options.log ?? (() => undefined);
     this.#now = options.now;
     this.#began = options.now();
+    this.#printedAt = this.#began;
     this.waits = new Waits(options.now);
     this.#silences = new Waits(options.now);
     const { every = everyInterval } = options;
-    this.#stops = this.#live
-      ? [every(drawMs, () => this.#draw())]
-      : [every(tellMs, () => this.#tell()), every(dueMs, () => this.#tellWaits())];
+    this.#stops = [
+      every(tellMs, () => this.#reportStatus()),
+      every(dueMs, () => this.#reportWaits()),
+      this.#live ? every(drawMs, () => this.#draw()) : every(dueMs, () => this.#heartbeat()),
+    ];
   }
 
   phase(name: string, part?: PhasePart): void {
     this.#endPhase();
     this.#phases.push({ name, part, from: this.#now(), to: null });
     this.#silence = this.#silences.begin(name);
-    if (!this.#quiet) this.#print(`${this.#stamp()} ── ${name}`);
+    this.#lastDetail = '';
+    const line = `${this.#stamp()} ── ${name}`;
+    this.#log(line);
+    if (!this.#quiet) this.#print(line);
   }
 
   say(line: string): void {
-    this.#silence?.know(line.trim());
-    this.#silence?.mentioned();
-    this.#add(line);
+    this.#note(line);
+    this.#record(line, true);
+  }
+
+  detail(line: string): void {
+    this.#note(line);
+    this.#lastDetail = line.trim();
+    this.#record(line, this.#verbose);
+  }
+
+  summarize(line: string): void {
+    if (!this.#verbose && !this.#quiet) this.#print(this.#stamped(line));
   }
 
   announce(line: string): void {
+    this.#log(line);
     this.#print(line);
   }
 
@@ -102,8 +131,19 @@ export class Screen implements Show {
     return this.#out.isTTY === true && (this.#out.columns ?? 80) > 0 && !this.#quiet && !this.#isOver;
   }
 
-  #add(line: string): void {
-    if (!this.#quiet) this.#print(`${this.#stamp()}    ${terminalLine(line)}`);
+  #note(line: string): void {
+    this.#silence?.know(line.trim());
+    this.#silence?.mentioned();
+  }
+
+  #record(line: string, isShown: boolean): void {
+    const stamped = this.#stamped(line);
+    this.#log(stamped);
+    if (isShown && !this.#quiet) this.#print(stamped);
+  }
+
+  #stamped(line: string): string {
+    return `${this.#stamp()}    ${terminalLine(line)}`;
   }
 
   #endPhase(): void {
@@ -119,6 +159,7 @@ export class Screen implements Show {
   #print(line: string): void {
     this.#erase();
     this.#out.write(`${line}\n`);
+    this.#printedAt = this.#now();
     this.#draw();
   }
 
@@ -129,7 +170,7 @@ export class Screen implements Show {
     const under =
       phase === undefined ? [] : [`${this.#stamp()} ▶ ${phase.name} (${seconds(this.#now() - phase.from)})`];
     const width = Math.max(20, this.#out.columns ?? 80) - 1;
-    const lines = [...under, ...this.#waiting(), ...(this.#watched?.lines() ?? [])].map((line) =>
+    const lines = [...under, ...this.#activity().map(indented), ...(this.#watched?.lines() ?? [])].map((line) =>
       // A line break in what a machine said would have more lines erased, or fewer, than were drawn.
       terminalLine(line).slice(0, width),
     );
@@ -137,21 +178,31 @@ export class Screen implements Show {
     this.#drawn = lines.length;
   }
 
-  #tell(): void {
-    for (const line of this.#watched?.lines() ?? []) this.say(line.trim());
-  }
-
-  #tellWaits(): void {
-    for (const line of this.waits.due()) {
-      this.#silence?.mentioned();
-      this.#add(`... ${line}`);
+  #reportStatus(): void {
+    for (const line of this.#watched?.lines() ?? []) {
+      this.#note(line);
+      this.#record(line.trim(), this.#verbose && !this.#live);
     }
-    // What is watched is told of now and then anyhow.
-    if (this.#watched === null) for (const line of this.#silences.due()) this.#add(`... ${line}`);
   }
 
-  #waiting(): readonly string[] {
-    return this.waits.lines().map((line) => `${' '.repeat(11)}${line}`);
+  #reportWaits(): void {
+    // A named wait or a watched cluster is reported already; the phase's last line would only repeat a finished step.
+    const isCovered = this.#watched !== null || this.waits.lines().length > 0;
+    if (isCovered) this.#silence?.mentioned();
+    for (const line of [...this.waits.due(), ...this.#silences.due()])
+      this.#record(`... ${line}`, this.#verbose && !this.#live);
+  }
+
+  #heartbeat(): void {
+    if (this.#now() - this.#printedAt < heartbeatMs) return;
+    const [activity = this.#phases.at(-1)?.name] = this.#activity();
+    if (activity !== undefined) this.summarize(`... ${activity}`);
+  }
+
+  /** The named waits or, without any, the latest detail that was not printed. */
+  #activity(): readonly string[] {
+    const waits = this.waits.lines();
+    return waits.length > 0 || this.#verbose || this.#lastDetail === '' ? waits : [this.#lastDetail];
   }
 
   #erase(): void {
@@ -163,4 +214,8 @@ export class Screen implements Show {
 
 function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(0)} s`;
+}
+
+function indented(line: string): string {
+  return `${' '.repeat(11)}${line}`;
 }

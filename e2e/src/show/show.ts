@@ -10,8 +10,12 @@ export interface Now {
 export interface Show extends Disposable {
   /** A new phase begins; the one before has ended. `part`: what figures are told of. */
   phase(name: string, part?: PhasePart): void;
-  /** Something happened. */
+  /** A line that is always shown, and logged. */
   say(line: string): void;
+  /** A line for `--verbose` and the log file. */
+  detail(line: string): void;
+  /** A line that stands in for details, so it is omitted where the details are shown. */
+  summarize(line: string): void;
   /** A line that whoever waits must read, also of a quiet one; it comes as it is, to be copied. */
   announce(line: string): void;
   /** What is waited for meanwhile: nobody is to wait without knowing for what. */

@@ -8,7 +8,10 @@ import { describeInstance, type InstanceFacts } from './instance.js';
 import type { Ec2Parts } from './machines.js';
 import { describeVolume, type VolumeFacts } from './volume.js';
 
-/** Attaches a volume to an instance of its zone. Done when EC2 has begun, or had before. */
+/**
+ * Attaches a volume to an instance of its zone. Done when EC2 has begun, or had before. The call is made even if the volume is
+ * still described as attached elsewhere: descriptions lag by seconds, and EC2 returns `VolumeInUse` until the detach is complete.
+ */
 export async function attach(
   parts: Ec2Parts,
   effect: EffectOf<'attach-volume'>,
@@ -51,7 +54,8 @@ function refuseMismatch(volume: VolumeFacts, instance: InstanceFacts): Outcome |
     const because = `${volume.id} is in ${volume.zone} and ${instance.id} in ${instance.zone}: a volume never leaves its zone.`;
     return { kind: 'refused', because };
   }
-  if (volume.attachment.kind === 'free') return null;
+  // EC2 would accept a second attachment of a Multi-Attach volume, so that one must be described as free first.
+  if (volume.attachment.kind === 'free' || volume.multiAttach !== true) return null;
   const { kind, instance: holder } = volume.attachment;
   return { kind: 'again', because: `${volume.id} is still ${kind} (${holder}).` };
 }

@@ -72,9 +72,22 @@ test('a volume of another zone is refused, without asking EC2', async () => {
   expect(changes()).toEqual([]);
 });
 
-test('a volume that another instance still has is attached later', async () => {
+test('a volume that is still described as detaching is attached as soon as EC2 accepts the call', async () => {
   const { attachments, changes } = over({
-    DescribeVolumes: [volumeAnswer({ state: 'busy', instance: 'i-2' })],
+    DescribeVolumes: [volumeAnswer({ state: 'detaching', instance: 'i-2' })],
+    DescribeInstances: [instanceAnswer()],
+    AttachVolume: [{ code: 'VolumeInUse' }, '<status>attaching</status>'],
+  });
+  const attach = (): Promise<unknown> => attachments.attach({ kind: 'attach-volume', ...volume }, testCall);
+  expect(await attach()).toMatchObject({ kind: 'again' });
+  expect(await attach()).toMatchObject({ kind: 'done' });
+  expect(changes()).toEqual(['AttachVolume', 'AttachVolume']);
+});
+
+// Safety rule: EC2 does not reject a second attachment of such a volume.
+test('a Multi-Attach volume is not attached while another instance has it', async () => {
+  const { attachments, changes } = over({
+    DescribeVolumes: [volumeAnswer({ state: 'busy', instance: 'i-2', multiAttach: true })],
     DescribeInstances: [instanceAnswer()],
   });
   expect(await attachments.attach({ kind: 'attach-volume', ...volume }, testCall)).toEqual({

@@ -9,6 +9,7 @@ import { z } from 'zod';
 const volumeSchema = z.object({
   VolumeId: z.string(),
   AvailabilityZone: z.string(),
+  MultiAttachEnabled: z.boolean().default(false),
   Attachments: z
     .array(
       z.object({
@@ -27,6 +28,8 @@ export interface VolumeFacts {
   readonly attachment:
     | { readonly kind: 'free' }
     | { readonly kind: 'attached' | 'attaching' | 'detaching'; readonly instance: string };
+  /** Whether EC2 would attach it to a second instance (Multi-Attach). Omitted: no. */
+  readonly multiAttach?: boolean;
   readonly tags: readonly Tag[];
 }
 
@@ -36,11 +39,12 @@ function parseVolume(raw: unknown): VolumeFacts {
   if (!parsed.success)
     throw new Error(`EC2 returned an unexpected description of a volume: ${z.prettifyError(parsed.error)}`);
   const { VolumeId: id, AvailabilityZone: zone, Attachments, Tags: tags } = parsed.data;
+  const facts = { id, zone, multiAttach: parsed.data.MultiAttachEnabled, tags };
   const held = Attachments.find((one) => one.State !== 'detached');
-  if (held === undefined) return { id, zone, attachment: { kind: 'free' }, tags };
+  if (held === undefined) return { ...facts, attachment: { kind: 'free' } };
   // "busy": the guest still has it mounted, so the detaching that was asked for has not ended.
   const kind = held.State === 'attached' || held.State === 'attaching' ? held.State : 'detaching';
-  return { id, zone, attachment: { kind, instance: held.InstanceId }, tags };
+  return { ...facts, attachment: { kind, instance: held.InstanceId } };
 }
 
 /** Every volume a description filters, all pages. */

@@ -36,7 +36,7 @@ const start = { kind: 'start-service', instance: 'i-1', node: 'consul-1', mode: 
 
 test('a service is stopped by a script that root reads from its standard input', async () => {
   const { guests, doors } = over({ kind: 'done' });
-  expect(await guests.stopService(stop, testCall)).toEqual({ kind: 'done', result: {} });
+  expect(await guests.stopService(stop, testCall)).toEqual({ kind: 'done', result: { unmounted: 'yes' } });
   expect(doors.commands).toEqual(["sudo -n sh -s -- 'consul'"]);
 });
 

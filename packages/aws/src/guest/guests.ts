@@ -34,8 +34,14 @@ export class SshGuests implements Guests {
     this.#service = serviceName.parse(service);
   }
 
-  stopService({ instance }: EffectOf<'stop-service'>, call: Call): Promise<Outcome> {
-    return this.#ask(instance, { script: stopServiceScript, arguments: [this.#service] }, call);
+  async stopService({ instance }: EffectOf<'stop-service'>, call: Call): Promise<Outcome> {
+    const outcome = await this.#ask(
+      instance,
+      { script: stopServiceScript, arguments: [this.#service] },
+      call,
+    );
+    // The script succeeds only when the volume is unmounted, and never unmounts lazily or by force.
+    return outcome.kind === 'done' ? done({ unmounted: 'yes' }) : outcome;
   }
 
   async mount(effect: EffectOf<'mount-volume'>, call: Call): Promise<Outcome> {

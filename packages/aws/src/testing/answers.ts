@@ -60,13 +60,15 @@ export function volumeAnswer(
     readonly state?: string;
     readonly instance?: string;
     readonly zone?: string;
+    readonly multiAttach?: boolean;
     readonly tags?: Readonly<Record<string, string>>;
   } = {},
 ): string {
-  const { state, instance = 'i-1', zone = 'us-east-1a', tags = ours } = one;
+  const { state, instance = 'i-1', zone = 'us-east-1a', multiAttach = false, tags = ours } = one;
   const attachment = state
     ? `<item><volumeId>vol-1</volumeId><instanceId>${instance}</instanceId><status>${state}</status></item>`
     : '';
   return `<volumeSet><item><volumeId>vol-1</volumeId><availabilityZone>${zone}</availabilityZone>
+    <multiAttachEnabled>${String(multiAttach)}</multiAttachEnabled>
     <attachmentSet>${attachment}</attachmentSet>${tagSet(tags)}</item></volumeSet>`;
 }

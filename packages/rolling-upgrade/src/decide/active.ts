@@ -172,7 +172,7 @@ function inTurn(
   turn: Active['turn'],
 ): readonly Active[] {
   const here = nodeSite(situation, move);
-  const open = openSteps(situation, move.node, steps);
+  const open = openSteps(here, steps);
   if (open.length === 0) return [{ subject: move.node, turn, step: null }];
   return open.map((step) => ({ subject: move.node, turn, step: bind(step, here, move) }));
 }
@@ -182,25 +182,24 @@ function clusterEnd(
   subject: typeof opening,
   steps: readonly Step<Site>[] = (subject === opening ? openingSteps : closingSteps)(situation.plan),
 ): Active {
-  const [next] = openSteps(situation, subject, steps);
+  const here: Site = { ...situation, subject };
+  const [next] = openSteps(here, steps);
   return {
     subject,
     turn: 'now',
-    step: next === undefined ? null : bind(next, { ...situation, subject }, null),
+    step: next === undefined ? null : bind(next, here, null),
   };
 }
 
 /** The first step that has not passed, and those further on that need not wait for it. */
-function openSteps<Here>(
-  situation: Situation,
-  subject: Subject,
-  steps: readonly Step<Here>[],
-): readonly Step<Here>[] {
-  const states = subjectOf(situation.progress, subject).steps;
+function openSteps<Here extends Site>(here: Here, steps: readonly Step<Here>[]): readonly Step<Here>[] {
+  const states = subjectOf(here.progress, here.subject).steps;
   const passed = (name: StepName): boolean => states[name]?.kind === 'passed';
   const [first, ...later] = steps.filter((step) => !passed(step.name));
   if (first === undefined) return [];
-  return [first, ...later.filter(({ begins }) => begins !== undefined && passed(begins))];
+  const parallel = later.filter(({ begins }) => begins !== undefined && passed(begins));
+  // Early steps come last: a rejected call ends the turn, so an attach that is being retried would hold up the address.
+  return [first, ...parallel, ...later.filter(({ beginsEarly }) => beginsEarly?.(here) === true)];
 }
 
 function bind<Here>(step: Step<Here>, here: Here, move: Move | null): BoundStep {

@@ -21,8 +21,9 @@ export function pauseMs(situation: Situation, pauses: number): number {
   if (out.length === 0) return pollMs;
   const growing = Math.min(pollMs, firstMs * 2 ** pauses);
   const isDetaching = out.some((node) => {
-    const step = subjectOf(situation.progress, node).steps['detach-volume'];
-    return step !== undefined && step.kind !== 'passed';
+    const { 'detach-volume': detach, 'attach-volume': attach } = subjectOf(situation.progress, node).steps;
+    // An accepted attach proves that the detach is complete.
+    return detach !== undefined && detach.kind !== 'passed' && attach?.kind !== 'acted';
   });
   return isDetaching && pauses < detaching.pauses ? Math.min(growing, detaching.mostMs) : growing;
 }

@@ -66,6 +66,8 @@ export interface Step<Here> {
    * list have passed.
    */
   readonly begins?: StepName;
+  /** Whether the step may run now although earlier steps have not passed. Its `before` gates still apply. */
+  readonly beginsEarly?: (here: Here) => boolean;
   /** What is journaled when the step passes, beside its sentence. */
   readonly finds?: (here: Here) => Result;
   /** What follows when the deadline is over: a step to go back to. Without it, or with any other verdict, the run halts. */

@@ -1,5 +1,6 @@
 import { asSet, byNode } from './index-of.js';
 import type { MemberAnswer, Observation } from './observation.js';
+import { quorumOf } from './quorum.js';
 
 /** What a member said of itself recently, or null: silence and old news are the same, and neither is health. */
 export function answerOf(observation: Observation, node: string, freshMs: number): MemberAnswer | null {
@@ -24,4 +25,16 @@ export function leaderOf(observation: Observation, freshMs: number): string | nu
     leader = answer.leader;
   }
   return leader;
+}
+
+/** What a gate reports instead of a count of healthy members while {@link isElecting} holds. */
+export const electing = 'the cluster is electing a leader';
+
+/** Whether enough members respond to elect a leader, and none of them has one. With fewer, the quorum is lost: that is no election. */
+export function isElecting(observation: Observation, freshMs: number): boolean {
+  const { members } = observation.service;
+  const answers = members
+    .map(({ node }) => answerOf(observation, node, freshMs))
+    .filter((one) => one !== null);
+  return answers.length >= quorumOf(members.length) && answers.every(({ leader }) => leader === null);
 }

@@ -24,6 +24,7 @@ export interface Machines {
 export interface Attachments {
   /** Detaches from the named instance only, and never by force. */
   detach(effect: EffectOf<'detach-volume'>, call: Call): Promise<Outcome>;
+  /** Returns `again` while another instance has the volume, also during its detach: a volume never has two attachments. */
   attach(effect: EffectOf<'attach-volume'>, call: Call): Promise<Outcome>;
   /** Takes a snapshot tagged with plan and token, or finds the one of this plan; `per: 'attempt'`: the one of this token. */
   snapshot(effect: EffectOf<'snapshot-volume'>, call: Call): Promise<Outcome>;
@@ -36,7 +37,10 @@ export interface Attachments {
  * have come up by itself, and on an empty folder where its data was not mounted.
  */
 export interface Guests {
-  /** Stops the service with SIGTERM (never `leave`), and unmounts the volume. */
+  /**
+   * Stops the service with SIGTERM (never `leave`), and unmounts the volume. The result `unmounted: 'yes'` confirms that all data
+   * is flushed; the snapshot and the attach then start while the volume is still being detached.
+   */
   stopService(effect: EffectOf<'stop-service'>, call: Call): Promise<Outcome>;
   /** Mounts the volume found by its id. Formats only when allowed, blank, and its tag says it never was initialised; then writes the identity file.
    * With `root`: stops a service that runs beside its data first, mounts so that a reboot does it too, and writes nothing. */

@@ -14,6 +14,7 @@ import { act } from './act.js';
 import type { RunEnd, RunEvent, StopSignal } from './events.js';
 import { gather } from './gather.js';
 import { leaseForLook } from './hold-lease.js';
+import type { Outcome } from './outcome.js';
 import type { Ports } from './ports.js';
 import { Recorder } from './recorder.js';
 
@@ -194,7 +195,8 @@ class Run {
     if (acted.kind === 'stopped') return { kind: 'interrupted', at: 'now' };
     if (acted.kind === 'not-holder') return { kind: 'overtaken', by: acted.by };
     const { outcome } = acted;
-    yield { kind: 'answered', at: this.#ports.clock.now(), subject, effect, outcome };
+    if (!repeatsRejectedAttach(decision, outcome, this.#lastAnswer))
+      yield { kind: 'answered', at: this.#ports.clock.now(), subject, effect, outcome };
     if (outcome.kind === 'done') {
       called.add(keyOf(subject, step));
       const end = yield* this.#record({
@@ -254,6 +256,16 @@ class Run {
     if (plan === null) throw new Error('A run has a plan before it begins.');
     return plan;
   }
+}
+
+/** An attach is retried several times a second during the detach, so the same rejection is reported only once. */
+function repeatsRejectedAttach(
+  call: Decision & { kind: 'act' },
+  outcome: Outcome,
+  last: LastAnswer | null,
+): boolean {
+  if (call.step !== 'attach-volume' || outcome.kind !== 'again') return false;
+  return last?.subject === call.subject && last.step === call.step && last.verdict.says === outcome.because;
 }
 
 function withAnswer<Kind extends Decision>(decision: Kind, last: LastAnswer | null): Kind {

@@ -28,6 +28,8 @@ export class World {
   readonly service: SimService;
   /** Images whose system does not mount the data volume: the service then comes up on an empty folder. */
   readonly forgetful: Set<string> = new Set<string>();
+  /** Whether a guest that stops its service confirms the clean unmount. */
+  confirmsUnmount = true;
   readonly sampler: Sampler;
   readonly lease: MemoryLease;
   /** The journal of the run in hand; a new plan begins a new one. */
@@ -135,7 +137,7 @@ export class World {
       return { kind: 'again', because: 'no SSH banner' };
     machine.service = 'stopped';
     machine.mounted = null;
-    return done();
+    return done(this.confirmsUnmount ? { unmounted: 'yes' } : {});
   }
 
   #mount(effect: Extract<Effect, { kind: 'mount-volume' }>): Outcome {

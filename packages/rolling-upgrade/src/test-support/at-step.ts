@@ -26,7 +26,7 @@ export interface AtStep {
   ) => Decision;
 }
 
-/** Runs an upgrade until the first node's step has started, and stops there. */
+/** Runs an upgrade until the first node's step has started, and stops there. No unmount is confirmed, so the volume's steps do not overlap. */
 export async function atStep(step: StepName, setup: Partial<Setup> = {}): Promise<AtStep> {
   const scenario = new Scenario({
     seed: 5,
@@ -35,6 +35,7 @@ export async function atStep(step: StepName, setup: Partial<Setup> = {}): Promis
     settings: { launchAhead: 'none' },
     ...setup,
   });
+  scenario.world.confirmsUnmount = false;
   const plan = await scenario.mustPlan('upgrade', '2');
   const hands = scenario.hands();
   await scenario.runOnce(plan, hands, (event) => {

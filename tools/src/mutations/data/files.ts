@@ -87,6 +87,8 @@ export const cli = inFolder('packages/cli/src', {
 
 /** Files of `packages/aws`. */
 export const aws = inFolder('packages/aws/src', {
+  attach: 'ec2/attach.ts',
+  attachmentsTest: 'ec2/attachments.test.ts',
   clientAgentsTest: 'environment/client-agents.test.ts',
   cloud: 'observe/cloud.ts',
   clusterInstances: 'environment/cluster-instances.ts',

@@ -1,5 +1,5 @@
 import type { DataInvariant } from '../mutation.js';
-import { cli, stacks } from './files.js';
+import { aws, cli, stacks } from './files.js';
 
 /** Invariants that keep data volumes, and the tags that a later `create` needs. */
 export const volumeInvariants: readonly DataInvariant[] = [
@@ -28,6 +28,27 @@ export const volumeInvariants: readonly DataInvariant[] = [
         find: "const protect = spec.lifetime.kind === 'lasting';",
         put: 'const protect = false;',
         test: [stacks.synthesiseTest, 'protects data volumes'],
+      },
+    ],
+  },
+  {
+    id: 'single-attachment',
+    rules: [
+      {
+        rule: 'a Multi-Attach volume must be free before it is attached',
+        file: aws.attach,
+        find: 'volume.multiAttach !== true',
+        put: 'true',
+        test: [aws.attachmentsTest, 'a Multi-Attach volume is not attached'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'the volume is checked before every attach',
+        file: aws.attach,
+        find: '?? refuseMismatch(volume, instance)',
+        put: '',
+        test: [aws.attachmentsTest, 'a Multi-Attach volume is not attached'],
       },
     ],
   },

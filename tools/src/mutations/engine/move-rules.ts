@@ -3,6 +3,7 @@ import type { Mutation } from '../mutation.js';
 const file = 'decide/steps/move-state.ts';
 const after = 'decide/steps/after.ts';
 const tests = 'proof/move-rules.test.ts';
+const cleanDetach = 'proof/clean-detach.test.ts';
 const proofs = 'proof/prove-rules.test.ts';
 
 /** What must hold while volume and address move, and before the node counts as back. */
@@ -29,7 +30,7 @@ export const moveRules: readonly Mutation[] = [
     test: [tests, 'that is shutting down may still write'],
   },
   {
-    rule: 'a volume is attached only when it is still seen free',
+    rule: 'without a confirmed unmount, a volume is attached only when it is still seen free',
     file: 'decide/gates/volume.ts',
     find: 'return volumeReleased(here);',
     put: "return holds('volume-still-released', '');",
@@ -41,6 +42,34 @@ export const moveRules: readonly Mutation[] = [
     find: '[fenced, volumeStillReleased, snapshotTaken',
     put: '[fenced, snapshotTaken',
     test: [tests, 'a volume found elsewhere'],
+  },
+  {
+    rule: 'only a confirmed unmount lets the snapshot and the attach overlap the detach',
+    file: 'decide/gates/volume.ts',
+    find: "down.result['unmounted'] !== 'yes' || ",
+    put: '',
+    test: [cleanDetach, 'if the confirmation was lost'],
+  },
+  {
+    rule: 'the confirmation counts only for the instance that has the volume',
+    file: 'decide/gates/volume.ts',
+    find: '&& attachment?.instance === down.effect.instance',
+    put: '',
+    test: [cleanDetach, 'that a different instance has'],
+  },
+  {
+    rule: 'the confirmation does not replace a repeated detach',
+    file: 'decide/gates/volume.ts',
+    find: "detach?.kind !== 'acted'",
+    put: 'detach === undefined',
+    test: [cleanDetach, 'after its detach has passed'],
+  },
+  {
+    rule: 'no snapshot is taken while another instance may write',
+    file: 'decide/steps/move-state.ts',
+    find: '[fenced, volumeAtRest]',
+    put: '[volumeAtRest]',
+    test: [cleanDetach, 'waits if the old instance can write again'],
   },
   {
     rule: 'a snapshot of the volume at rest exists first',

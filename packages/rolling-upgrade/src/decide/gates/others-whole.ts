@@ -1,4 +1,4 @@
-import { isHealthyVoter } from '../../model/health.js';
+import { electing, isElecting, isHealthyVoter } from '../../model/health.js';
 import { holds, notYet, type Verdict } from '../../journal/verdict.js';
 import { excused, expectedMembers, type NodeSite } from '../site.js';
 
@@ -14,5 +14,6 @@ export function othersWhole(here: NodeSite): Verdict {
       name !== node.name && !exempt.has(name) && !isHealthyVoter(observation, name, plan.settings.freshMs),
   );
   if (away.length === 0) return holds('others-whole', 'no other node is out');
+  if (isElecting(observation, plan.settings.freshMs)) return notYet('others-whole', electing, { away });
   return notYet('others-whole', `${away.join(', ')} not healthy; only one member may be out`, { away });
 }

@@ -1,4 +1,4 @@
-import { answerOf, isHealthyVoter } from '../../model/health.js';
+import { answerOf, electing, isElecting, isHealthyVoter } from '../../model/health.js';
 import { asSet } from '../../model/index-of.js';
 import { quorumOf } from '../../model/quorum.js';
 import { holds, notYet, type Verdict } from '../../journal/verdict.js';
@@ -25,5 +25,5 @@ export function quorumWithoutNode(here: NodeSite): Verdict {
   const says = `${String(healthy)} of ${String(others.length)} others are healthy voters, ${String(needed)} needed`;
   return healthy >= needed
     ? holds('quorum-without-node', says, evidence)
-    : notYet('quorum-without-node', says, evidence);
+    : notYet('quorum-without-node', isElecting(observation, freshMs) ? electing : says, evidence);
 }

@@ -157,7 +157,8 @@ function recordedRoots({ plan, node }: NodeSite): readonly string[] {
 export function newRootKept(here: NodeSite): Verdict {
   const on = 'new-root-kept';
   const left = leftoverRoots(here);
-  if (left.length > 0) return notYet(on, `${left.join(', ')} still exist`, { left });
+  if (left.length > 0)
+    return notYet(on, `${left.join(', ')} still ${left.length === 1 ? 'exists' : 'exist'}`, { left });
   const { course = 'forth', because = '' } = rootProgress(here) ?? {};
   if (course === 'forth') return holds(on, 'no other root volume is left');
   // An abort asks for no more than that.

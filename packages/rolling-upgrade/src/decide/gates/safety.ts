@@ -48,7 +48,10 @@ export function snapshotInspected({ plan, progress, subject }: NodeSite): Verdic
   if (result['inspected'] === 'yes')
     return holds(on, `saved and inspected at index ${String(result['index'] ?? '?')}`);
   if (plan.service.snapshot === 'volume' && result['index'] !== undefined)
-    return holds(on, `the sentinel is written at ${String(result['index'])}; the copy is that of the volume`);
+    return holds(
+      on,
+      `the marker key is written at ${String(result['index'])}; the copy is that of the volume`,
+    );
   if (result['inspected'] === undefined) return notYet(on, 'no snapshot was saved');
   return no(on, `the saved snapshot is not good: ${String(result['inspected'])}`);
 }

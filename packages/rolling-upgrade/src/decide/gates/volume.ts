@@ -25,8 +25,29 @@ export function volumeReleased(here: NodeSite): Verdict {
   return notYet(on, `${here.node.volume} is ${attachment.kind} (${attachment.instance})`, { ...attachment });
 }
 
-/** Same, asked before attaching: a volume found elsewhere (an earlier look was stale) is detached first. */
+/**
+ * Whether the cloud has accepted the detach from an instance that confirmed a clean unmount, and has not yet reported the
+ * volume as free. That report comes seconds late, and neither the snapshot nor the attach needs it: the data is flushed,
+ * and the cloud rejects the attach until the detach is complete.
+ */
+export function isDetachingCleanly(here: NodeSite): boolean {
+  const { 'take-down': down, 'detach-volume': detach } = subjectOf(here.progress, here.subject).steps;
+  if (down?.kind !== 'passed' || down.effect?.kind !== 'stop-service') return false;
+  if (down.result['unmounted'] !== 'yes' || detach?.kind !== 'acted') return false;
+  const attachment = volumeOf(here)?.attachment;
+  return attachment?.kind !== 'free' && attachment?.instance === down.effect.instance;
+}
+
+/** The volume's content is final: it is released, or is being detached after a clean unmount. */
+export function volumeAtRest(here: NodeSite): Verdict {
+  return isDetachingCleanly(here)
+    ? holds('volume-released', `${here.node.volume} is unmounted and being detached`)
+    : volumeReleased(here);
+}
+
+/** Checked before attaching: a volume found elsewhere after its detach has passed (on a stale read) is detached again. */
 export function volumeStillReleased(here: NodeSite): Verdict {
+  if (isDetachingCleanly(here)) return volumeAtRest(here);
   const attachment = volumeOf(here)?.attachment;
   if (attachment?.kind === 'attached' && attachment.instance !== here.replacement) {
     return reopen(

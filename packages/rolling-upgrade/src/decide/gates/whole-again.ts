@@ -1,4 +1,4 @@
-import { answerOf, isHealthyVoter } from '../../model/health.js';
+import { answerOf, electing, isElecting, isHealthyVoter } from '../../model/health.js';
 import { asSet } from '../../model/index-of.js';
 import type { MemberAnswer } from '../../model/observation.js';
 import { holds, no, notYet, type Verdict } from '../../journal/verdict.js';
@@ -45,6 +45,7 @@ export function toleranceRestored(here: NodeSite): Verdict {
     (one) => one.by === 'image' && away.includes(one.node),
   );
   if (unfit !== undefined) return no(on, `${unfit.node}: ${unfit.because}`, { ...unfit });
+  if (isElecting(observation, plan.settings.freshMs)) return notYet(on, electing, { away });
   return notYet(on, `${away.join(', ')} not healthy yet`, { away });
 }
 
@@ -65,7 +66,7 @@ export function caughtUp(here: NodeSite): Verdict {
   if (mine === undefined) return notYet('caught-up', 'it does not answer');
   const lag = Math.max(...answers(here).map((answer) => answer.appliedIndex)) - mine;
   const { maxLag } = here.plan.settings;
-  const says = `${String(lag)} entries behind, ${String(maxLag)} allowed`;
+  const says = `${String(lag)} ${lag === 1 ? 'entry' : 'entries'} behind, ${String(maxLag)} allowed`;
   return lag <= maxLag ? holds('caught-up', says) : notYet('caught-up', says, { lag, maxLag });
 }
 
@@ -85,9 +86,8 @@ export function sentinelReadable(here: NodeSite): Verdict {
   if (here.plan.forms === 'yes') return holds(on, 'a new cluster holds no data yet');
   if (here.plan.moves.length === 0) return holds(on, 'no node was replaced, so none was written');
   const sentinel = own(here)?.sentinel ?? 'unread';
-  return sentinel === 'readable'
-    ? holds(on, 'the sentinel is there')
-    : notYet(on, `the sentinel is ${sentinel}`);
+  if (sentinel === 'readable') return holds(on, 'the marker key was read back');
+  return notYet(on, `the marker key ${sentinel === 'missing' ? 'is missing' : 'has not been read back yet'}`);
 }
 
 function own(here: NodeSite): MemberAnswer | null {

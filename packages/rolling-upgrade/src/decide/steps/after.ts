@@ -87,7 +87,9 @@ export const retireOld: Step<NodeSite> = {
       const left = othersOf(here).map((one) => one.id);
       return left.length === 0
         ? holds('one-instance', 'the replacement is the only instance')
-        : notYet('one-instance', `${left.join(', ')} still exist`, { left });
+        : notYet('one-instance', `${left.join(', ')} still ${left.length === 1 ? 'exists' : 'exist'}`, {
+            left,
+          });
     },
   ],
   acts: 'on-a-fresh-look',

@@ -1,13 +1,16 @@
 import { byInstance } from '../../model/index-of.js';
 import type { Effect } from '../../journal/effect.js';
+import { hasPassed } from '../../journal/progress.js';
 import { fenced, unfenced } from '../gates/fenced.js';
 import { othersWhole } from '../gates/others-whole.js';
 import { quorumWithoutNode } from '../gates/quorum-without-node.js';
 import { addressArrived, replacementReady } from '../gates/replacement.js';
 import { credentialsLast, guardOn, notLeader, settingsSafe, snapshotInspected } from '../gates/safety.js';
 import {
+  isDetachingCleanly,
   isHome,
   snapshotTaken,
+  volumeAtRest,
   volumeHome,
   volumeOf,
   volumeReleased,
@@ -77,10 +80,11 @@ export const moveAddress: Step<NodeSite> = {
   seen: 'once',
 };
 
-/** Keeps the data as it was: the detached volume is at rest, so its snapshot is consistent. */
+/** Keeps the data as it was: the volume is detached or cleanly unmounted, so its snapshot is consistent. */
 export const snapshotVolume: Step<NodeSite> = {
   name: 'snapshot-volume',
-  before: [fenced, volumeReleased],
+  beginsEarly: isDetachingCleanly,
+  before: [fenced, volumeAtRest],
   act: ({ plan, node }) => ({ kind: 'snapshot-volume', volume: node.volume, plan: plan.hash }),
   after: [snapshotTaken],
   acts: 'on-this-look',
@@ -88,9 +92,11 @@ export const snapshotVolume: Step<NodeSite> = {
   seen: 'once',
 };
 
-/** Attaches the volume to the replacement. */
+/** Attaches the volume to the replacement. After a clean unmount, the call is retried until the cloud accepts it. */
 export const attachVolume: Step<NodeSite> = {
   name: 'attach-volume',
+  beginsEarly: (here) =>
+    isDetachingCleanly(here) && hasPassed(here.progress, here.subject, 'snapshot-volume'),
   before: [fenced, volumeStillReleased, snapshotTaken, replacementReady],
   act: (here) =>
     here.replacement === null || isHome(here)

@@ -72,3 +72,7 @@ export {
   /** @deprecated Use `AccessDialog`. */
   type AccessDialog as AccessTalk,
 } from './commands/access.js';
+export {
+  /** @deprecated A refresh counts as an update. Use `ClusterSession.onApplied` with `withAppliedChanges`. */
+  stackChanges,
+} from './report/stack-changes.js';

@@ -12,7 +12,10 @@ export {
 } from './engine/open-cluster.js';
 export { releaseOf, type ReleaseParts } from './engine/release-of.js';
 export { machineDescription, toolVersions } from './report/environment.js';
-export { readStack, stackChanges, type StackSeen } from './report/stack-changes.js';
+export { withAppliedChanges } from './report/applied-changes.js';
+export { readStack, type StackSeen } from './report/stack-changes.js';
+export { type Leadership, leadershipOf } from './render/leadership.js';
+export { printedPlan } from './render/plan-lines.js';
 export { linesFor, nothingShown, type Shown } from './render/run-lines.js';
 export { type RunEnding, describeRunEnd } from './render/describe-run-end.js';
 export { type CommandHints, commandHints } from './render/command-hints.js';
@@ -94,4 +97,5 @@ export {
   type Doomed,
   type Swept,
   type AccessTalk,
+  stackChanges,
 } from './deprecated.js';

@@ -1,3 +1,4 @@
+import type { TerraformChange } from '@moult/report';
 import type { Observation, RunEvent } from '@moult/rolling-upgrade';
 import type { Sight } from '../session/cluster-session.js';
 import { stackIn, type StackSeen } from './stack-changes.js';
@@ -8,6 +9,8 @@ export interface CommandRecord {
   readonly work: 'none' | 'went-on' | 'began';
   /** The stack when the command came, and as it was seen last; null: it was not seen. */
   readonly stack: { readonly first: StackSeen | null; readonly last: StackSeen | null };
+  /** The changes of the Terraform plans that the command has applied. */
+  readonly applied: readonly TerraformChange[];
   /** The nodes right before the run was begun here; null: it was not, or they were not seen. */
   readonly before: Observation | null;
   /** The nodes as they are now; null: nobody has looked since the run did something. */
@@ -18,6 +21,7 @@ export interface CommandRecord {
 export const emptyRecord: CommandRecord = {
   work: 'none',
   stack: { first: null, last: null },
+  applied: [],
   before: null,
   now: null,
 };

@@ -8,7 +8,7 @@ export interface RunBefore {
   readonly image: ImageFacts | null;
   /** Null: nobody looked. */
   readonly nodes: NodesSeen | null;
-  /** What Terraform changed; null: nobody compared. */
+  /** The changes that earlier commands of this run applied; null if they were not recorded. */
   readonly terraform: readonly TerraformChange[] | null;
 }
 

@@ -17,7 +17,7 @@ export interface RunReportInput extends Pick<ReportParts, 'images' | 'environmen
   readonly nodesBefore: NodesSeen | null;
   /** Null: the cluster could not be looked at. */
   readonly nodesAfter: NodesSeen | null;
-  /** Null: nobody compared. */
+  /** The changes of the applied Terraform plans; null if they were not recorded. */
   readonly terraform: readonly TerraformChange[] | null;
   readonly ended: CommandEnd;
 }

@@ -28,7 +28,7 @@ export function stackIn(state: StackState | null): StackSeen | null {
   return { description: state.lastKnown, resources: state.digests };
 }
 
-/** What differs between two states of a stack: what Terraform did in between. Pure. */
+/** The resources that differ between two states, including those that Terraform only refreshed. Kept for released programs. Pure. */
 export function stackChanges(before: StackSeen, after: StackSeen): readonly TerraformChange[] {
   const addresses = [...new Set([...before.resources.keys(), ...after.resources.keys()])].sort();
   return addresses.flatMap((address): TerraformChange[] => {

@@ -43,7 +43,12 @@ test('a report tells what its command saw before and after the run, and nobody l
     const { bucket, key } = stateLocation(session);
     const attributes = { id: 'lt-1', latest_version: version };
     const template = { mode: 'managed', type: 'aws_launch_template', name: 'machine' };
-    const resources = [{ ...template, instances: [{ attributes }] }];
+    // A refresh changes the volume's attributes in the state, although no plan touches it.
+    const volume = { mode: 'managed', type: 'aws_ebs_volume', name: 'data' };
+    const resources = [
+      { ...template, instances: [{ attributes }] },
+      { ...volume, instances: [{ attributes: { id: 'vol-1', tags: { refreshed: version } } }] },
+    ];
     return put(bucket, key, {
       version: 4,
       outputs: { cluster: { value: { ...description, nodes } } },
@@ -56,6 +61,9 @@ test('a report tells what its command saw before and after the run, and nobody l
     await currentStackState(there);
     there.onSeen?.({ kind: 'nodes', seen });
     await applied(2);
+    there.onApplied?.([
+      { address: 'aws_launch_template.machine', type: 'aws_launch_template', action: 'update' },
+    ]);
     await currentStackState(there);
     const { bucket, prefix } = recordsLocation(session);
     const record = { run, intent: 'upgrade', release: 'infra-v1', by: 'ada', since: '2026-01-01T00:00:00Z' };

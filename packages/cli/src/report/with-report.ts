@@ -8,13 +8,14 @@ import { currentRun, type RunSeen } from '../rollout/current-run.js';
 import { openObservedCluster } from '../rollout/open-run.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
 import { nodesOf } from '../engine/release-of.js';
+import { withAppliedChanges } from './applied-changes.js';
 import { withEvent, withSight, type CommandRecord, emptyRecord } from './command-record.js';
 import { environmentOf } from './environment.js';
 import { imageFacts } from './image-facts.js';
 import { type NodesSeen, nodesSeen } from './nodes-seen.js';
 import { type RunBefore, writtenBefore } from './run-before.js';
 import { type CommandEnd, runReport } from './run-report.js';
-import { stackChanges, stackIn, type StackSeen } from './stack-changes.js';
+import { stackIn, type StackSeen } from './stack-changes.js';
 
 /**
  * Does a command's work, and then writes the report of the run that it carried on, however that ended: JSON and page, in the folder
@@ -31,6 +32,10 @@ export async function withReport(
     onSeen: (sight) => {
       record = withSight(record, sight);
       session.onSeen?.(sight);
+    },
+    onApplied: (changes) => {
+      record = { ...record, applied: withAppliedChanges(record.applied, changes) };
+      session.onApplied?.(changes);
     },
     onEvent: (event) => {
       record = withEvent(record, event);
@@ -85,8 +90,7 @@ async function gathered(
   { plan, run, seen, record, ended, file }: Gathering,
 ): Promise<RunReport> {
   const stack = record.stack.last ?? stackIn(await currentStackState(session));
-  const before =
-    record.work === 'began' ? await foundBefore(session, record, stack) : await writtenBefore(file);
+  const before = record.work === 'began' ? await foundBefore(session, record) : await writtenBefore(file);
   return runReport({
     run,
     plan,
@@ -94,7 +98,8 @@ async function gathered(
     entries: seen.entries,
     nodesBefore: before?.nodes ?? null,
     releaseBefore: before?.release ?? null,
-    terraform: before?.terraform ?? null,
+    // Without the report of its first part, the changes of a resumed run are unknown.
+    terraform: before?.terraform == null ? null : withAppliedChanges(before.terraform, record.applied),
     nodesAfter: stack === null ? null : await nodesNow(session, record, stack).catch(() => null),
     images: { from: before?.image ?? null, to: await imageTo(session, plan) },
     environment: await environmentOf(session),
@@ -105,7 +110,6 @@ async function gathered(
 async function foundBefore(
   { clients }: ClusterSession,
   { stack: { first }, before }: CommandRecord,
-  now: StackSeen | null,
 ): Promise<RunBefore | null> {
   if (first === null) return null;
   const { description } = first;
@@ -113,7 +117,7 @@ async function foundBefore(
     release: description.release,
     image: await imageFacts(clients.ec2Reads, description.imageId),
     nodes: before === null ? null : nodesSeen(nodesOf(description), before),
-    terraform: now === null ? null : stackChanges(first, now),
+    terraform: [],
   };
 }
 

@@ -6,6 +6,7 @@ import type { Interrupts } from '../program/interrupts.js';
 import type { CommandHints } from '../render/command-hints.js';
 import type { InfraRelease } from '../release/infra-release.js';
 import { clusterPrefix, type SshPools } from '../engine/open-cluster.js';
+import type { PlannedChange } from '../terraform/messages.js';
 import type { CloudAccess } from './cloud-access.js';
 import { readStackState, type StackState } from './stack-state.js';
 import type { TypeSeen } from './instance-type.js';
@@ -43,6 +44,8 @@ export interface ClusterSession {
   readonly onEvent?: (event: RunEvent) => void;
   /** Told what is seen of the cluster, for whoever reports on it. */
   readonly onSeen?: (sight: Sight) => void;
+  /** Called with the changes of each Terraform plan once it is applied; an empty list if the plan had none. */
+  readonly onApplied?: (changes: readonly PlannedChange[]) => void;
   /** Whether writes are tried while nodes are replaced. Absent: they are not. */
   readonly writes?: 'tried' | 'left';
   /** `here`: this very command renews the secrets of the cluster, and need not be told that it has not finished. */

@@ -20,7 +20,7 @@ export interface StackState {
   /** Names of the instance role and of its profile; null where the state has none. */
   readonly role: string | null;
   readonly profile: string | null;
-  /** A digest of its attributes for every resource, by address: what differs between two states was changed in between. */
+  /** A digest of its attributes for every resource, by address. Only the deprecated `stackChanges` compares them. */
   readonly digests: ReadonlyMap<string, string>;
   /** A digest of the whole object: another one after every write, because Terraform counts them in it. */
   readonly revision: string;

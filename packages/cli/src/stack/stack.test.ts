@@ -51,3 +51,15 @@ test('Terraform is not started after the lease was lost', async () => {
   );
   expect(commands()).toEqual([]);
 });
+
+test('the session is told the changes of a plan after it is applied', async () => {
+  const change = { type: 'aws_launch_template', action: 'update' } as const;
+  const { session, folder, commands } = fakeTerraform(recordedSession().session, { changes: [change] });
+  const told: unknown[] = [];
+  const onApplied = (changes: unknown): void => void told.push({ changes, after: commands().at(-1) });
+  await withClusterLease({ ...session, onApplied }, async (leased) => {
+    await using stack = await Stack.open(leased, folder);
+    return await stack.apply(await stack.plan());
+  });
+  expect(told).toMatchObject([{ changes: [change], after: 'apply' }]);
+});

@@ -101,6 +101,7 @@ export class Stack implements AsyncDisposable {
   async apply(plan: SavedPlan): Promise<ClusterDescription> {
     // A choice that is told in an output alone is read back by the next command, so it has to be written too.
     if (plan.changes.length > 0 || plan.outputs.length > 0) await this.#carryOut(plan);
+    this.#session.onApplied?.(plan.changes);
     const at = stateLocation(this.#session);
     const state = await currentStackState(this.#session);
     if (state?.description == null)

@@ -3,9 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { Command, Option } from 'commander';
-import { openCloud } from '../cloud/rehearsal-cloud.js';
+import { openCloud, type RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { provideImage } from '../cloud/images.js';
 import { consul } from '../service/consul.js';
+import { services } from '../service/services.js';
+import { compareWithKilledLeader, pauseTable } from './killed-leader.js';
 import { measure } from './measure.js';
 import { replaceRootVolumes } from './replace-root-volumes.js';
 import { type Measurement, type ProcedureName, procedures, table } from './rows.js';
@@ -15,6 +17,7 @@ const flags: {
   readonly rolls: string;
   readonly seed: string;
   readonly only?: string;
+  readonly killedLeader?: string;
 } = new Command('benchmark')
   .description(
     'measures how long a node is no voter while its machine or its root volume is replaced, beside Terraform alone',
@@ -25,6 +28,14 @@ const flags: {
   .option('--only <names>', `only these of ${procedures.join(', ')}, separated by commas`)
   .option('--rolls <count>', 'upgrades by each procedure, interleaved', '1')
   .option('--seed <number>', 'seed of the local cloud', '1')
+  .addOption(
+    new Option(
+      '--killed-leader <service>',
+      "instead, compare an upgrade's write pause with a killed leader's",
+    )
+      .choices(Object.keys(services))
+      .conflicts(['only', 'rolls']),
+  )
   .parse()
   .opts();
 
@@ -33,9 +44,29 @@ const say = (line: string): void => {
 };
 const { latency } = flags;
 const folder = await mkdtemp(join(tmpdir(), 'moult-benchmark-'));
+const request = { cloud: 'local', region: 'us-east-1' } as const;
 try {
-  const request = { cloud: 'local', region: 'us-east-1' } as const;
-  await using place = await openCloud({ ...request, latency, seed: Number(flags.seed), say });
+  const seed = Number(flags.seed);
+  await using place = await openCloud({ ...request, latency, seed, say });
+  const { killedLeader: name = '' } = flags;
+  const service = services[name];
+  if (service === undefined) await compareProcedures(place);
+  else {
+    const pauses = await compareWithKilledLeader({
+      place,
+      service,
+      region: request.region,
+      seed,
+      folder,
+      say,
+    });
+    process.stdout.write(`${pauseTable(name, pauses).join('\n')}\n`);
+  }
+} finally {
+  await rm(folder, { recursive: true, force: true });
+}
+
+async function compareProcedures(place: RehearsalCloud): Promise<void> {
   const baking = { clients: place.clients, watch: () => undefined, signal: new AbortController().signal };
   await provideImage(await consul.definition(consul.from.image.version), baking);
   const to = await provideImage(await consul.definition(consul.to.image.version), baking);
@@ -64,6 +95,4 @@ try {
     }
   }
   process.stdout.write(`${table(measured).join('\n')}\n`);
-} finally {
-  await rm(folder, { recursive: true, force: true });
 }

@@ -1,4 +1,4 @@
-import { type Check, intervalsOf, type QuorumSeen, replacementsOf, type TrafficSeen } from '@moult/report';
+import { type Check, intervalsOf, type QuorumSeen, type TrafficSeen } from '@moult/report';
 import type { Plan } from '@moult/rolling-upgrade';
 import type { Evidence } from './evidence.js';
 import { samplingCheck, clientsActiveCheck } from './clients-active.js';
@@ -6,7 +6,7 @@ import { configurationCheck } from './configuration.js';
 import { dataChecks } from './data.js';
 import { detachCheck } from './detach.js';
 import { hostCheck } from './host.js';
-import { gapCheck, handoverCheck } from './leadership.js';
+import { handoverCheck } from './leadership.js';
 import { loadedCheck } from './loaded.js';
 import { oneAtATime } from './one-at-a-time.js';
 import { outageCheck } from './outage.js';
@@ -56,25 +56,12 @@ export function speedChecks(evidence: Evidence, { plan, quorum, traffic }: Summe
   const waits = excusingWaits(watched, runs);
   const by = (isAsked: boolean): SpeedRules => rulesFor(waits, isAsked ? 'clock' : 'without-waiting');
   const rules = by(asked.rest);
+  // Terms are counted only if the service can transfer leadership and the scenario kills no leader.
+  const isHandedOver = plan.service.leadership === 'transfer' && evidence.leadership === 'planned';
   return [
     ...successCheck(record, rules),
     ...outageCheck({ record, traffic, intervals: runs.flatMap(intervalsOf) }, by(asked.outage || asked.rest)),
-    ...handedOverChecks(evidence, { plan, quorum }, rules),
+    ...(isHandedOver ? handoverCheck(quorum, rules) : []),
     ...(quorum === null ? [] : [quorumCheck({ quorum, plan, runs, record }, rules)]),
-  ];
-}
-
-/** Only where leadership can be handed over, and the scenario itself takes no leader away. */
-function handedOverChecks(
-  { leadership, environment, watched, run, killedLeader: killed }: Evidence,
-  { plan, quorum }: Omit<SummedUp, 'traffic'>,
-  rules: SpeedRules,
-): readonly Check[] {
-  if (plan.service.leadership !== 'transfer' || leadership !== 'planned') return [];
-  // On AWS nobody kills a leader to compare with; the longest gap is judged by its bound there.
-  if (environment.cloud !== 'local') return handoverCheck(quorum, rules);
-  return [
-    ...handoverCheck(quorum, rules),
-    gapCheck(watched.record, replacementsOf(run.entries), { killed, rules }),
   ];
 }

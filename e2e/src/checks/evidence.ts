@@ -6,7 +6,6 @@ import type {
   ReportParts,
   TerraformChange,
 } from '@moult/report';
-import type { KilledLeader } from '../cluster/killed-leader.js';
 import type { AskedSpeed } from './speed.js';
 import type { ReadBack } from '../traffic/read-back.js';
 import type { ClientsResult } from '../clients/messages.js';
@@ -27,7 +26,7 @@ export interface Evidence {
   readonly expected: ExpectedEnd;
   readonly releaseBefore: string;
   readonly images: { readonly from: ImageFacts; readonly to: ImageFacts };
-  /** Null: nobody could look. */
+  /** The changes of the Terraform plans that the scenario applied; null if this process applied none. */
   readonly terraform: readonly TerraformChange[] | null;
   readonly nodes: readonly NodeFacts[];
   readonly faults: ReportParts['faults'];
@@ -40,8 +39,6 @@ export interface Evidence {
   readonly scenario: ReportParts['checks'];
   /** Whether the scenario itself takes leaders away; where it does, nobody counts terms. */
   readonly leadership: 'planned' | 'disturbed';
-  /** What a killed leader costs; null where leadership cannot be handed over, or no leader was killed. */
-  readonly killedLeader: KilledLeader | null;
   readonly maxOutageMs: number;
   /** The budgets that decide however busy the host was. */
   readonly asked: AskedSpeed;

@@ -3,15 +3,14 @@ import {
   create,
   type ClusterSession,
   readStack,
-  stackChanges,
   type StackSeen,
   type Throwaway,
+  withAppliedChanges,
 } from '@moult/cli';
 import type { NodeFacts, NodeSeen } from '@moult/report';
 import { launchClientsMachine } from '../clients/clients-machine.js';
 import type { ClientsResult } from '../clients/messages.js';
 import { type ClientsProcess, forkClients } from '../clients/start-clients.js';
-import { type KilledLeader, killLeader, type KillParts } from '../cluster/killed-leader.js';
 import { load } from '../cluster/load.js';
 import { type NodeQuestions, seeNodes } from '../cluster/node-facts.js';
 import { readEverything } from '../cluster/read-everything.js';
@@ -71,8 +70,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   // It loads while the cluster is created.
   using clients = forkClients();
   const created = await createCluster(parts, session);
-  const stackBefore = await stackOf(parts, throwaway);
-  const { description } = stackBefore;
+  const { description } = await stackOf(parts, throwaway);
   await service.admit?.(session, description);
   await using machine = service.admit === undefined ? null : await launchClientsMachine(session, description);
   const from = { ...listing(service), place: machine?.place ?? null };
@@ -85,6 +83,10 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   const before = await seeNodes(questions);
   const to = releaseTo(scenario, service);
   show.phase(`${scenario.name} to ${to.name}`, 'upgrade');
+  let terraform: Evidence['terraform'] = null;
+  const onApplied: ClusterSession['onApplied'] = (changes) => {
+    terraform = withAppliedChanges(terraform ?? [], changes);
+  };
   const stage: Omit<ScenarioContext, 'voters'> = {
     service,
     description,
@@ -92,7 +94,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     created,
     watch: parts.watch,
     cloud: place.local,
-    session: { ...session, release: to },
+    session: { ...session, release: to, onApplied },
     privateKey: throwaway.login.privateKey,
     say: (line) => show.say(line),
   };
@@ -102,10 +104,6 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   const held = await readEverything(targets, [...values.keys()]);
   const orNothing = openQuestions(session, stage.say);
   const after = await orNothing('the nodes', () => seeNodes(questions));
-  const stackAfter = await orNothing('the stack', () => stackOf(parts, throwaway));
-  const killedLeader = await orNothing('what a killed leader costs', () =>
-    comparison(parts, { description, reach, way: cluster.way, run }),
-  );
   return {
     run,
     followed: played.followed ?? null,
@@ -113,8 +111,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     scenario: played.checks,
     watched,
     nodes: factsOf(description.nodes, before, after ?? new Map()),
-    terraform: stackAfter === null ? null : stackChanges(stackBefore, stackAfter),
-    killedLeader,
+    terraform,
     leadership: scenario.leadership ?? 'disturbed',
     readBack: held.traffic,
     loaded: { values, readBack: held.loaded },
@@ -147,19 +144,6 @@ function listing({ listedAs }: RehearsedService): Pick<RehearsedService, 'listed
 function noRun({ plan }: RunRead, release: string): RunRead {
   const none = { ...plan, release, intent: 'upgrade', moves: [] } as const;
   return { run: 'none was begun', intent: 'upgrade', plan: none, entries: [] };
-}
-
-/** Where leadership was handed over, what an election costs on this very machine is what that is measured by. */
-async function comparison(
-  { request, service, scenario, place, show }: ScenarioParts,
-  { run, ...cluster }: Pick<KillParts, 'description' | 'reach' | 'way'> & { readonly run: RunRead },
-): Promise<KilledLeader | null> {
-  const handsOver = run.entries.some(
-    ({ fact }) => fact.kind === 'plan-accepted' && fact.plan.service.leadership === 'transfer',
-  );
-  if (place.local === null || !handsOver || scenario.leadership !== 'planned') return null;
-  show.phase('kill the leader, to compare');
-  return killLeader({ service, ...cluster, cloud: place.local, seed: request.seed });
 }
 
 /** Whatever becomes of the scenario, clients and watcher end with it. */

@@ -77,42 +77,12 @@ test('a second leader change is red where leadership is handed over, and nobody 
 
 const firstReplaced = (): number => replacementsOf(seen.run.entries)[0]?.from ?? 0;
 
-test('a gap longer than a tenth of what a killed leader costs is red, with both figures', () => {
-  const { kind, says } = verdictOn(silentFrom([firstReplaced(), 500]));
+test('on a quiet host a handover as slow as a switchover of PostgreSQL is judged by the budget of the service alone', () => {
+  const paused = silentFrom([firstReplaced(), 4_400]);
+  expect(verdictOn({ ...paused, maxOutageMs: 6_000 })).toEqual({ kind: 'passed', says: '' });
+  const { kind, says } = verdictOn({ ...paused, maxOutageMs: 4_000 });
   expect(kind).toBe('failed');
-  expect(says).toMatch(/5\d\d ms, 5\d\.\d % of 1000 ms when kv-3 was killed as leader/);
-});
-
-test('that clients had such gaps while nobody touched a node excuses none of the roll', () => {
-  const before = seen.watched.record.schedule.from + 200;
-  const { kind, says } = verdictOn(silentFrom([before, 700], [firstReplaced(), 500]));
-  expect(kind).toBe('failed');
-  expect(says).toContain('725 ms while no node was touched; no process waited for the host');
-});
-
-test('clients that stood still in a gap leave the handover open, and no more', () => {
-  const from = firstReplaced();
-  const late = seen.watched.record.operations.map((one): Operation => {
-    if (one.kind !== 'write' || (one.end ?? 0) <= from || (one.end ?? 0) >= from + 500) return one;
-    return { ...one, due: one.start - 80, outcome: 'unknown' };
-  });
-  const { kind, says } = verdictOn(withOperations(late));
-  expect(says).toMatch(
-    /^This host was too busy to judge the handover: 525 ms, .*\(the clients 0\.\d+ s\)\.$/,
-  );
-  expect(kind).toBe('passed');
-});
-
-test('on AWS, where no leader is killed, nothing is compared with one', () => {
-  const environment = { ...seen.environment, cloud: 'aws' } as const;
-  expect(verdictOn({ environment, killedLeader: null }).says).not.toContain('no leader was killed');
-});
-
-test('without a killed leader to compare with nobody can tell, which decides only where somebody asked', () => {
-  const says = expect.stringMatching(/no leader was killed to compare with/i) as string;
-  expect(verdictOn({ killedLeader: null })).toEqual({ kind: 'passed', says });
-  const asked = { outage: false, rest: true };
-  expect(verdictOn({ killedLeader: null, asked })).toEqual({ kind: 'no-verdict', says });
+  expect(says).toContain('(4.00 s allowed)');
 });
 
 /** An outage of 6.5 s in the middle, and what was measured of the host. */

@@ -9,7 +9,7 @@ import type { RehearsalRequest } from './request.js';
  * their own, machines in the clients' group may connect. Pure.
  */
 export function configOf(
-  { cloud, region, nodes, strategy }: RehearsalRequest,
+  { cloud, region, nodes, strategy }: Pick<RehearsalRequest, 'cloud' | 'region' | 'nodes' | 'strategy'>,
   { settings }: Pick<Scenario, 'settings'>,
   { admit, bakes = shortBakes }: Pick<RehearsedService, 'admit' | 'bakes'> = {},
 ): Config {

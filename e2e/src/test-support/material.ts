@@ -77,7 +77,6 @@ export async function material({ faults }: Disturbed = {}): Promise<Evidence> {
     maxOutageMs: 5_000,
     asked: { outage: false, rest: false },
     leadership: 'planned',
-    killedLeader: { node: 'kv-3', gapMs: 1_000 },
     environment: {
       kind: 'rehearsal',
       name: 'test-1',

@@ -1,7 +1,7 @@
 import type { Operation } from '@moult/history-checker';
 import { expect, test } from 'vitest';
 import type { TrafficRecord } from '../traffic/traffic.js';
-import { costOfKill } from './killed-leader.js';
+import { costOfKill, pauseTable } from './killed-leader.js';
 
 const recordOf = (operations: readonly Operation[]): TrafficRecord => ({
   operations,
@@ -29,4 +29,10 @@ test('a gap before the kill is not its cost', () => {
 test('a cluster that takes no write after it has no cost that could be compared', () => {
   const dead = recordOf(writes((due) => due >= 1_000));
   expect(() => costOfKill(dead, 1_010)).toThrow('no write was acknowledged after the leader was killed');
+});
+
+test('the table has both pauses, and that of the upgrade as a share of the other', () => {
+  expect(pauseTable('postgres', { upgradeMs: 3_800, killedLeaderMs: 24_700 }).at(-1)).toBe(
+    '| postgres | 3.8 s | 24.7 s | 15 % |',
+  );
 });

@@ -1,0 +1,174 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  type ClusterSession,
+  commandHints,
+  create,
+  neverInterrupted,
+  openThrowaway,
+  readStack,
+  upgrade,
+} from '@moult/cli';
+import type { LocalCloud } from '@moult/local-cloud';
+import { secondsText } from '@moult/rolling-upgrade';
+import { launchClientsMachine } from '../clients/clients-machine.js';
+import { startClients } from '../clients/start-clients.js';
+import { provideImage } from '../cloud/images.js';
+import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
+import { watchCluster, type WatchedCluster } from '../cluster/watched-cluster.js';
+import type { RehearsedService } from '../rehearsed-service.js';
+import { configOf } from '../request/config-of.js';
+import { withinOneStep } from '../service/one-step.js';
+import { processClock } from '../traffic/clock.js';
+import { observableGaps, longestObservable } from '../traffic/observable-gaps.js';
+import type { TrafficRecord } from '../traffic/traffic.js';
+import { RunWatch } from '../watch/run-watch.js';
+
+/** The service to measure, and the local cloud to measure it on. */
+export interface KilledLeaderOptions {
+  readonly place: RehearsalCloud;
+  readonly service: RehearsedService;
+  readonly region: string;
+  readonly seed: number;
+  readonly folder: string;
+  readonly say: (line: string) => void;
+}
+
+/** The longest write pauses of the same clients on the same cluster (ms). */
+export interface WritePauses {
+  readonly upgradeMs: number;
+  readonly killedLeaderMs: number;
+}
+
+/** Clients write for this long before the kill (ms). */
+const beforeMs = 3_000;
+
+/** Clients write for this long after the kill: five times the slowest election seen on a busy host (ms). */
+const afterMs = 10_000;
+
+/** After this time a sweep may remove the environment of a benchmark that was killed (ms). */
+const lifeMs = 2 * 3_600_000;
+
+/**
+ * Creates a cluster of three, upgrades it under a rehearsal's traffic, kills its leader under the same traffic, and removes it.
+ * Rejects if a command fails or the cluster does not fail over.
+ */
+export async function compareWithKilledLeader(options: KilledLeaderOptions): Promise<WritePauses> {
+  const { place, service, region, folder, say } = options;
+  if (place.local === null) throw new Error('a leader can be killed only on the local cloud');
+  await provideImages(options);
+  const throwaway = await openThrowaway(
+    {
+      config: configOf({ cloud: 'local', region, nodes: 3, strategy: 'swap' }, {}, service),
+      release: service.from,
+      cloud: place.access,
+      environment: process.env,
+      say,
+      interrupts: neverInterrupted(),
+      home: folder,
+      typed: commandHints(service.from.name, 'upgrade', 'nx'),
+    },
+    lifeMs,
+  );
+  try {
+    const { session } = throwaway;
+    if ((await create(session)) !== 0) throw new Error('the cluster could not be created');
+    const { description } = await readStack(place.clients.s3, {
+      bucket: session.stateBucket,
+      environment: session.config.environment,
+      cluster: session.release.service.name,
+    });
+    await service.admit?.(session, description);
+    await using machine =
+      service.admit === undefined ? null : await launchClientsMachine(session, description);
+    const from = { listedAs: service.listedAs ?? service.name, place: machine?.place ?? null };
+    await using cluster = await watchCluster(session, description, from);
+    const upgradeMs = await measureUpgrade(options, session, cluster);
+    return { upgradeMs, killedLeaderMs: await measureKill(options, place.local, cluster) };
+  } finally {
+    await throwaway.remove();
+  }
+}
+
+/** The two pauses and their ratio as a Markdown table. Pure. */
+export function pauseTable(service: string, { upgradeMs, killedLeaderMs }: WritePauses): readonly string[] {
+  const share = `${((100 * upgradeMs) / killedLeaderMs).toFixed(0)} %`;
+  return [
+    '| service | longest write pause of the upgrade | after the leader is killed | upgrade, against killed leader |',
+    '| --- | --- | --- | --- |',
+    `| ${service} | ${secondsText(upgradeMs)} | ${secondsText(killedLeaderMs)} | ${share} |`,
+  ];
+}
+
+/**
+ * The longest time without an acknowledged write from the kill on, without standstills of the clients: what is compared with it is
+ * not made to look better by them. Throws an Error when no write was acknowledged after the kill: such a cluster bears no upgrade.
+ * Pure.
+ */
+export function costOfKill(record: TrafficRecord, killedAt: number): number {
+  const after = observableGaps(record).filter(({ to }) => to > killedAt);
+  // The last gap ends with the traffic, by no acknowledgement.
+  const ended = after.slice(0, -1);
+  if (ended.length === 0) throw new Error('no write was acknowledged after the leader was killed');
+  return longestObservable(ended);
+}
+
+async function provideImages({ place, service }: KilledLeaderOptions): Promise<void> {
+  const baking = { clients: place.clients, watch: () => undefined, signal: new AbortController().signal };
+  const from = await provideImage(await service.definition(service.from.image.version), baking);
+  const newer = await service.definition(service.to.image.version);
+  await provideImage(withinOneStep(newer, from, service.to), baking);
+}
+
+async function measureUpgrade(
+  { service, seed }: KilledLeaderOptions,
+  session: ClusterSession,
+  { way, reach }: WatchedCluster,
+): Promise<number> {
+  using clients = await startClients({ way, seed, prefix: 'rehearsal/upgrade/', host: null });
+  const watch = new RunWatch();
+  watch.onReplaced = (replaced) => clients.inPlace(reach.nodes.filter((node) => !replaced.has(node)));
+  const code = await upgrade({
+    ...session,
+    release: service.to,
+    onEvent: (event) => {
+      if (event.kind === 'recorded') watch.see(event.entry);
+    },
+  });
+  if (code !== 0) throw new Error(`the upgrade ended with exit code ${String(code)}`);
+  const { record } = await clients.stop();
+  // Clients are still connecting before the first acknowledgement.
+  return longestObservable(observableGaps(record).slice(1));
+}
+
+/** Kills the leader's machine, and does not bring it back. */
+async function measureKill(
+  { service, seed }: KilledLeaderOptions,
+  cloud: LocalCloud,
+  { way, reach }: WatchedCluster,
+): Promise<number> {
+  const node = await findLeader(service, reach);
+  const volume = way.description.nodes.find(({ name }) => name === node)?.volumeId ?? '';
+  const machine = cloud.machines().find(({ volumes }) => volumes.includes(volume));
+  if (machine === undefined) throw new Error(`no machine has the volume of ${node}`);
+  using clients = await startClients({ way, seed, prefix: 'rehearsal/killed/', host: null });
+  await sleep(beforeMs);
+  // These clients avoid a node that is being replaced, so they avoid the killed one too.
+  clients.inPlace(reach.nodes.filter((name) => name !== node));
+  const { instanceId } = machine;
+  const killedAt = processClock.now();
+  await cloud.machineFaults.inject({ kind: 'kill', name: 'killed-leader', instanceId });
+  await sleep(service.takeoverMs ?? afterMs);
+  const { record } = await clients.stop();
+  return costOfKill(record, killedAt);
+}
+
+/** The member that reports itself as the leader. */
+async function findLeader(service: RehearsedService, reach: WatchedCluster['reach']): Promise<string> {
+  const said = reach.nodes.map(async (node) => {
+    const answer = await service.quorumProbe(node, reach).look(AbortSignal.timeout(beforeMs));
+    return answer.kind === 'ok' && answer.result.leader === node ? [node] : [];
+  });
+  const [leader] = (await Promise.all(said)).flat();
+  if (leader === undefined) throw new Error('no member reports itself as the leader');
+  return leader;
+}

@@ -4,6 +4,7 @@ import { makeNewest } from './catalogue/make-newest.js';
 import { contentDigest } from './definition/digest.js';
 import type { LoadedDefinition } from './definition/load.js';
 import { obtainAll } from './steps/obtain-all.js';
+import { locationOf } from './sources/describe.js';
 import type { ObtainedSource } from './sources/obtain.js';
 import { builderRecipe } from './steps/clean-script.js';
 import { findBase } from './steps/find-base.js';
@@ -50,7 +51,7 @@ async function buildOrFind(loaded: LoadedDefinition, given: BuildSettings): Prom
   const base = await step(context, 'find base', (tell) =>
     onceAnswering(() => findBase(settings.ec2, definition, settings), { signal: settings.signal, tell }),
   );
-  const sources = await step(context, 'obtain sources', (tell) => obtainAll(loaded, settings, tell));
+  const sources = await step(context, 'obtain sources', (tell) => obtainAll(loaded, settings, { tell, log }));
   // What could not be said of the image in the end is refused before anything is made.
   sourcesTag(definition, sources);
   const world = { build: name, here: settings.owner, now: settings.now() };
@@ -61,6 +62,7 @@ async function buildOrFind(loaded: LoadedDefinition, given: BuildSettings): Prom
     recipe: builderRecipe,
   });
   const facts = { loaded, base, sources, digest };
+  settings.onSources?.(describe(facts).sources);
   const finish = (rest: Pick<BuildResult, 'outcome' | 'imageId' | 'status' | 'tests'>): BuildResult => ({
     ...describe(facts),
     ...rest,
@@ -130,10 +132,7 @@ function describe(facts: {
       kind: variant.kind,
       version: variant.version,
       sha256: variant.sha256,
-      from:
-        variant.kind === 'url'
-          ? variant.url
-          : `${variant.package} ${variant.packageVersion} (${variant.suite})`,
+      from: locationOf(variant),
     })),
   };
 }

@@ -1,5 +1,5 @@
 /** Programs of this machine that a build starts. */
-export type ChildProgram = 'docker' | 'apt' | 'ssh';
+export type ChildProgram = 'docker' | 'apt' | 'micromamba' | 'ssh';
 
 /** Where programs are, who runs them, where their files may lie. No language: their last words stand in English sentences. */
 const everybody = /^(PATH|HOME|USER|LOGNAME|TMPDIR|XDG_\w+)$/;
@@ -21,12 +21,16 @@ const registryLogin =
 /** Which configuration of apt holds on this machine. */
 const apt = /^APT_CONFIG$/;
 
+/** The user's configuration of micromamba: its file, a mirror of the channels, and trusted CAs. */
+const micromamba = /^((CONDA|MAMBA)(RC|_CHANNEL_ALIAS|_SSL_VERIFY)|(CURL|REQUESTS)_CA_BUNDLE)$/;
+
 /** By which a `ProxyCommand` is run. */
 const shell = /^SHELL$/;
 
 const needs: Readonly<Record<ChildProgram, readonly RegExp[]>> = {
   docker: [everybody, network, engine, registryLogin],
   apt: [everybody, network, apt],
+  micromamba: [everybody, network, micromamba],
   // Its `ProxyCommand` may be anything that leads into a network: `aws ssm start-session`, `nc`.
   ssh: [everybody, network, engine, registryLogin, shell],
 };

@@ -40,6 +40,7 @@ export { withServiceVersion } from './definition/service-version.js';
 export type { LockedFile, SourceLock } from './definition/source-lock.js';
 export type { PublishedRelease, Source, SourceVariant } from './definition/source.js';
 export { spelledOut, terminalLine } from './machine/terminal-line.js';
+export { originOf } from './sources/describe.js';
 export { findMarked, type Leftover, type LeftoverKind, removeLeftover } from './steps/leftovers.js';
 export { loginKey } from './steps/login-key.js';
 export { judge, sweep } from './steps/sweep.js';

@@ -1,3 +1,4 @@
+import type { SourceVariant } from '../definition/source.js';
 import type { ImageStatus } from './status.js';
 
 /** What a build says on standard output. */
@@ -12,7 +13,7 @@ export interface BuildResult {
   readonly base: { readonly imageId: string; readonly name: string };
   readonly sources: readonly {
     readonly name: string;
-    readonly kind: 'url' | 'debian';
+    readonly kind: SourceVariant['kind'];
     readonly version: string;
     readonly sha256: string;
     /** URL, or package with its version. */

@@ -3,6 +3,7 @@ import type { Owner } from '@moult/aws';
 import type { SourceVariant } from '../definition/source.js';
 import type { Fetcher } from '../sources/obtain.js';
 import type { Watch } from './events.js';
+import type { BuildResult } from './result.js';
 
 /** What a build is to do with an image that passed. */
 export type BuildMode =
@@ -18,6 +19,8 @@ export interface BuildSettings {
   readonly ec2: EC2Client;
   readonly mode: BuildMode;
   readonly watch: Watch;
+  /** Called once all sources are downloaded and verified, before an instance is launched. */
+  readonly onSources?: ((sources: BuildResult['sources']) => void) | undefined;
   /** Where verified downloads are kept. */
   readonly cacheDir: string;
   /** Where the output of every build is kept. */

@@ -50,7 +50,9 @@ function buildCommands(program: Command, context: ImageCommandContext, ec2: () =
     .option('--keep-on-failure', 'keep the instances and other resources of a failed build')
     .option('--set <name=value...>', 'set parameters of the definition')
     .option('--service-version <version>', serviceVersion)
-    .addOption(new Option('--source <kind>', 'take sources of this kind only').choices(['url', 'debian']))
+    .addOption(
+      new Option('--source <kind>', 'take sources of this kind only').choices(['url', 'debian', 'conda']),
+    )
     .option('--subnet <id>', 'public subnet to build in; default: one of the default VPC')
     .option('--admit <cidr>', 'address that may open SSH connections to the build machine')
     .option('--verbose', 'show the output of scripts')
@@ -62,7 +64,9 @@ function buildCommands(program: Command, context: ImageCommandContext, ec2: () =
     .command('docker <folder> <base> <tag>')
     .description('build a definition as a container image for tests, from a container image of its base')
     .option('--service-version <version>', serviceVersion)
-    .addOption(new Option('--source <kind>', 'take sources of this kind only').choices(['url', 'debian']))
+    .addOption(
+      new Option('--source <kind>', 'take sources of this kind only').choices(['url', 'debian', 'conda']),
+    )
     .option('--verbose', 'show the output of scripts')
     .action(async (folder: string, base: string, tag: string, flags: BuildFlags) => {
       const watch = watchFor(context, flags);

@@ -12,6 +12,14 @@ export type SourceVariant =
       readonly packageVersion: string;
       readonly architecture: string;
       readonly sha256: string;
+    }
+  | {
+      /** One build of a conda-forge package for linux-64. The machine gets the whole archive, without dependencies. */
+      readonly kind: 'conda';
+      readonly version: string;
+      readonly package: string;
+      readonly build: string;
+      readonly sha256: string;
     };
 
 /**
@@ -46,6 +54,8 @@ export interface Source {
 
 const sha256 = z.string().regex(/^[0-9a-f]{64}$/, 'must be 64 hexadecimal digits');
 const word = z.string().regex(/^[A-Za-z0-9.+~:_-]+$/, 'must be a plain word');
+/** Without `:` and a leading `-`, which micromamba would read as another channel or as an option. */
+const condaWord = z.string().regex(/^\w[\w.+-]*$/, 'must be a plain word');
 
 const url = z.url({ protocol: /^https$/ });
 
@@ -77,6 +87,13 @@ export const sourceSchema: z.ZodType<Source> = z
           package: word,
           packageVersion: word,
           architecture: word,
+          sha256,
+        }),
+        z.strictObject({
+          kind: z.literal('conda'),
+          version: condaWord,
+          package: condaWord,
+          build: condaWord,
           sha256,
         }),
       ]),

@@ -45,7 +45,7 @@ export async function buildDockerImage(
   const { command } = definition.docker;
   await using log = new BuildLog(settings.logDir, `${definition.name}-${definition.version}-docker.log`);
   const context = { watch: settings.watch, log, signal: settings.signal };
-  const sources = await step(context, 'obtain sources', () => obtainAll(loaded, settings));
+  const sources = await step(context, 'obtain sources', () => obtainAll(loaded, settings, { log }));
   await step(context, 'remove leftovers', () => removeDeadContainers(settings.watch));
   const { signal } = settings;
   const build = `${definition.name}-${definition.version}`;

@@ -3,7 +3,9 @@ import { sha256 } from '../definition/contents.js';
 import type { ImageDefinition } from '../definition/definition.js';
 import type { SourceLock } from '../definition/source-lock.js';
 import type { Source, SourceVariant } from '../definition/source.js';
+import { nameOf, originOf } from './describe.js';
 import { fromDownloadCache, keepDownload } from './download-cache.js';
+import { fetchConda } from './fetch-conda.js';
 import { fetchDebian } from './fetch-debian.js';
 import { fetchUrl } from './fetch-url.js';
 import { checksumOf } from './release.js';
@@ -19,6 +21,8 @@ export interface ObtainedSource {
   readonly accordingTo?: string;
   /** Why what comes before it was passed over; empty when the first one was taken. */
   readonly passedOver: readonly string[];
+  /** The origins that were tried before it without success. Omitted for the file of a release. */
+  readonly unreachable?: readonly string[];
 }
 
 /** What getting bytes from outside depends on. */
@@ -31,8 +35,10 @@ export interface FetchContext {
 /** Gets the bytes of a variant from outside; throws {@link Unreachable} when nothing answers. */
 export type Fetcher = (variant: SourceVariant, context: FetchContext) => Promise<Buffer>;
 
-const fetchVariant: Fetcher = (variant, context) =>
-  variant.kind === 'url' ? fetchUrl(variant, context.signal) : fetchDebian(variant, context);
+const fetchVariant: Fetcher = (variant, context) => {
+  if (variant.kind === 'url') return fetchUrl(variant, context.signal);
+  return variant.kind === 'debian' ? fetchDebian(variant, context) : fetchConda(variant, context);
+};
 
 /** How sources are obtained. */
 export interface ObtainOptions extends FetchContext {
@@ -57,6 +63,7 @@ interface Placed {
 /** What was out of reach, and why. */
 interface Missed {
   readonly kind: SourceVariant['kind'];
+  readonly origin: string;
   readonly at: string;
   readonly because: string;
 }
@@ -86,7 +93,7 @@ export async function obtain(
     .map((variant, at): Placed => ({ variant, at: `variants[${at}]` }))
     .filter(({ variant: { kind } }) => options.only === undefined || kind === options.only)
     .filter(({ variant }) => mayStandIn(variant, source, options.exactly));
-  const hasRelease = source.release !== undefined && options.only !== 'debian';
+  const hasRelease = source.release !== undefined && (options.only ?? 'url') === 'url';
   if (eligible.length === 0 && !hasRelease) {
     const which = options.exactly === undefined ? '' : ` and version ${options.exactly}`;
     const why = `"${source.name}" has no variant of kind "${options.only ?? ''}"${which}.`;
@@ -125,12 +132,12 @@ async function fromRelease({
     const isNew = locked === undefined ? { accordingTo: file.accordingTo } : {};
     return { name, variant, content, passedOver: [], ...isNew };
   } catch (error) {
-    return [missedRelease(error, place, `${name} ${version}`)];
+    return [{ ...missedRelease(error, place, `${name} ${version}`), origin: new URL(url).host }];
   }
 }
 
 /** A release that is out of reach; anything else is thrown. */
-function missedRelease(error: unknown, place: string, what: string): Missed {
+function missedRelease(error: unknown, place: string, what: string): Omit<Missed, 'origin'> {
   if (!(error instanceof Unreachable)) throw error;
   // The publisher answers, so a mistyped version must not become another one.
   if (error.status === 404)
@@ -149,7 +156,13 @@ async function fromCache(
     const notAsked = eligible
       .slice(0, rank)
       .map(({ variant: { kind } }) => `${kind}: not asked for, because the cache has ${nameOf(variant)}`);
-    return { name, variant, content, passedOver: [...missed.map(inWords), ...notAsked] };
+    return {
+      name,
+      variant,
+      content,
+      passedOver: [...missed.map(inWords), ...notAsked],
+      unreachable: originsOf(missed),
+    };
   }
   return undefined;
 }
@@ -165,10 +178,10 @@ async function fromOutside(
     options.tell?.(`getting ${nameOf(variant)}`);
     try {
       const content = await download(placed, place, options);
-      return { name, variant, content, passedOver: missed.map(inWords) };
+      return { name, variant, content, passedOver: missed.map(inWords), unreachable: originsOf(missed) };
     } catch (error) {
       if (!(error instanceof Unreachable)) throw error;
-      missed.push({ kind: variant.kind, at, because: error.message });
+      missed.push({ kind: variant.kind, origin: originOf(variant), at, because: error.message });
     }
   }
   const reasons = missed.map(({ at, because }) => `${at}: ${because}`).join('; ');
@@ -176,6 +189,10 @@ async function fromOutside(
 }
 
 const inWords = ({ kind, because }: Missed): string => `${kind}: ${because}`;
+
+const originsOf = (missed: readonly Missed[]): readonly string[] => [
+  ...new Set(missed.map(({ origin }) => origin)),
+];
 
 /** Gets the bytes of a variant, verifies and keeps them. */
 async function download({ variant, at }: Placed, place: string, options: ObtainOptions): Promise<Buffer> {
@@ -192,9 +209,4 @@ async function download({ variant, at }: Placed, place: string, options: ObtainO
   }
   await keepDownload(cacheDir, variant.sha256, content);
   return content;
-}
-
-/** URL, or package with its version. */
-function nameOf(variant: SourceVariant): string {
-  return variant.kind === 'url' ? variant.url : `${variant.package} ${variant.packageVersion}`;
 }

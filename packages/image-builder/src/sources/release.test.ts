@@ -164,10 +164,8 @@ test('a publisher who does not sign is believed once, and the lock says so', asy
 test('where the publisher is out of reach the next variant stands in, and it is said which version that is', async () => {
   served.files.set(list, 503);
   expect(await obtained(await loaded())).toMatchObject({ variant: debian });
-  expect(notes).toEqual([
-    `source tool: url: ${served.url}/${list} answers 503`,
-    'source tool: the image gets 1.8.7 (tool 1.8.7-1 of Debian bullseye) instead of 2.1.0',
-  ]);
+  const { host } = new URL(served.url);
+  expect(notes).toEqual([`tool: ${host} is unreachable, using Debian's 1.8.7 instead of 2.1.0`]);
   expect(await readdir(folder)).not.toContain(lockName);
 });
 

@@ -1,18 +1,20 @@
+import type { BuildLog } from '../build/log.js';
 import type { BuildSettings } from '../build/settings.js';
 import type { LoadedDefinition } from '../definition/load.js';
 import { type SourceLock, writeLock } from '../definition/source-lock.js';
-import type { Source, SourceVariant } from '../definition/source.js';
+import type { Source } from '../definition/source.js';
+import { originOf } from '../sources/describe.js';
 import { obtain, type ObtainedSource } from '../sources/obtain.js';
 import { removeDeadParts } from '../sources/part.js';
 
 /**
- * Every source of a definition, in its order, after what killed downloads left in the cache is removed; why an earlier variant
- * was passed over is told as a note. What is taken of a release for the first time is locked beside the definition.
+ * Every source of a definition, in its order, after what killed downloads left in the cache is removed. A note names each
+ * fallback; the errors behind it go to the log only. What is taken of a release for the first time is locked beside the definition.
  */
 export async function obtainAll(
   { definition, lock, exactly }: LoadedDefinition,
   settings: Pick<BuildSettings, 'cacheDir' | 'environment' | 'sourceKind' | 'signal' | 'fetcher' | 'watch'>,
-  tell?: (news: string) => void,
+  { tell, log }: { readonly tell?: (news: string) => void; readonly log?: Pick<BuildLog, 'write'> } = {},
 ): Promise<ObtainedSource[]> {
   const { cacheDir, environment, sourceKind: only, signal, fetcher } = settings;
   await removeDeadParts(cacheDir);
@@ -28,20 +30,32 @@ export async function obtainAll(
       exactly,
       tell,
     });
-    for (const text of [...one.passedOver, ...standIn(source, one.variant)])
-      settings.watch({ kind: 'note', text: `source ${source.name}: ${text}` });
+    for (const because of one.passedOver) log?.write(`source ${source.name}: ${because}\n`);
+    const text = fallbackLine(source, one);
+    if (text !== undefined) {
+      log?.write(`${text}\n`);
+      settings.watch({ kind: 'note', text, topic: 'fallback' });
+    }
     obtained.push(one);
   }
   if (lock !== undefined) await lockNew(lock, { obtained, watch: settings.watch });
   return obtained;
 }
 
-/** Says so where the image gets another version than the definition names. */
-function standIn({ release }: Source, variant: SourceVariant): readonly string[] {
-  if (release === undefined || variant.kind === 'url' || variant.version === release.version) return [];
-  const { version, package: name, packageVersion, suite } = variant;
-  const what = `${version} (${name} ${packageVersion} of Debian ${suite})`;
-  return [`the image gets ${what} instead of ${release.version}`];
+/** One line that names the fallback; undefined if the build got the source's first choice. */
+function fallbackLine(
+  { name, release, variants }: Source,
+  { variant, passedOver, unreachable = [] }: ObtainedSource,
+): string | undefined {
+  const isOtherThanRelease = release !== undefined && variant.version !== release.version;
+  if (passedOver.length === 0 && !isOtherThanRelease) return undefined;
+  const wanted = (release ?? variants[0] ?? variant).version;
+  const instead = wanted === variant.version ? '' : ` instead of ${wanted}`;
+  const used = `${originOf(variant)}'s ${variant.version}`;
+  if (unreachable.length === 0)
+    return `${name}: using ${used}${passedOver.length === 0 ? '' : ' from the download cache'}${instead}`;
+  const verb = unreachable.length === 1 ? 'is' : 'are';
+  return `${name}: ${unreachable.join(' and ')} ${verb} unreachable, using ${used}${instead}`;
 }
 
 async function lockNew(

@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import type { ClusterSession, InfraRelease, ServiceReach } from '@moult/cli';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { LoadedDefinition } from '@moult/image-builder';
+import type { LoadedDefinition, SourceVariant } from '@moult/image-builder';
 import type { KvTarget } from './traffic/target.js';
 import type { QuorumProbe } from './traffic/sampler.js';
 
@@ -24,6 +24,13 @@ export interface Bakes {
   readonly canaryBakeMs: number;
 }
 
+/** A starting image with an older version of the service than its release has. */
+export interface OlderImage {
+  readonly definition: LoadedDefinition;
+  /** The download of that version. */
+  readonly source: SourceVariant;
+}
+
 /** What a rehearsal must know of a service: which releases it goes between, and how a client and a watcher reach a member. */
 export interface RehearsedService {
   readonly name: string;
@@ -35,6 +42,11 @@ export interface RehearsedService {
   readonly neverHealthy: InfraRelease;
   /** What the image of a version is baked from. */
   definition(version: string): Promise<LoadedDefinition>;
+  /**
+   * Derives the starting image from the image of `from` and the service's version in the target image. Omit if the two releases already
+   * differ in that version.
+   */
+  readonly olderImage?: (from: LoadedDefinition, targetVersion: string) => OlderImage | undefined;
   /** The longest time without an acknowledged write that is allowed where nobody says otherwise (ms). */
   readonly maxOutageMs: number;
   /** How long nodes are watched after each replacement, where that has to be longer than in other rehearsals (ms). */

@@ -1,6 +1,12 @@
 import { join } from 'node:path';
 import { type Clients, thisProcess } from '@moult/aws';
-import { build, type BuildEvent, type BuildResult, type LoadedDefinition } from '@moult/image-builder';
+import {
+  build,
+  type BuildEvent,
+  type BuildResult,
+  type BuildSettings,
+  type LoadedDefinition,
+} from '@moult/image-builder';
 import type { ImageFacts } from '@moult/report';
 import { home } from './workspace.js';
 
@@ -9,6 +15,7 @@ export interface BakeParts {
   readonly clients: Clients;
   readonly watch: (version: string, event: BuildEvent) => void;
   readonly signal: AbortSignal;
+  readonly onSources?: BuildSettings['onSources'];
   /** `debian`: nobody but Debian's archive is asked for the service. */
   readonly sourceKind?: 'debian';
   /** Omit to build in the default VPC, whose address block only one cloud on a host can use at a time. */
@@ -18,7 +25,7 @@ export interface BakeParts {
 /** Finds the image of a definition, or bakes and tests it when the definition has changed. */
 export async function provideImage(
   definition: LoadedDefinition,
-  { clients, watch, signal, sourceKind, subnetId }: BakeParts,
+  { clients, watch, signal, onSources, sourceKind, subnetId }: BakeParts,
 ): Promise<BuildResult> {
   const { version } = definition.definition;
   return build(definition, {
@@ -29,6 +36,7 @@ export async function provideImage(
     watch: (event) => {
       watch(version, event);
     },
+    onSources,
     cacheDir: join(home, 'sources'),
     logDir: join(home, 'logs'),
     keepOnFailure: false,

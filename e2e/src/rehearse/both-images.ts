@@ -1,61 +1,153 @@
 import { freemem } from 'node:os';
-import { type BuildEvent, type BuildResult, type LoadedDefinition, stepsAsWaits } from '@moult/image-builder';
+import type { InfraRelease } from '@moult/cli';
+import {
+  type BuildEvent,
+  BuildRefused,
+  type BuildResult,
+  type LoadedDefinition,
+  originOf,
+  stepsAsWaits,
+} from '@moult/image-builder';
 import { secondsText } from '@moult/rolling-upgrade';
-import { provideImage } from '../cloud/images.js';
+import { type BakeParts, provideImage } from '../cloud/images.js';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
-import { releaseTo } from '../scenario/scenario.js';
+import type { OlderImage, RehearsedService } from '../rehearsed-service.js';
+import { releaseTo, type Scenario } from '../scenario/scenario.js';
 import { followsAnother, withinOneStep } from '../service/one-step.js';
-import type { RehearsalParts } from './rehearse.js';
+import type { Show } from '../show/show.js';
 
 /** The images of the release that stands before and of the one that is upgraded to. */
 export interface BothImages {
   readonly from: BuildResult;
   readonly to: BuildResult;
+  /** The release that creates the cluster. It names the image `from`. */
+  readonly startRelease: InfraRelease;
 }
+
+interface ImageParts {
+  readonly service: RehearsedService;
+  readonly scenario: Scenario;
+  readonly show: Pick<Show, 'say' | 'detail' | 'waits'>;
+  readonly interrupts: { readonly first: AbortSignal };
+}
+
+/** Access to the host and the image builder, which tests replace. */
+export interface ImageActions {
+  readonly provideImage: typeof provideImage;
+  readonly freeBytes: () => number;
+}
+
+/** Finds or builds one image. The failure of an `optional` one is left to the caller to report. */
+type Provide = (
+  definition: LoadedDefinition,
+  options?: Pick<BakeParts, 'onSources'> & { readonly optional?: true },
+) => Promise<BuildResult>;
 
 /** Two builds at once want two machines and two archives in the making (bytes). */
 const sideBySideBytes = 4 * 2 ** 30;
 
-/** Finds or bakes both images, side by side where there is room for that and neither depends on the other. */
+/** Finds or bakes both images, side by side where there is room for that and the newer one does not depend on the older. */
 export async function bothImages(
-  {
-    service,
-    scenario,
-    show,
-    interrupts,
-  }: Pick<RehearsalParts, 'service' | 'scenario' | 'show' | 'interrupts'>,
-  place: RehearsalCloud,
+  parts: ImageParts,
+  { clients }: Pick<RehearsalCloud, 'clients'>,
+  actions: ImageActions = { provideImage, freeBytes: freemem },
 ): Promise<BothImages> {
+  const { service, scenario, interrupts } = parts;
   const failed = new AbortController();
   const signal = AbortSignal.any([interrupts.first, failed.signal]);
-  const provide = async (definition: LoadedDefinition): Promise<BuildResult> => {
-    const { version } = definition.definition;
-    const waits = stepsAsWaits(show.waits, `image ${version}: `);
+  const provide = provider(parts, { clients, signal }, actions);
+  const release = releaseTo(scenario, service);
+  const plain = await service.definition(service.from.image.version);
+  const newer = await service.definition(release.image.version);
+  const result = (from: BuildResult, to: BuildResult): BothImages => {
+    const image = { name: from.name, version: from.version };
+    return { from, to, startRelease: { ...service.from, image } };
+  };
+  if (followsAnother(newer)) {
+    const from = await provide(plain);
+    return result(from, await provide(withinOneStep(newer, from, release)));
+  }
+  // The starting image depends on the target's sources, which are known long before the target is built.
+  let onSources: BakeParts['onSources'];
+  const obtained = new Promise<BuildResult['sources']>((resolve) => (onSources = resolve));
+  const isSideBySide = actions.freeBytes() > sideBySideBytes;
+  const target = provide(newer, { onSources });
+  const built = target.then(({ sources }) => sources);
+  const ready = isSideBySide ? Promise.race([obtained, built]) : built;
+  const both = [ready.then((sources) => startingImage(parts, provide, plain, sources)), target] as const;
+  // One that fails ends the other, and both have ended before their cloud is removed.
+  for (const one of both) one.catch((error: unknown) => failed.abort(error));
+  await Promise.allSettled(both);
+  failed.signal.throwIfAborted();
+  return result(...(await Promise.all(both)));
+}
+
+/** The image with an older version of the service if there is one and it can be obtained, otherwise the release's own. */
+async function startingImage(
+  parts: ImageParts,
+  provide: Provide,
+  plain: LoadedDefinition,
+  target: BuildResult['sources'],
+): Promise<BuildResult> {
+  const { service, show } = parts;
+  const older = olderImage(parts, plain, target);
+  if (older === undefined) return provide(plain);
+  try {
+    return await provide(older.definition, { optional: true });
+  } catch (error) {
+    // A broken image is a defect and must not be hidden; only a failed or rejected download is tolerated.
+    if (!(error instanceof BuildRefused) || error.kind !== 'source') throw error;
+  }
+  const { source } = older;
+  const origin = `${originOf(source)}${source.kind === 'conda' ? ' (needs micromamba)' : ''}`;
+  show.say(
+    `${service.name}: cannot obtain or verify ${source.version} from ${origin}, so only the operating system changes`,
+  );
+  return provide(plain);
+}
+
+function olderImage(
+  { service, scenario }: ImageParts,
+  plain: LoadedDefinition,
+  target: BuildResult['sources'],
+): OlderImage | undefined {
+  const version = target.find(({ name }) => name === service.name)?.version;
+  return scenario.rollsBack === true || version === undefined
+    ? undefined
+    : service.olderImage?.(plain, version);
+}
+
+/** Shows one line per image, each fallback once, and failures; the steps of a build are details. */
+function provider(
+  { service, show }: ImageParts,
+  place: Pick<BakeParts, 'clients' | 'signal'>,
+  actions: ImageActions,
+): Provide {
+  const fallbacks = new Set<string>();
+  return async (definition, { onSources, optional } = {}) => {
+    const prefix = `image ${definition.definition.version}: `;
+    const waits = stepsAsWaits(show.waits, prefix);
     const watch = (_: string, event: BuildEvent): void => {
       waits(event);
-      if (event.kind === 'step-done') show.say(`image ${version}: ${event.step} (${secondsText(event.ms)})`);
-      if (event.kind === 'note') show.say(`image ${version}: ${event.text}`);
-      if (event.kind === 'step-failed') show.say(`image ${version}: ${event.step} failed: ${event.message}`);
+      if (event.kind === 'step-done') show.detail(`${prefix}${event.step} (${secondsText(event.ms)})`);
+      if (event.kind === 'step-failed')
+        show[optional ? 'detail' : 'say'](`${prefix}${event.step} failed: ${event.message}`);
+      if (event.kind !== 'note') return;
+      if (event.topic === 'fallback' && !fallbacks.has(event.text)) {
+        fallbacks.add(event.text);
+        show.say(event.text);
+      } else show.detail(`${prefix}${event.text}`);
     };
-    const parts = { clients: place.clients, watch, signal };
-    const image = await provideImage(definition, parts);
-    show.say(`image ${image.name} ${image.version} ${image.outcome}: ${image.imageId}`);
+    const image = await actions.provideImage(definition, { ...place, watch, onSources });
+    const contents = serviceIn(image, service.name);
+    show.say(`image ${image.name} ${image.version} ${image.outcome}: ${image.imageId}${contents}`);
     return image;
   };
-  const release = releaseTo(scenario, service);
-  const [older, newer] = [
-    await service.definition(service.from.image.version),
-    await service.definition(release.image.version),
-  ];
-  if (freemem() > sideBySideBytes && !followsAnother(newer)) {
-    const both = [provide(older), provide(newer)] as const;
-    // One that fails ends the other, and both have ended before anybody takes their cloud away.
-    for (const one of both) one.catch((error: unknown) => failed.abort(error));
-    await Promise.allSettled(both);
-    failed.signal.throwIfAborted();
-    const [from, to] = await Promise.all(both);
-    return { from, to };
-  }
-  const from = await provide(older);
-  return { from, to: await provide(withinOneStep(newer, from, release)) };
+}
+
+/** `, consul 1.8.7 from Debian`; empty if no source has the service's name. */
+function serviceIn({ sources }: BuildResult, service: string): string {
+  const source = sources.find(({ name }) => name === service);
+  if (source === undefined) return '';
+  return `, ${service} ${source.version} from ${originOf({ kind: source.kind, url: source.from })}`;
 }

@@ -17,6 +17,7 @@ export const badImage: Scenario = {
   expected: 'halted',
   says: 'the new image never becomes healthy; the upgrade halts at the first node, which is rolled back with its data',
   to: (service) => service.neverHealthy,
+  rollsBack: true,
   settings: { deadlinesMs: { 'start-service': hopelessMs, prove: hopelessMs } },
   play,
 };

@@ -58,6 +58,8 @@ export interface Scenario {
   readonly leadership?: 'planned';
   /** Another release than the service's own is upgraded to. */
   readonly to?: (service: RehearsedService) => InfraRelease;
+  /** The scenario rolls back, so it starts from the release's own image: Consul cannot be downgraded. */
+  readonly rollsBack?: true;
   /** What differs from the settings of a rehearsal. */
   readonly settings?: Readonly<Record<string, unknown>>;
   /** How far the local cloud's reads lag behind, instead of its profile's figure (ms). */

@@ -10,6 +10,7 @@ import { workspace } from '../cloud/workspace.js';
 import { keptTransport } from './kept-transport.js';
 import { neverHealthy } from './never-healthy.js';
 import { nextOf, withNext } from './next-version.js';
+import { withOlderConsul } from './older-consul.js';
 import { oneConnection } from './one-connection.js';
 import type { ClientsReach, RehearsedService } from '../rehearsed-service.js';
 import { overTls } from './tls-dial.js';
@@ -54,8 +55,11 @@ function consulBetween(from: InfraRelease, to: InfraRelease): RehearsedService {
   };
 }
 
-/** Debian 11 to Debian 12. */
-export const consul: RehearsedService = consulBetween(infraV1, infraV2);
+/** Debian 11 to Debian 12 with the same Consul: the released images v1 and v2. */
+export const consulOs: RehearsedService = consulBetween(infraV1, infraV2);
+
+/** Debian 11 to Debian 12, and an older Consul to that of image v2. */
+export const consul: RehearsedService = { ...consulOs, olderImage: withOlderConsul };
 
 /** To the image that lets clients in over the network. */
 export const consulV3: RehearsedService = consulBetween(infraV2, infraV3);

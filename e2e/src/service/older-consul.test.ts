@@ -1,0 +1,30 @@
+import { definitionDigest } from '@moult/image-builder';
+import { expect, test } from 'vitest';
+import { consul } from './consul.js';
+import { withOlderConsul } from './older-consul.js';
+
+const v1 = await consul.definition('v1');
+const v2 = await consul.definition('v2');
+const targets = v2.definition.sources.flatMap(({ variants }) => variants.map(({ version }) => version));
+
+// Safety rule: commands find images by name and exact version, so an image named v1 would be rolled out as the newest v1.
+test.each(targets)('the image that precedes Consul %s does not have the version of a release', (target) => {
+  expect(withOlderConsul(v1, target)?.definition.definition.version).toMatch(/^v1-consul-\d+\.\d+\.\d+$/);
+});
+
+test.each(targets)(
+  'the image that precedes Consul %s has no fallback and can install its source',
+  (target) => {
+    const older = withOlderConsul(v1, target);
+    expect(older?.definition.definition.sources).toEqual([{ name: 'consul', variants: [older?.source] }]);
+    const script = older?.definition.contents.get('../shared-1/provision/20-consul.sh');
+    expect(script?.toString()).toContain(`\n${older?.source.kind ?? 'none'}) `);
+  },
+);
+
+test('image v1 is not changed, and an unknown target has no predecessor', () => {
+  const digest = definitionDigest(v1);
+  withOlderConsul(v1, '1.8.7');
+  expect(definitionDigest(v1)).toBe(digest);
+  expect(withOlderConsul(v1, '2.1.0')).toBeUndefined();
+});

@@ -35,3 +35,21 @@ test('a change is said once, with the rise of the term', () => {
   expect(leadershipLine(before, after)).toBe('2 of 2 are healthy voters, leader a, term 6 (+2)');
   expect(leadershipLine(after, after)).toBeNull();
 });
+
+const unhealthy = (node: string, leader: string | null): MemberSeen => {
+  const { answer } = member(node, 4, leader);
+  return { node, at: 0, answer: answer.kind === 'answered' ? { ...answer, healthy: false } : answer };
+};
+
+test('an election is shown once, also while the followers still name the stopped leader', () => {
+  const before = leadershipOf(seen(member('a', 4, 'c'), member('b', 4, 'c'), member('c', 4, 'c')));
+  const stale = leadershipOf(seen(unhealthy('a', 'c'), unhealthy('b', 'c'), silent));
+  const leaderless = leadershipOf(seen(unhealthy('a', null), unhealthy('b', null), silent));
+  expect(leadershipLine(before, stale)).toBe('electing a leader, term 4');
+  expect(leadershipLine(stale, leaderless)).toBeNull();
+});
+
+test('a minority cannot elect a leader, so a lost quorum is not shown as an election', () => {
+  const alone = leadershipOf(seen(unhealthy('a', null), { ...silent, node: 'b' }, silent));
+  expect(leadershipLine(null, alone)).toBe('0 of 3 are healthy voters, no leader, term 4');
+});

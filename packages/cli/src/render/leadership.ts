@@ -6,6 +6,8 @@ export interface Leadership {
   readonly term: number;
   readonly voters: number;
   readonly members: number;
+  /** Set while a majority is reachable and none of them names a reachable leader. */
+  readonly isElecting?: true;
 }
 
 /** Sums up what the members said of themselves. Pure. */
@@ -16,8 +18,12 @@ export function leadershipOf({ members }: ServiceSeen): Leadership {
   const latest = Math.max(0, ...answers.map(({ answer }) => answer.term));
   const leaders = answers.filter(({ answer }) => answer.term === latest).map(({ answer }) => answer.leader);
   const voting = answers.filter(({ node, answer }) => answer.healthy && answer.voters.includes(node));
+  const leader = leaders.find((one) => one !== null) ?? null;
+  // Followers keep naming a stopped leader until their election timeout expires.
+  const isLed = voting.length > 0 || answers.some(({ node }) => node === leader);
   return {
-    leader: leaders.find((one) => one !== null) ?? null,
+    ...(!isLed && answers.length > members.length / 2 ? { isElecting: true } : {}),
+    leader,
     term: latest,
     voters: voting.length,
     members: members.length,
@@ -30,5 +36,9 @@ export function leadershipLine(before: Leadership | null, now: Leadership): stri
   const leader = now.leader === null ? 'no leader' : `leader ${now.leader}`;
   const rise = before === null ? 0 : now.term - before.term;
   const term = now.term === 0 ? '' : `, term ${String(now.term)}${rise > 0 ? ` (+${String(rise)})` : ''}`;
+  if (now.isElecting === true) {
+    const isRepeated = before?.isElecting === true && rise === 0;
+    return isRepeated ? null : `electing a leader${term}`;
+  }
   return `${String(now.voters)} of ${String(now.members)} are healthy voters, ${leader}${term}`;
 }

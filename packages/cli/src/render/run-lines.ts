@@ -19,6 +19,8 @@ export interface Shown {
   readonly started: Readonly<Record<string, number>>;
   /** The last thing said about each step that waits. */
   readonly waiting: Readonly<Record<string, string>>;
+  /** The steps, by `subject step`, that have made a call. Absent while a resumed run may be in a step that made its call earlier. */
+  readonly acted?: readonly string[];
   /** Whether a cluster is formed: then half of the steps have nothing to do, and are shown only when they have. */
   readonly forms: Plan['forms'];
   /** Leader, term and voters as they were said last; null before the first look. */
@@ -40,6 +42,9 @@ const idleInFormation: ReadonlySet<StepName> = new Set<StepName>([
   ...(['set-guard', 'save-snapshot', 'hand-over', 'take-down', 'detach-volume', 'snapshot-volume'] as const),
   ...(['retire-old', 'restore-guard'] as const),
 ]);
+
+/** Steps that some services or nodes do not need. One that passes without a call is shown as skipped. */
+const optionalSteps: ReadonlySet<StepName> = new Set<StepName>(['set-guard', 'hand-over', 'restore-guard']);
 
 /** Lines for one event, and what has been shown by then. Pure: the same events give the same lines. */
 export function linesFor(
@@ -80,7 +85,8 @@ type StepFact = Extract<Fact, { readonly step: StepName }>;
 
 function recorded(shown: Shown, stamp: string, { at, fact }: { at: number; fact: Fact }): Lines {
   if ('step' in fact) return ofStep(shown, stamp, { at, fact });
-  if (fact.kind === 'plan-accepted') return { lines: [], shown: { ...shown, forms: fact.plan.forms } };
+  if (fact.kind === 'plan-accepted')
+    return { lines: [], shown: { ...shown, acted: [], forms: fact.plan.forms } };
   if (fact.kind === 'halted') {
     const { subject, step, because } = fact.halt;
     return { lines: [line(stamp, subject, step, `✗ halted: ${because}`)], shown };
@@ -100,7 +106,14 @@ function ofStep(shown: Shown, stamp: string, { at, fact }: { at: number; fact: S
       const took = secondsText(at - (shown.started[key(fact)] ?? at));
       const says = fact.says === '' ? '' : `  ${fact.says}`;
       return {
-        lines: [line(stamp, fact.subject, fact.step, `✓ ${took}${says}`)],
+        lines: [
+          line(
+            stamp,
+            fact.subject,
+            fact.step,
+            isSkipped(shown, fact) ? `skipped${says}` : `✓ ${took}${says}`,
+          ),
+        ],
         shown: without(shown, fact),
       };
     }
@@ -109,9 +122,14 @@ function ofStep(shown: Shown, stamp: string, { at, fact }: { at: number; fact: S
       return { lines: [line(stamp, fact.subject, fact.step, said)], shown: without(shown, fact) };
     }
     case 'effect-intended':
+      return { lines: [], shown: { ...shown, acted: [...(shown.acted ?? []), key(fact)] } };
     case 'effect-done':
       return { lines: [], shown };
   }
+}
+
+function isSkipped({ acted }: Shown, fact: StepFact): boolean {
+  return optionalSteps.has(fact.step) && acted?.includes(key(fact)) === false;
 }
 
 function waiting(
@@ -137,7 +155,7 @@ const key = (of: { readonly subject: Subject; readonly step: StepName }): string
 function without(shown: Shown, of: { readonly subject: Subject; readonly step: StepName }): Shown {
   const drop = <Value>(record: Readonly<Record<string, Value>>): Record<string, Value> =>
     Object.fromEntries(Object.entries(record).filter(([one]) => one !== key(of)));
-  return { ...shown, started: drop(shown.started), waiting: drop(shown.waiting) };
+  return { ...shown, acted: shown.acted ?? [], started: drop(shown.started), waiting: drop(shown.waiting) };
 }
 
 function line(stamp: string, subject: Subject, what: string, text: string): string {

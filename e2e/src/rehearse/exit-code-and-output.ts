@@ -18,18 +18,25 @@ export interface Output {
 /** How a result is to be printed. */
 export interface Wanted {
   readonly json: boolean;
+  readonly verbose?: boolean;
   /** What to type to have the same again. */
   readonly again: string;
 }
 
 /** The exit code and every word, by how the rehearsal ended: 0 for a green verdict, 130 where a person stopped it before there was one, else 1. Pure. */
-export function outputOf(result: RehearsalResult, { json, again }: Wanted): Output {
+export function outputOf(result: RehearsalResult, { json, again, verbose = false }: Wanted): Output {
+  const { log } = result;
+  const logLines = log === undefined ? [] : [`log: ${log}`];
   const out = (outcome: RehearsalOutcome): string => (json ? printed(outcome) : '');
   switch (result.kind) {
     case 'judged': {
       const { outcome } = result;
       const code = outcome.verdict.kind === 'passed' ? 0 : 1;
-      return { code, out: out(outcome), err: verdictLines(result) };
+      return {
+        code,
+        out: out(outcome),
+        err: verdictLines(result, { verbose, ...(log === undefined ? {} : { log }) }),
+      };
     }
     case 'stopped': {
       const error = 'it was interrupted before there was a verdict';
@@ -44,7 +51,7 @@ export function outputOf(result: RehearsalResult, { json, again }: Wanted): Outp
       return {
         code: 1,
         out: out({ outcome: 'failed', ...failure(result.error), left: result.left }),
-        err: [`rehearsal: ${sentence}`, ...rest, describeLeftovers(result.left)],
+        err: [`rehearsal: ${sentence}`, ...rest, describeLeftovers(result.left), ...logLines],
       };
     }
   }

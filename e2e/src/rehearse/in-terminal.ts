@@ -1,3 +1,4 @@
+import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { onSignals } from '@moult/cli';
 import { reportsFolder } from '../cloud/workspace.js';
@@ -14,9 +15,17 @@ export async function rehearseInTerminal(request: RehearsalRequest): Promise<Reh
   const service = services[request.service];
   if (scenario === undefined || service === undefined) throw new Error('a request names what there is');
   const folder = join(reportsFolder, `${stamp(new Date())}-${scenario.name}`);
-  using show = new Screen(process.stderr, { quiet: request.quiet, now: () => performance.now() });
+  const log = join(folder, 'rehearsal.log');
+  mkdirSync(folder, { recursive: true });
+  using show = new Screen(process.stderr, {
+    quiet: request.quiet,
+    verbose: request.verbose ?? false,
+    // Synchronous, so that the log is complete after a crash.
+    log: (line) => appendFileSync(log, `${line}\n`),
+    now: () => performance.now(),
+  });
   using interrupts = onSignals((line) => show.announce(line));
-  return await rehearse({ request, service, scenario, show, interrupts, folder });
+  return { ...(await rehearse({ request, service, scenario, show, interrupts, folder })), log };
 }
 
 /** `20261122-181500`: sorts by time, in the zone of nobody. */

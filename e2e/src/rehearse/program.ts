@@ -44,7 +44,11 @@ async function answered(args: readonly string[], parts: ProgramParts): Promise<O
     const because = 'it ended before the cluster could be inspected';
     return { kind: 'failed', error, left: { kind: 'not-looked', because } };
   });
-  const output = outputOf(result, { json: request.json, again: commandOf(request) });
+  const output = outputOf(result, {
+    json: request.json,
+    verbose: request.verbose ?? false,
+    again: commandOf(request),
+  });
   const isDebugged = parts.environment['MOULT_DEBUG'] !== undefined;
   if (!isDebugged || result.kind !== 'failed' || !(result.error instanceof Error)) return output;
   return { ...output, err: [...output.err, result.error.stack ?? ''] };
@@ -111,6 +115,7 @@ function rehearseCommand(): Command {
     .option('--region <name>', 'AWS region; default on AWS: AWS_REGION')
     .option('--keep-on-failure', 'keep the cluster if the verdict is not green, and print how to log in')
     .option('--json', 'print the result as one JSON object, also after a failure')
+    .option('--verbose', 'print every step; rehearsal.log beside the report always has them')
     .option('--quiet', 'print only the verdict')
     .addHelpText(
       'after',

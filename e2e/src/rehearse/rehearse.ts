@@ -19,6 +19,7 @@ import type { Evidence } from '../checks/evidence.js';
 import { judged, rehearsalReport } from '../report/rehearsal-report.js';
 import type { Scenario } from '../scenario/scenario.js';
 import type { RehearsedService } from '../rehearsed-service.js';
+import { RunSummary } from '../show/run-summary.js';
 import type { Show } from '../show/show.js';
 import { RunWatch } from '../watch/run-watch.js';
 import { bothImages } from './both-images.js';
@@ -100,13 +101,13 @@ export async function rehearse(
     show.phase('start the cloud');
     const say = (line: string): void => show.say(line);
     place = await actions.openCloud({ ...request, staleReadsMs, say });
-    if (place.local !== null) say(`local cloud ${place.local.cloudId}, seed ${request.seed}`);
+    if (place.local !== null) show.detail(`local cloud ${place.local.cloudId}, seed ${request.seed}`);
     show.phase('find or bake the images');
     // What a bake makes goes with the cloud, or is removed from the account when the place is disposed of.
     left = leftoversOf([]);
     const images = await actions.bothImages(parts, place);
     left = { kind: 'not-looked', because: 'no environment was created' };
-    const session = sessionOptionsOf(parts, place, watch);
+    const session = { ...sessionOptionsOf(parts, place, watch), release: images.startRelease };
     environment = await actions.openThrowaway(session, lifeMs, place.account?.environment);
 
     // Act.
@@ -145,6 +146,12 @@ function sessionOptionsOf(
   watch: RunWatch,
 ): SessionOptions {
   const config = configOf(request, scenario, service);
+  const summary = new RunSummary();
+  const summarize = (lines: readonly string[]): void => {
+    for (const line of lines) show.summarize(line);
+  };
+  // The watch also receives the entries of a runner in another process.
+  watch.onEntry = ({ fact }) => summarize(summary.recorded(fact));
   return {
     config: account === null ? config : { ...config, stateBucket: account.stateBucket },
     release: service.from,
@@ -152,8 +159,9 @@ function sessionOptionsOf(
     environment: process.env,
     interrupts,
     home: join(folder, 'work'),
-    say: (line) => show.say(line),
+    say: (line) => show.detail(line),
     onEvent: (event) => {
+      if (event.kind === 'looked') summarize(summary.observed(event.service));
       if (event.kind === 'recorded') watch.see(event.entry);
     },
     typed: commandHints(service.from.name, 'upgrade', 'nx'),
@@ -215,7 +223,7 @@ async function removeEnvironment(
   if (ending.kind === 'failed') show.say(`it failed: ${errorMessage(ending.error)}`);
   show.phase('destroy');
   const { stateBucket: bucket, config } = environment.session;
-  const removal = await environment.remove().then(
+  const removal = await environment.remove(place.local === null ? 'destroy' : 'by-tags').then(
     () => leftoversOf([]),
     (error: unknown) => leftoversOf([errorMessage(error)]),
   );

@@ -27,6 +27,8 @@ export interface RehearsalRequest {
   readonly keepOnFailure: boolean;
   readonly json: boolean;
   readonly quiet: boolean;
+  /** Print every step. The log file has these lines in any case. */
+  readonly verbose?: boolean;
 }
 
 /** A request, or what is wrong with what was typed: one sentence each. */
@@ -61,6 +63,7 @@ const schema = z.object({
   keepOnFailure: z.boolean().default(false),
   json: z.boolean().default(false),
   quiet: z.boolean().default(false),
+  verbose: z.boolean().exactOptional(),
 });
 
 /** Where the local cloud is taken to lie, and AWS where nobody names a region. */

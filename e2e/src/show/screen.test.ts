@@ -2,17 +2,17 @@ import { expect, test } from 'vitest';
 import { Screen, type Terminal } from './screen.js';
 
 /** A screen whose time goes when it is told to, and everything that was written to it. */
-function screenOn(
-  terminal: Partial<Terminal>,
-  quiet = false,
-): { readonly screen: Screen; readonly written: string[]; readonly pass: (ms: number) => void } {
+function screenOn(terminal: Partial<Terminal>, quiet = false, verbose = true) {
   const written: string[] = [];
+  const logged: string[] = [];
   let now = 0;
   const timers = new Set<{ readonly ms: number; readonly run: () => void }>();
   const screen = new Screen(
     { ...terminal, write: (text: string) => written.push(text) },
     {
       quiet,
+      verbose,
+      log: (line) => logged.push(`${line}\n`),
       now: () => now,
       every: (ms, run) => {
         const timer = { ms, run };
@@ -27,7 +27,7 @@ function screenOn(
       for (const timer of timers) if (now % timer.ms === 0) timer.run();
     }
   };
-  return { screen, written, pass };
+  return { screen, written, logged, pass };
 }
 
 const going = { lines: () => ['           kv-1 leader   term 4', '           writes 25/s'] };
@@ -58,11 +58,11 @@ test('what is waited for is named after five seconds, whatever else is said mean
   pass(4_000);
   wait[Symbol.dispose]();
   pass(4_000);
+  // The phase does not repeat the finished step beside or right after the wait.
   expect(written).toEqual([
     '   0.0 s ── bake\n',
     '   3.0 s    image v2: done\n',
     '   5.0 s    ... image v1: boot (5 s): i-1 is pending: the base is being made\n',
-    '  10.0 s    ... bake (10 s): image v2: done\n',
   ]);
 });
 
@@ -154,4 +154,45 @@ test('what a machine said is one line of the screen, so that as many lines are e
   expect(written.at(-1)).toBe('kv-1 bad worse\n');
   screen[Symbol.dispose]();
   expect(written.at(-1)).toBe('\u001B[1A\u001B[0J');
+});
+
+function narrate({ screen, pass }: ReturnType<typeof screenOn>): void {
+  screen.phase('upgrade');
+  screen.watch(going);
+  screen.detail('kv-1 launch');
+  screen.summarize('kv-1 is back');
+  screen.say('kv-2 loses its machine');
+  pass(31_000);
+}
+
+test('the short output has phases, summaries and one line after a long silence', () => {
+  const short = screenOn({}, false, false);
+  narrate(short);
+  expect(short.written).toEqual([
+    '   0.0 s ── upgrade\n',
+    '   0.0 s    kv-1 is back\n',
+    '   0.0 s    kv-2 loses its machine\n',
+    '  30.0 s    ... kv-1 launch\n',
+  ]);
+});
+
+test.each([
+  ['short', {}, false],
+  ['quiet', {}, true],
+  ['on a terminal', { isTTY: true }, false],
+])('the log has the verbose lines when the output is %s', (_, terminal, quiet) => {
+  const [verbose, other] = [screenOn({}), screenOn(terminal, quiet, false)];
+  narrate(verbose);
+  narrate(other);
+  expect(verbose.written).toContain('   0.0 s    kv-1 launch\n');
+  expect(verbose.written.join('')).not.toContain('is back');
+  expect(other.logged).toEqual(verbose.written);
+});
+
+test('on a terminal the short output shows the latest detail in place', () => {
+  const { screen, written, pass } = screenOn({ isTTY: true }, false, false);
+  screen.phase('create');
+  screen.detail('terraform: planning');
+  pass(250);
+  expect(written.slice(-2)).toEqual(['   0.3 s ▶ create (0 s)\n', '           terraform: planning\n']);
 });

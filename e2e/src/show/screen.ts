@@ -170,9 +170,10 @@ export class Screen implements Show {
     const under =
       phase === undefined ? [] : [`${this.#stamp()} ▶ ${phase.name} (${seconds(this.#now() - phase.from)})`];
     const width = Math.max(20, this.#out.columns ?? 80) - 1;
-    const lines = [...under, ...this.#activity().map(indented), ...(this.#watched?.lines() ?? [])].map((line) =>
-      // A line break in what a machine said would have more lines erased, or fewer, than were drawn.
-      terminalLine(line).slice(0, width),
+    const lines = [...under, ...this.#activity().map(indented), ...(this.#watched?.lines() ?? [])].map(
+      (line) =>
+        // A line break in what a machine said would have more lines erased, or fewer, than were drawn.
+        terminalLine(line).slice(0, width),
     );
     for (const line of lines) this.#out.write(`${line}\n`);
     this.#drawn = lines.length;

@@ -11,11 +11,15 @@ export class RunWatch {
   /** Told whenever other nodes are being replaced than before, at once. */
   onReplaced: (replaced: ReadonlySet<string>) => void = () => undefined;
 
+  /** Called once for each new entry. */
+  onEntry: (entry: Entry) => void = () => undefined;
+
   /** Takes an entry; one that was seen before changes nothing. */
   see(entry: Entry): void {
     if (this.#entries.has(entry.id)) return;
     if (entry.fact.kind === 'plan-accepted') this.begin();
     this.#entries.set(entry.id, entry);
+    this.onEntry(entry);
     const before = [...this.#replaced].join();
     this.#follow(entry.fact);
     if ([...this.#replaced].join() !== before) this.onReplaced(this.#replaced);

@@ -38,8 +38,8 @@ const ofRehearsals: readonly Prober[] = [
 /** What only the tests need beside that. */
 const ofTests: readonly Prober[] = [probeChromium, probeAwsCli, probeBoto3];
 
-/** Finds or installs what the work needs. Answers with the exit code: 0, or 1 after saying what is missing. */
-export async function bootstrap(): Promise<number> {
+/** Finds or installs what the work needs. Answers with the exit code: 0, or 1 after saying what is missing. `quiet` omits the table of what was found. */
+export async function bootstrap({ quiet }: { readonly quiet: boolean }): Promise<number> {
   const machine = await readMachine(home);
   const settled = await settleAll(
     machine,
@@ -53,7 +53,7 @@ export async function bootstrap(): Promise<number> {
   for (const [path, text] of found.flatMap(({ files }) => Object.entries(files ?? {}))) {
     await writeAtomically(path, text);
   }
-  process.stderr.write(summary([node(), ...settled]));
+  if (!quiet) process.stderr.write(summary([node(), ...settled]));
   return 0;
 }
 

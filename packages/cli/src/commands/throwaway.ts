@@ -37,8 +37,11 @@ export interface OpenThrowaway extends Throwaway {
   /** Leaves everything as it is. */
   readonly keep: () => Promise<KeptEnvironment>;
   /** Removes everything, interrupted or not. Rejects with a CommandFailed when something is left. */
-  readonly remove: () => Promise<void>;
+  readonly remove: (how?: Removal) => Promise<void>;
 }
+
+/** `destroy`, the default, runs the command of that name first. `by-tags` does not start Terraform, which saves about 20 s. */
+type Removal = 'destroy' | 'by-tags';
 
 /** A name that no other environment has. */
 export function throwawayName(): string {
@@ -89,7 +92,8 @@ export async function openThrowaway(
     ground: session,
     login,
     keep: () => keep({ session, login }).finally(close),
-    remove: () => parts.interrupts.until(safePoint, () => leaveNothing(session)).finally(close),
+    remove: (how = 'destroy') =>
+      parts.interrupts.until(safePoint, () => leaveNothing(session, how)).finally(close),
   };
   session.say(`throwaway environment ${environment}, until ${expires}`);
   try {
@@ -128,7 +132,7 @@ async function keep({ session, login }: Throwaway): Promise<KeptEnvironment> {
 }
 
 /** Takes the environment down the way a user would, then whatever that left, and makes sure that nothing is there. */
-async function leaveNothing(session: ClusterSession): Promise<void> {
+async function leaveNothing(session: ClusterSession, how: Removal): Promise<void> {
   const { environment } = session.config;
   // Interrupted or not, what was made is removed; who cannot wait finds the sweep.
   const uninterrupted: ClusterSession = { ...session, interrupts: neverInterrupted() };
@@ -136,7 +140,8 @@ async function leaveNothing(session: ClusterSession): Promise<void> {
   const { second: signal } = uninterrupted.interrupts;
   const target = { clients, stateBucket, environment, cluster: null, say, signal };
   try {
-    await destroy(uninterrupted, { deleteData: true, confirm: () => Promise.resolve(true) });
+    if (how === 'destroy')
+      await destroy(uninterrupted, { deleteData: true, confirm: () => Promise.resolve(true) });
   } catch (error) {
     const because = errorMessage(error);
     say(`destroy did not end (${because}); everything with the tags of ${environment} is removed instead`);

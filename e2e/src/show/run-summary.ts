@@ -1,0 +1,52 @@
+import { leadershipOf, printedPlan } from '@moult/cli';
+import type { Fact, ServiceSeen, StepName } from '@moult/rolling-upgrade';
+
+/** The steps that the short output names, and how. `says` is the step's evidence. */
+const milestones: Partial<Record<StepName, (says: string) => string>> = {
+  'test-replacement': (says) => `new machine ready: ${says}`,
+  'take-down': () => 'stopped; its volume and address move to the new machine',
+  prove: () => 'back in the cluster: healthy, voting and caught up',
+  'check-data': (says) => `data checked: ${says}`,
+  'convert-data': (says) => `data converted: ${says}`,
+  'copy-data': (says) => `data copied: ${says}`,
+  'restore-data': (says) => `data restored: ${says}`,
+};
+
+/** Reduces runs to the plan, a few lines per node, elections and halts. The creation of a cluster shows only a halt. */
+export class RunSummary {
+  #isUpgrade = false;
+  #leader: string | null = null;
+  #isElecting = false;
+
+  /** The lines for a journal entry. */
+  recorded(fact: Fact): readonly string[] {
+    if (fact.kind === 'plan-accepted') {
+      this.#isUpgrade = fact.plan.forms === 'no';
+      return this.#isUpgrade ? printedPlan(fact.plan) : [];
+    }
+    if (fact.kind === 'halted') {
+      const { subject, step, because } = fact.halt;
+      return [`${subjectName(subject)}  halted at ${step}: ${because}`];
+    }
+    if (fact.kind !== 'step-passed' || !this.#isUpgrade) return [];
+    const text = milestones[fact.step]?.(fact.says);
+    return text === undefined ? [] : [`${subjectName(fact.subject)}  ${text}`];
+  }
+
+  /** The lines for an observation of the members. */
+  observed(service: ServiceSeen): readonly string[] {
+    const { leader, term, isElecting = false } = leadershipOf(service);
+    const wasElecting = this.#isElecting;
+    const previous = this.#leader;
+    this.#isElecting = isElecting;
+    if (!isElecting) this.#leader = leader ?? previous;
+    if (!this.#isUpgrade) return [];
+    if (isElecting) return wasElecting ? [] : ['electing a leader'];
+    const isNews = wasElecting || (previous !== null && leader !== previous);
+    return leader !== null && isNews ? [`${leader} is the leader (term ${String(term)})`] : [];
+  }
+}
+
+function subjectName(subject: string): string {
+  return subject.startsWith('cluster.') ? 'cluster' : subject;
+}

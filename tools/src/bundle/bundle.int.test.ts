@@ -1,10 +1,10 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { definitionDigest, loadDefinition } from '@moult/image-builder';
 import { programs } from '@moult/moult';
 import { execa } from 'execa';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { digestOf } from '../container/layer.js';
 import { bundleMoult } from './bundle-moult.js';
 
@@ -60,4 +60,24 @@ test.each(images)('the definition of image %s is the same in the bundle', async 
 test('the same sources give the same bundle', async () => {
   await bundleMoult(join(folder, 'two'));
   expect(await digestOf(join(folder, 'two'))).toBe(await digestOf(join(folder, 'one')));
+});
+
+test('an Nx target reuses its bundle until a source changes', async () => {
+  await mkdir(join(root, '.moult'), { recursive: true });
+  const project = await mkdtemp(join(root, '.moult/project-'));
+  onTestFinished(() => rm(project, { recursive: true }));
+  await mkdir(join(project, 'src'));
+  await writeFile(
+    join(project, 'src/main.ts'),
+    "import { word } from './word.js'; console.log(word, process.argv.slice(2).join(), import.meta.dirname);",
+  );
+  const runWith = async (word?: string) => {
+    if (word !== undefined) await writeFile(join(project, 'src/word.ts'), `export const word = '${word}';`);
+    const args = [join(root, 'tools/run-bundled.mjs'), relative(root, project), 'status', '--json'];
+    return (await execa(process.execPath, args)).stdout;
+  };
+  const first = await runWith('old');
+  expect(first).toMatch(/^old status,--json /);
+  expect(await runWith()).toBe(first);
+  expect(await runWith('new')).toMatch(/^new status,--json /);
 });

@@ -23,12 +23,12 @@ const native = ['cpu-features', 'pg-native', '*.node'];
 
 /**
  * Writes programs of this repository with all packages that they use into a folder, which is emptied before: Node.js is all that
- * is needed to start them. The same sources give the same bytes.
+ * is needed to start them. The same sources give the same bytes. Returns the paths of the repository's own modules in the bundle.
  */
 export async function writeBundle(
   folder: string,
   { programs, files, manifests }: BundleRequest,
-): Promise<void> {
+): Promise<readonly string[]> {
   await rm(folder, { recursive: true, force: true });
   const { outputFiles, metafile } = await build({
     absWorkingDir: root,
@@ -68,6 +68,7 @@ export async function writeBundle(
     join(folder, 'THIRD-PARTY-LICENSES.txt'),
     await licencesOf(root, Object.keys(metafile.inputs)),
   );
+  return Object.keys(metafile.inputs).filter((path) => !path.includes('node_modules/'));
 }
 
 /** A module with a beginning; the line that names its interpreter stays the first. Pure. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onSignals } from '@moult/cli';
 import { judge, parseFinalReads, parseHistory } from '@moult/history-checker';
-import { type ImageFacts, parseReport, type RunReport } from '@moult/report';
+import { headlineOf, type ImageFacts, parseReport, type RunReport } from '@moult/report';
 import { phrases } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { rehearse } from './rehearse/rehearse.js';
@@ -106,15 +106,16 @@ test('what changed is said: images with their digests and sources, and what Terr
   expect(image.from?.digest).toMatch(/^[0-9a-f]{64}$/);
   expect(image.to.sources.map(({ name }) => name)).toEqual(['consul']);
   expect(versionOf(image.to)).toMatch(/^\d+\.\d+\.\d+$/);
-  expect(terraform?.map(({ address }) => address)).toContainEqual(
-    expect.stringMatching(/^aws_launch_template\./),
-  );
+  expect(terraform).toEqual([
+    { address: expect.stringMatching(/^aws_launch_template\./) as string, action: 'update' },
+  ]);
 });
 
 test('in a browser the page shows verdict, lanes and gaps, has no error and asks for nothing', async () => {
   await using looked = await lookAt(result.outcome.report.html);
   const { page, errors, requests } = looked;
-  expect(await page.locator('h1').innerText()).toMatch(/^✓ Passed: \S+ infra-v1 → infra-v2$/);
+  expect(await page.locator('h1').innerText()).toBe(`✓ Passed: ${headlineOf(report).versions}`);
+  expect(await page.locator('.tile strong').first().innerText()).toMatch(/^0 of [\d,]+$/);
   for (const { node } of report.nodes)
     expect(await page.locator(`[data-lane="${node}"]`).boundingBox()).not.toBeNull();
   for (const track of ['leader', 'voters', 'rate', 'latency'])

@@ -1,8 +1,15 @@
-import { findingSentence, judge, type Operation, violationSentence } from '@moult/history-checker';
+import {
+  findingSentence,
+  isAcknowledgedWrite,
+  judge,
+  type Operation,
+  violationSentence,
+} from '@moult/history-checker';
 import { defaultLimits, type Limits } from '@moult/history-checker';
 import type { Check } from '@moult/report';
 import type { ReadBack } from '../traffic/read-back.js';
 
+// The report's headline finds both checks by these names.
 const lost = 'no acknowledged write was lost';
 const order = 'the history is linearizable';
 
@@ -26,12 +33,12 @@ function lostCheck(findings: readonly string[], held: ReadBack, operations: read
     return { name: lost, held: 'undecided', evidence: `${key} could not be read on ${member}: ${because}` };
   }
   if (findings.length > 0) return { name: lost, held: 'no', evidence: some(findings) };
-  const writes = operations.filter(({ kind, outcome }) => kind !== 'read' && outcome === 'ok').length;
+  const writes = operations.filter(isAcknowledgedWrite).length;
   const members = held.members.size;
   return {
     name: lost,
     held: 'yes',
-    evidence: `${writes} answered writes; what they left was read back from each of ${members} members`,
+    evidence: `${writes} acknowledged writes; the final values were read back from each of ${members} members`,
   };
 }
 

@@ -58,7 +58,7 @@ test('a read that was never sent is no write, and one to a member that is being 
     { at, kind: 'write', group: 'all' } as const,
   ]).flat();
   expect(successCheck({ ...all, withheld }, quiet)).toMatchObject([
-    { evidence: '100.0 %: 100 of 100, 100 of them written' },
+    { evidence: '100.0 %: 100 of 100 (100 acknowledged, 0 refused compare-and-sets)' },
   ]);
 });
 

@@ -28,7 +28,7 @@ export function successCheck(
   if (wanted === 0) return [];
   const answered = writes.filter(({ outcome }) => outcome === 'ok').length;
   const acknowledged = writes.filter(isAcknowledgedWrite).length;
-  const evidence = `${percent(answered / wanted)}: ${answered} of ${wanted}, ${acknowledged} of them written`;
+  const evidence = `${percent(answered / wanted)}: ${answered} of ${wanted} (${acknowledged} acknowledged, ${answered - acknowledged} refused compare-and-sets)`;
   if (answered / wanted >= leastAnswered) return [{ name, held: 'yes', evidence }];
   if (rules.by === 'clock') return [{ name, held: 'no', evidence }];
   const given = [

@@ -1,46 +1,68 @@
-import type { ReportVerdict } from '@moult/report';
-import { secondsText } from '@moult/rolling-upgrade';
+import { type Headline, headlineOf, type QuorumSeen, type ReportVerdict } from '@moult/report';
+import { secondsText, spanText } from '@moult/rolling-upgrade';
+import type { JudgedOutcome } from './outcome-schema.js';
 import type { JudgedResult } from './result.js';
 
 const words = { passed: 'PASSED', failed: 'FAILED', 'no-verdict': 'NO VERDICT' } as const;
 
-/** What a person reads in the end; the last line is the verdict. Pure. */
-export function verdictLines({ outcome, report }: JudgedResult): readonly string[] {
-  const { traffic, quorum, environment } = report;
-  const gap = traffic?.gaps[0];
-  const [during] = gap?.during ?? [];
+/** Optional parts of the summary. */
+export interface SummaryOptions {
+  /** Adds the time of each phase, and the memory used. */
+  readonly verbose?: boolean;
+  /** Path of the log file. */
+  readonly log?: string;
+}
+
+/** The closing summary of a rehearsal: the main results first, the verdict in the last line. Pure. */
+export function verdictLines(
+  { outcome, report }: JudgedResult,
+  { verbose = false, log }: SummaryOptions = {},
+): readonly string[] {
+  const { versions, lostWrites, writePause, nodeOut } = headlineOf(report);
   return [
     '',
-    ...outcome.phases.map(({ name, ms }) => `${secondsText(ms).padStart(9)}  ${name}`),
-    `${secondsText(outcome.ms).padStart(9)}  in all; ${mebibytes(outcome.peakBytes)} at most in this process${leastSays(outcome.leastAvailableBytes)}`,
-    '',
-    ...(traffic === null
-      ? []
-      : [
-          `${traffic.writes.acknowledged} acknowledged writes, ${(100 * traffic.successRatio).toFixed(1)} % of those due; longest gap ${secondsText(gap?.ms ?? 0)}${during === undefined ? '' : ` during ${during.name}`}`,
-        ]),
-    ...(quorum === null
-      ? []
-      : [
-          `never fewer than ${quorum.fewestVoters.voters} of ${quorum.members} voters; ${quorum.leaderChanges} leader changes, ${quorum.termIncrements} terms`,
-        ]),
-    `again:  ${environment.command}`,
+    versions,
+    lostWrites.sentence,
+    ...figureLine('longest write pause', writePause),
+    ...figureLine('longest time a node was out', nodeOut),
+    ...quorumLine(report.quorum),
+    `total time: ${spanText(Math.round(outcome.ms / 1000) * 1000)}`,
+    ...(verbose ? phaseLines(outcome) : []),
+    `again:  ${report.environment.command}`,
     `report: ${outcome.report.html}`,
+    ...(log === undefined ? [] : [`log:    ${log}`]),
     ...endLines(report.verdict),
   ];
 }
 
-/** What was not judged belongs to the word "passed", so that nobody takes it for the reason of something else. */
+function figureLine(name: string, figure: Headline['writePause']): readonly string[] {
+  return figure === null ? [] : [`${name}: ${figure.value} (${figure.note})`];
+}
+
+function quorumLine(quorum: QuorumSeen | null): readonly string[] {
+  if (quorum === null) return [];
+  const { fewestVoters, members, leaderChanges, termIncrements } = quorum;
+  const count = (many: number, noun: string): string => `${many} ${noun}${many === 1 ? '' : 's'}`;
+  const elections = `${count(leaderChanges, 'leader change')}, ${count(termIncrements, 'new term')}`;
+  return [`quorum: never fewer than ${fewestVoters.voters} of ${members} voters; ${elections}`];
+}
+
+function phaseLines({ phases, peakBytes, leastAvailableBytes: least }: JudgedOutcome): readonly string[] {
+  const available = least === null ? '' : `, at least ${mebibytes(least)} available on this host`;
+  return [
+    ...phases.map(({ name, ms }) => `${secondsText(ms).padStart(9)}  ${name}`),
+    `memory: at most ${mebibytes(peakBytes)} in this process${available}`,
+  ];
+}
+
+/** A pass has one line, with its first remark; the report has the others. Any other verdict lists every cause above it. */
 function endLines({ kind, causes }: ReportVerdict): readonly string[] {
   const [first, ...rest] = causes.map(({ says }) => says);
   if (kind !== 'passed' || first === undefined)
     return [...causes.map(({ says }) => `  ${says}`), words[kind]];
   const remark = `${first.charAt(0).toLowerCase()}${first.slice(1).replace(/\.$/, '')}`;
-  return [...rest.map((says) => `  ${says}`), `${words[kind]}; ${remark}`];
-}
-
-function leastSays(bytes: number | null): string {
-  return bytes === null ? '' : `, never less than ${mebibytes(bytes)} left on this host`;
+  const more = rest.length === 0 ? '' : `; ${rest.length} more not judged, see the report`;
+  return [`${words[kind]}; ${remark}${more}`];
 }
 
 function mebibytes(bytes: number): string {

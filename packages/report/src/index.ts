@@ -30,6 +30,7 @@ export type {
   TrafficVerdict,
 } from './model/traffic.js';
 export type { Cause, Check, ReportVerdict } from './model/verdict.js';
+export { type Headline, headlineOf, type LostWrites } from './headline.js';
 export { renderHtml } from './page/render-html.js';
 export { diffReports, differences, type DiffRow, type DiffSection, type ReportDiff } from './diff/diff.js';
 export { diffSentence, diffText } from './diff/diff-text.js';

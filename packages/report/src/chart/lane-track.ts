@@ -4,7 +4,7 @@ import type { Lane, Span } from '../model/timeline.js';
 import { html, type Markup } from '../markup.js';
 import { duration, sinceStart } from '../words.js';
 import { at, extent, fitted, type Frame, labelWidth, textWidth, type Track } from './frame.js';
-import { phaseWords, segmentWord } from './phase-words.js';
+import { phaseWord, segmentWord } from './phase-words.js';
 import { inRows, type Placed } from './rows.js';
 
 const barTop = 3;
@@ -49,7 +49,7 @@ function segment(report: RunReport, frame: Frame, { span, row, rows }: Placed<Sp
 
 function titleOf(report: RunReport, { step, phase, from, to, state, says, attempt }: Span): string {
   const times = `${sinceStart(report, from)} to ${sinceStart(report, to)} (${duration(to - from)})`;
-  const what = phase === 'catch-up' || phase === 'bake' ? `${step}, ${phaseWords[phase].short}` : step;
+  const what = phase === 'catch-up' || phase === 'bake' ? `${step}, ${phaseWord(phase)}` : step;
   const how = state === 'passed' ? '' : `, ${state}`;
   const again = attempt === 1 ? '' : `, attempt ${attempt}`;
   return `${what}${again}: ${times}${how}${says === '' ? '' : `\n${says}`}`;

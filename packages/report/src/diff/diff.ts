@@ -1,6 +1,7 @@
+import { headlineOf } from '../headline.js';
 import type { Gate } from '../model/gate.js';
 import type { RunReport } from '../model/report.js';
-import { duration, percent, short, unknown } from '../words.js';
+import { duration, short, unknown } from '../words.js';
 
 /** One thing in both reports. Times never agree exactly, so they are compared by their ratio and not by being equal. */
 export interface DiffRow {
@@ -151,9 +152,7 @@ function figureRows(a: RunReport, b: RunReport): readonly DiffRow[] {
     measured('longest gap', gap(a), gap(b)),
     measured('write latency, 99 %', p99(a), p99(b)),
     measured('longest absence of a voter', out(a), out(b)),
-    text('writes acknowledged', ({ traffic }) =>
-      traffic === null ? unknown : percent(traffic.successRatio),
-    ),
+    text('acknowledged writes lost', (report) => headlineOf(report).lostWrites.value),
     text('terms begun', ({ quorum }) => (quorum === null ? unknown : String(quorum.termIncrements))),
     text('fewest voters', ({ quorum }) =>
       quorum === null ? unknown : `${quorum.fewestVoters.voters} of ${quorum.members}`,

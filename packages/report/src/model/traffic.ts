@@ -27,6 +27,11 @@ export interface TrafficCounts {
   readonly unknown: number;
 }
 
+/** The writes that got a definite answer: acknowledged, or refused because the comparison of a compare-and-set did not match. */
+export function answered({ sent, failed, unknown }: TrafficCounts): number {
+  return sent - failed - unknown;
+}
+
 /** Writers that share a choice of members: all of them, or those in place. */
 export interface TrafficGroup extends TrafficCounts {
   readonly name: string;
@@ -67,7 +72,7 @@ export interface TrafficSeen extends Stretch {
   readonly reads: TrafficCounts;
   /** Acknowledged writes per second over the window. */
   readonly perSecond: number;
-  /** Of the writes due, how many were acknowledged; 0 to 1. */
+  /** Acknowledged writes as a share of those due, without refused compare-and-sets; 0 to 1. */
   readonly successRatio: number;
   readonly latency: Latencies | null;
   /** The longest gaps, the longest first; never empty, for some gap is always the longest. */

@@ -65,8 +65,8 @@ function sources({ image: { from, to } }: Changed): Markup {
 }
 
 function terraform(changes: readonly TerraformChange[] | null): Markup {
-  if (changes === null) return html`<p>Terraform’s state was not read.</p>`;
+  if (changes === null) return html`<p>The Terraform plan of this run was not recorded.</p>`;
   if (changes.length === 0) return html`<p>Terraform changed nothing.</p>`;
   const rows = changes.map(({ address, action }) => [html`<code>${address}</code>`, action]);
-  return table({ caption: 'What Terraform changed', head: ['Resource', 'Action'], rows });
+  return table({ caption: 'Changes in the applied Terraform plan', head: ['Resource', 'Action'], rows });
 }

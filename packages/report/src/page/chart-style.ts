@@ -5,9 +5,9 @@ svg.chart { display: block; width: 100%; min-width: 44rem; height: auto; font: 1
 .chart text.level, .grid text { font-size: 10.5px; } .chart .note { font-size: 10.5px; }
 .grid line { stroke: var(--grid); } .chart line.level { stroke: var(--line); stroke-dasharray: 2 4; } .chart .base { stroke: var(--line); }
 .span rect { stroke: var(--paper); stroke-width: 0.6; } .span text { fill: #14181c; }
-.span.boot rect { fill: #9cc4ee; } .span.test rect { fill: #c4b5ef; } .span.prepare rect { fill: #cfd5da; } .span.fence rect { fill: #f0a06a; }
-.span.move rect { fill: #f1cf63; } .span.start rect { fill: #93d29a; } .span.catch-up rect { fill: #62c4bd; } .span.bake rect { fill: #b8e2c6; }
-.span.retire rect { fill: #b3bac1; } .span.cluster rect { fill: #d3cbbd; }
+.span.boot rect, .span.test rect { fill: #7fb8f5; } .span.fence rect, .span.move rect { fill: #f7d94c; }
+.span.start rect, .span.catch-up rect { fill: #d68fe0; } .span.bake rect { fill: #8fe0a0; }
+.span.prepare rect, .span.retire rect, .span.cluster rect { fill: #a9aeb3; }
 .span.halted rect, .span.open rect { stroke: var(--band); stroke-width: 2; stroke-dasharray: 4 2; } .span.reopened rect { fill-opacity: 0.45; }
 .out, rect.out { fill: var(--band); }
 .reign.even rect { fill: var(--reign); } .reign.odd rect { fill: var(--reign-odd); } .reign.none rect { fill: var(--band); fill-opacity: 0.5; }

@@ -1,6 +1,7 @@
+import { type Headline, headlineOf } from '../headline.js';
 import type { RunReport } from '../model/report.js';
 import { html, type Markup } from '../markup.js';
-import { duration, percent, plural } from '../words.js';
+import { duration, plural } from '../words.js';
 
 interface Tile {
   readonly name: string;
@@ -11,7 +12,18 @@ interface Tile {
 
 /** The handful of figures that a reader looks for first. */
 export function keyFigures(report: RunReport): Markup {
-  const tiles = [...traffic(report), ...quorum(report), ...checks(report)];
+  const headline = headlineOf(report);
+  const { nodeOut } = headline;
+  const tiles: readonly Tile[] = [
+    lostWrites(headline),
+    ...writePause(report, headline),
+    ...(nodeOut === null
+      ? []
+      : [{ name: 'Longest time a node was out', ...nodeOut, tone: 'plain' } as const]),
+    ...quorum(report),
+    ...latency(report),
+    ...checks(report),
+  ];
   return html`<dl class="tiles">
     ${tiles.map(
       ({ name, value, note, tone }) =>
@@ -23,62 +35,36 @@ export function keyFigures(report: RunReport): Markup {
   </dl> `;
 }
 
-function traffic({ traffic: seen, verdict: { kind } }: RunReport): readonly Tile[] {
-  if (seen === null) return [];
-  const { gaps, maxGapMs, verdict, writes, successRatio, latency } = seen;
-  return [
-    {
-      name: 'Longest time without an acknowledged write',
-      value: duration(gaps[0]?.ms ?? 0),
-      note: `${duration(maxGapMs)} allowed`,
-      // A gap that was too long and did not decide is no good one and no bad one.
-      tone:
-        verdict.kind === 'within'
-          ? 'good'
-          : verdict.kind === 'exceeded' && kind === 'failed'
-            ? 'bad'
-            : 'plain',
-    },
-    {
-      name: 'Writes acknowledged',
-      value: percent(successRatio),
-      note: `${writes.acknowledged} writes, ${writes.unknown} of unknown outcome`,
-      tone: 'plain',
-    },
-    ...(latency === null
-      ? []
-      : [
-          {
-            name: 'Write latency, median',
-            value: duration(latency.p50),
-            note: `99th percentile ${duration(latency.p99)}`,
-            tone: 'plain',
-          } as const,
-        ]),
-  ];
+const lostTones = { none: 'good', 'check-failed': 'bad', unknown: 'plain' } as const;
+
+function lostWrites({ lostWrites: { kind, value, note } }: Headline): Tile {
+  return { name: 'Acknowledged writes lost', value, note, tone: lostTones[kind] };
+}
+
+function writePause({ traffic, verdict }: RunReport, { writePause: pause }: Headline): readonly Tile[] {
+  if (traffic === null || pause === null) return [];
+  const { kind } = traffic.verdict;
+  // A pause over its budget that did not decide the verdict is neither good nor bad.
+  const isBad = kind === 'exceeded' && verdict.kind === 'failed';
+  const tone = kind === 'within' ? 'good' : isBad ? 'bad' : 'plain';
+  return [{ name: 'Longest write pause', ...pause, tone }];
+}
+
+function latency({ traffic }: RunReport): readonly Tile[] {
+  if (traffic?.latency == null) return [];
+  const { p50, p99 } = traffic.latency;
+  const note = `99th percentile ${duration(p99)}`;
+  return [{ name: 'Median write latency', value: duration(p50), note, tone: 'plain' }];
 }
 
 function quorum({ quorum: seen }: RunReport): readonly Tile[] {
   if (seen === null) return [];
-  const longest = seen.nodes.reduce((most, node) => (node.outMs > most.outMs ? node : most), {
-    node: '',
-    outMs: 0,
-  });
   return [
     {
-      name: 'Longest absence of a voter',
-      value: duration(longest.outMs),
+      name: 'Fewest voters',
+      value: `${seen.fewestVoters.voters} of ${seen.members}`,
+      note: `${plural(seen.leaderChanges, 'leader change')}, ${plural(seen.termIncrements, 'new term')}`,
       tone: 'plain',
-      note:
-        longest.node === ''
-          ? 'no voter was absent'
-          : `${longest.node}; never fewer than ${seen.fewestVoters.voters} of ${seen.members} voters`,
-    },
-    {
-      name: 'Terms begun',
-      value: String(seen.termIncrements),
-      tone: 'plain',
-      note: `${plural(seen.leaderChanges, 'change')} of leader`,
     },
   ];
 }
@@ -88,9 +74,9 @@ function checks({ checks: all }: RunReport): readonly Tile[] {
   const broken = all.filter((check) => check.held === 'no').length;
   return [
     {
-      name: 'Checks that held',
+      name: 'Checks passed',
       value: `${held} of ${all.length}`,
-      note: broken > 0 ? `${broken} did not` : held < all.length ? 'the rest is undecided' : '',
+      note: broken > 0 ? `${broken} failed` : held < all.length ? 'the rest is undecided' : '',
       tone: broken > 0 ? 'bad' : held === all.length && held > 0 ? 'good' : 'plain',
     },
   ];

@@ -5,53 +5,52 @@ import type { Section } from './section.js';
 import { table } from './table.js';
 import { duration, unknown } from '../words.js';
 
-const head = [
-  'Node',
-  'Zone',
-  'Instance',
-  'Volume',
-  'Address',
-  'Node id',
-  'Version',
-  'Replaced in',
-  'Out of the voters',
-  'Terms begun',
-  'New leaders',
-];
-
-/** One row per node: what changed about it, what did not, and what its replacement cost. */
+/** Two tables with a row per node: its identity before and after, and the cost of its replacement. */
 export function nodesSection({ nodes, plan }: RunReport): Section {
-  const rows = nodes.map((node) => [
-    ...[whole(node.node), whole(node.zone), moved(node.instance), same(node.volume), same(node.address)],
-    ...[same(node.nodeId, long), moved(node.version), replaced(node)],
-    node.outMs === null ? 'not sampled' : duration(node.outMs),
-    terms(node, expectedTerms(plan, node.node)),
-    node.leaderChanges ?? unsampled(node),
-  ]);
-  return {
-    id: 'nodes',
-    title: 'Nodes',
-    content: table({ caption: 'Every node, before and after', head, rows, figures: [7, 8, 9, 10] }),
-  };
+  const identity = table({
+    caption: 'Every node, before and after',
+    head: ['Node', 'Zone', 'Instance', 'Volume', 'Address', 'Node id', 'Version'],
+    rows: nodes.map((node) => [
+      whole(node.node),
+      whole(node.zone),
+      moved(node.instance),
+      same(node.volume),
+      same(node.address),
+      same(node.nodeId, long),
+      moved(node.version),
+    ]),
+  });
+  const cost = table({
+    caption: 'The replacement of each node',
+    head: ['Node', 'Role before', 'Replaced in', 'Out of the voters', 'New terms', 'Leader changes'],
+    rows: nodes.map((node) => [
+      whole(node.node),
+      plan.moves.find((move) => move.node === node.node)?.place ?? '–',
+      replaced(node),
+      node.outMs === null ? 'not sampled' : duration(node.outMs),
+      node.termIncrements ?? unsampled(node),
+      node.leaderChanges ?? unsampled(node),
+    ]),
+    figures: [2, 3, 4, 5],
+  });
+  const hasExtraTerms = nodes.some(
+    ({ node, termIncrements }) => (termIncrements ?? 0) > plannedTerms(plan, node),
+  );
+  return { id: 'nodes', title: 'Nodes', content: [identity, cost, hasExtraTerms ? extraTerms : null] };
 }
+
+const extraTerms = html`<p>
+  There were more terms than the one that replacing the leader needs: an election was repeated, or leadership
+  moved at another time. Terms affect the verdict only if they are listed under Checks.
+</p>`;
 
 function replaced({ replacedMs }: NodeRow): string {
   return replacedMs === null ? 'left alone' : duration(replacedMs);
 }
 
-/** What a node's turn may cost: the leader's an election or a handover, anybody else's nothing; null: it had none. */
-function expectedTerms({ moves }: RunReport['plan'], node: string): number | null {
-  const move = moves.find((one) => one.node === node);
-  if (move === undefined) return null;
-  return move.place === 'leader' ? 1 : 0;
-}
-
-/** More than that is marked: each is an election that somebody had to wait for. */
-function terms(node: NodeRow, expected: number | null): Content {
-  const { termIncrements } = node;
-  if (termIncrements === null) return unsampled(node);
-  if (expected === null || termIncrements <= expected) return termIncrements;
-  return html`<span class="held no">${termIncrements}, ${expected} expected</span>`;
+/** Replacing the leader takes one election or handover; replacing any other node takes none. */
+function plannedTerms({ moves }: RunReport['plan'], node: string): number {
+  return moves.some((move) => move.node === node && move.place === 'leader') ? 1 : 0;
 }
 
 /** What stands for a count that nobody has: the node was not looked at, or had no turn. */

@@ -59,7 +59,7 @@ describe('in a browser', () => {
 
   test('the verdict is the first thing to be seen, and a failure names its cause there', async () => {
     const { page } = await looker.open(failed);
-    expect(await page.locator('h1').innerText()).toBe('✗ Failed: sim/kv infra-v1 → infra-v2');
+    expect(await page.locator('h1').innerText()).toBe('✗ Failed: kv 1 → 2');
     const cause = page.locator('.causes li').first();
     expect(await cause.innerText()).toBe('Did not hold: no acknowledged write was lost (kv-2 lacks k7).');
     expect((await extentOf(page, '.causes')).bottom).toBeLessThan(300);

@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { reportOf, type ReportParts } from '../build/report-of.js';
 import { exampleParts } from '../test-support/example.js';
+import { headlineOf } from '../headline.js';
 import { html } from '../markup.js';
 import { renderHtml } from './render-html.js';
 import { duration, originInWords, percent, sinceStart } from '../words.js';
@@ -20,8 +21,8 @@ describe('the page', () => {
 
   test('says the verdict before anything else', () => {
     const text = page.slice(page.indexOf('<body>'));
-    expect(text.indexOf('Passed: sim/kv')).toBeLessThan(text.indexOf('<dl'));
-    expect(page).toContain('<title>Passed: sim/kv to infra-v2</title>');
+    expect(text.indexOf('<h1>')).toBeLessThan(text.indexOf('<dl'));
+    expect(page).toContain(`<title>Passed: ${headlineOf(reportOf(parts)).versions}</title>`);
   });
 
   test('says of a run that passed what was not judged, and paints its longest gap neither good nor bad', () => {
@@ -31,9 +32,9 @@ describe('the page', () => {
     const speed = [{ name: 'the outage was short', held: 'undecided', evidence } as const];
     const slow = { ...traffic, verdict: { kind: 'exceeded' } } as const;
     const text = renderHtml(reportOf({ ...parts, traffic: slow, speed }));
-    expect(text).toContain('Passed: sim/kv');
+    expect(text).toContain('Passed: ');
     expect(text.replaceAll(/\s+/g, ' ')).toContain(
-      'Everything that decides held. Not judged:</p> <ul class="causes"> <li>This host was too busy to judge the outage: 6.2 s',
+      'No check failed. Not judged:</p> <ul class="causes"> <li>This host was too busy to judge the outage: 6.2 s',
     );
     expect(text).not.toContain('class="tile bad"');
   });
@@ -56,7 +57,7 @@ describe('the page', () => {
 
   test('tells the picture in words, too', () => {
     const [, text = ''] = /<desc id="chart-text">\s*([^<]*)<\/desc>/.exec(page) ?? [];
-    expect(text).toContain('kv-1: 0:00.3 to 0:12.1.');
+    expect(text).toContain('kv-1: 0:00.3 to 0:11.4.');
     expect(text).toContain('1 change of leader, 1 term begun, never fewer than 2 of 3 voters.');
     expect(text).toContain('The longest time without an acknowledged write was 1.0 s');
   });
@@ -117,13 +118,26 @@ describe('the page', () => {
     expect(shown).not.toMatch(/NaN|undefined|Infinity/);
   });
 
-  test('marks a node whose turn began more terms than it may: the leader one, anybody else none', () => {
+  test('explains extra terms without marking them as a failure', () => {
     const report = reportOf(parts);
-    const each = (termIncrements: number): string =>
-      renderHtml({ ...report, nodes: report.nodes.map((node) => ({ ...node, termIncrements })) });
-    expect(each(0)).not.toContain(' expected<');
-    expect(each(1).match(/1, 0 expected</g)).toHaveLength(2);
-    expect(each(2)).toContain('2, 1 expected<');
+    const nodes = report.nodes.map((node) => ({ ...node, termIncrements: 1 }));
+    const extra = renderHtml({ ...report, nodes });
+    expect(page).not.toContain('There were more terms');
+    expect(extra).toContain('There were more terms');
+    expect(extra).not.toContain('class="held no"');
+  });
+
+  test('accounts for every write that was sent, and its only percentage follows from the table', () => {
+    if (parts.traffic === null) throw new Error('the example has traffic');
+    const writes = { sent: 3_268, acknowledged: 2_957, failed: 100, unknown: 75 };
+    const traffic = { ...parts.traffic, due: 3_268, writes, refused: 136, successRatio: 0.9441 };
+    const text = renderHtml(reportOf({ ...parts, traffic }))
+      .replaceAll(/<[^>]+>/g, ' ')
+      .replaceAll(/\s+/g, ' ');
+    expect(text).toContain('Acknowledged writes lost 0 of 2,957');
+    expect(text).toContain('All writes 3,268 2,957 136 100 75');
+    expect(text).toContain('3,093 of 3,268 writes (94.64 %)');
+    expect(text.match(/\d\.\d\d %/g)).toHaveLength(1);
   });
 
   test('says at whose turn the leader changed', () => {

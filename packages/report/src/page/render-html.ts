@@ -1,3 +1,4 @@
+import { headlineOf } from '../headline.js';
 import type { RunReport } from '../model/report.js';
 import { changedSection } from './changed-section.js';
 import { checksSection } from './checks-section.js';
@@ -29,7 +30,7 @@ export function renderHtml(report: RunReport): string {
     environmentSection(report),
   ];
   return document({
-    title: `${verdictWord(report.verdict)}: ${report.changed.cluster} to ${report.changed.release.to}`,
+    title: `${verdictWord(report.verdict)}: ${headlineOf(report).versions}`,
     body: html`${verdictBanner(report)}${keyFigures(report)}${contents(sections)}
       <main id="main" tabindex="-1">${sections.map(section)}</main>`,
   });

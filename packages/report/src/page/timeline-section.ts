@@ -1,9 +1,9 @@
 import { markSays } from '../chart/overlays.js';
 import { timelineChart } from '../chart/chart.js';
-import { phaseWords } from '../chart/phase-words.js';
+import { phaseWord } from '../chart/phase-words.js';
 import type { RunReport } from '../model/report.js';
-import { phases } from '../model/timeline.js';
 import { html, type Markup } from '../markup.js';
+import { legend } from './legend.js';
 import type { Section } from './section.js';
 import { table } from './table.js';
 import { duration, sinceStart } from '../words.js';
@@ -30,35 +30,6 @@ export function timelineSection(report: RunReport): Section {
   };
 }
 
-function legend({ timeline, quorum, traffic }: RunReport): Markup {
-  const used = new Set(timeline.lanes.flatMap(({ spans }) => spans.map(({ phase }) => phase)));
-  const items = [
-    ...phases
-      .filter((phase) => used.has(phase))
-      .map((phase) => [`span ${phase}`, phaseWords[phase].long] as const),
-    ...(quorum === null ? [] : [['out', 'out of the voters'] as const]),
-    ...(traffic === null
-      ? []
-      : ([
-          ['rate acknowledged', 'write acknowledged'],
-          ['rate unknown', 'outcome unknown'],
-          ['rate failed', 'failed'],
-          ['gap', 'no acknowledged write'],
-        ] as const)),
-  ];
-  return html`<ul class="legend" aria-label="Legend">
-    ${items.map(
-      ([kind, words]) =>
-        html`<li>
-          <svg viewBox="0 0 14 14" width="14" height="14" aria-hidden="true">
-            <g class="${kind}"><rect class="${kind}" width="14" height="14" /></g>
-          </svg>
-          ${words}
-        </li>`,
-    )}
-  </ul>`;
-}
-
 function marks(report: RunReport): Markup | null {
   const { marks: all } = report.timeline;
   if (all.length === 0) return null;
@@ -71,7 +42,7 @@ function marks(report: RunReport): Markup | null {
 function lanesTable(report: RunReport): Markup {
   const rows = report.timeline.lanes.flatMap(({ node, spans }) =>
     spans.map(({ phase, step, attempt, from, to, state, says }) => [
-      ...[node ?? 'cluster', attempt === 1 ? step : `${step}, attempt ${attempt}`, phaseWords[phase].short],
+      ...[node ?? 'cluster', attempt === 1 ? step : `${step}, attempt ${attempt}`, phaseWord(phase)],
       ...[sinceStart(report, from), duration(to - from), state],
       says,
     ]),

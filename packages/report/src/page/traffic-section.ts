@@ -1,9 +1,9 @@
 import type { RunReport } from '../model/report.js';
-import type { TrafficCounts, TrafficGap, TrafficSeen } from '../model/traffic.js';
-import { type Content, html, type Markup } from '../markup.js';
+import { answered, type TrafficCounts, type TrafficGap, type TrafficSeen } from '../model/traffic.js';
+import { html, type Markup } from '../markup.js';
 import type { Section } from './section.js';
 import { table } from './table.js';
-import { duration, percent, sinceStart } from '../words.js';
+import { duration, grouped, percent, sinceStart } from '../words.js';
 
 /** What clients saw, in numbers. */
 export function trafficSection(report: RunReport): Section {
@@ -14,41 +14,48 @@ export function trafficSection(report: RunReport): Section {
     content:
       traffic === null
         ? html`<p>No traffic was kept up during this run.</p>`
-        : [schedule(traffic), counts(traffic), latencies(traffic), gaps(report, traffic.gaps)],
+        : [
+            schedule(traffic),
+            counts(traffic),
+            outcomes(traffic),
+            latencies(traffic),
+            gaps(report, traffic.gaps),
+          ],
   };
 }
 
-function schedule({
-  due,
-  everyMs,
-  minimumPerSecond,
-  maxGapMs,
-  successRatio,
-  perSecond,
-}: TrafficSeen): Markup {
+function schedule({ due, everyMs, minimumPerSecond, maxGapMs, perSecond }: TrafficSeen): Markup {
   return html`<p>
-    A write was due every ${duration(everyMs)}, whatever became of those before: ${due} in all, of which
-    ${percent(successRatio)} were acknowledged (${perSecond.toFixed(1)} per second; fewer than
-    ${minimumPerSecond} a second sent over any ${duration(Math.max(1000, maxGapMs))} would have made the
-    figures worthless).
+    A write was scheduled every ${duration(everyMs)}, without waiting for earlier ones: ${grouped(due)} in
+    all. ${perSecond.toFixed(1)} per second were acknowledged. A verdict requires at least ${minimumPerSecond}
+    writes sent per second over any ${duration(Math.max(1000, maxGapMs))}.
   </p>`;
 }
 
-function counts({ writes, reads, refused, groups }: TrafficSeen): Markup {
-  const row = (name: string, of: TrafficCounts, gap: Content): readonly Content[] => [
-    ...[name, of.sent, of.acknowledged, of.failed, of.unknown],
-    gap,
-  ];
+function counts({ writes, reads, groups }: TrafficSeen): Markup {
+  const cells = (of: TrafficCounts): readonly string[] =>
+    [of.sent, of.acknowledged, answered(of) - of.acknowledged, of.failed, of.unknown].map(grouped);
   return table({
     caption: 'Operations by outcome',
-    head: ['Traffic', 'Sent', 'Acknowledged', 'Failed', 'Unknown', 'Longest gap'],
+    head: ['Traffic', 'Sent', 'Acknowledged', 'Refused', 'Failed', 'Unknown', 'Longest pause'],
     rows: [
-      row(refused === 0 ? 'Writes' : `Writes (${refused} compare-and-sets were answered "no")`, writes, '–'),
-      row('Consistent reads', reads, '–'),
-      ...groups.map((group) => row(`Writes to ${group.name}`, group, duration(group.longestGapMs))),
+      ['All writes', ...cells(writes), '–'],
+      ...groups.map((group) => [`Writes to ${group.name}`, ...cells(group), duration(group.longestGapMs)]),
+      ['Consistent reads', ...cells(reads), '–'],
     ],
-    figures: [1, 2, 3, 4, 5],
+    figures: [1, 2, 3, 4, 5, 6],
   });
+}
+
+function outcomes({ writes }: TrafficSeen): Markup | null {
+  if (writes.sent === 0) return null;
+  return html`<p>
+    ${grouped(answered(writes))} of ${grouped(writes.sent)} writes
+    (${percent(answered(writes) / writes.sent)}) were acknowledged or refused. A refused write is a
+    compare-and-set whose comparison did not match, which is a correct answer. A failed write had no effect,
+    and an unknown one got no definite answer. Neither is a lost write: the client was never told that it
+    succeeded.
+  </p>`;
 }
 
 function latencies({ latency }: TrafficSeen): Markup {

@@ -1,4 +1,5 @@
 import { dateTimeText } from '@moult/rolling-upgrade';
+import { headlineOf } from '../headline.js';
 import type { RunReport } from '../model/report.js';
 import type { Cause, ReportVerdict } from '../model/verdict.js';
 import { html, type Markup } from '../markup.js';
@@ -25,9 +26,10 @@ export function verdictBanner(report: RunReport): Markup {
   const from = changed.release.from === null ? '' : `${changed.release.from} → `;
   return html`<header class="verdict ${verdict.kind}">
     <p class="kicker">
-      ${kinds[environment.kind]} · ${plan.intent} · ${environment.name} / ${changed.cluster}
+      ${kinds[environment.kind]} · ${plan.intent} · ${environment.name} / ${changed.cluster} ·
+      ${from}${changed.release.to}
     </p>
-    <h1><span aria-hidden="true">${sign}</span> ${word}: ${changed.cluster} ${from}${changed.release.to}</h1>
+    <h1><span aria-hidden="true">${sign}</span> ${word}: ${headlineOf(report).versions}</h1>
     ${causes(verdict)} ${stopNotes(report.stop)}
     <p class="when">
       ${dateTimeText(window.from)}, ${duration(window.to - window.from)}; ${plural(plan.moves.length, 'node')}
@@ -37,12 +39,12 @@ export function verdictBanner(report: RunReport): Markup {
 }
 
 function causes({ kind, causes: all }: ReportVerdict): Markup {
-  if (all.length === 0) return html`<p>Everything that was asked of it held.</p>`;
+  if (all.length === 0) return html`<p>All checks passed.</p>`;
   const list = html`<ul class="causes">
     ${all.map((cause) => html`<li>${noteOn(kind, cause)}${cause.says}</li>`)}
   </ul>`;
   return kind === 'passed'
-    ? html`<p>Everything that decides held. Not judged:</p>
+    ? html`<p>No check failed. Not judged:</p>
         ${list}`
     : list;
 }

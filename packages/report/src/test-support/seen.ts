@@ -107,7 +107,7 @@ export function trafficFrom(
     maxGapMs: 5000,
     due: counts.sent,
     writes: counts,
-    refused: 41,
+    refused: 0,
     reads: { ...counts, failed: 0, unknown: 12 },
     perSecond: (1000 * counts.acknowledged) / (window.to - window.from),
     successRatio: counts.acknowledged / counts.sent,

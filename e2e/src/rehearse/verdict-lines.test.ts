@@ -1,0 +1,50 @@
+import { beforeAll, expect, test } from 'vitest';
+import { judgedResult } from '../test-support/judged-result.js';
+import type { JudgedResult } from './result.js';
+import { verdictLines } from './verdict-lines.js';
+
+let passed: JudgedResult;
+
+beforeAll(async () => {
+  passed = await judgedResult();
+});
+
+test('the summary starts with versions, lost writes, write pause and time out, and ends with the verdict', () => {
+  expect(verdictLines(passed)).toEqual([
+    '',
+    'kv 1 → 2',
+    expect.stringMatching(/^0 of [\d,]+ acknowledged writes lost$/),
+    expect.stringMatching(/^longest write pause: 25 ms \(5\.0 s allowed/),
+    expect.stringMatching(/^longest time a node was out: \d\.\d s \(kv-\d\)$/),
+    'quorum: never fewer than 2 of 3 voters; 1 leader change, 1 new term',
+    'total time: 2 min 5 s',
+    'again:  npm run rehearse',
+    'report: /r/report.html',
+    'PASSED',
+  ]);
+});
+
+test('a pass has at most 12 lines, with a log and with several remarks', () => {
+  const causes = ['One.', 'Two.', 'Three.'].map((says) => ({ kind: 'undecided', says }) as const);
+  const report = { ...passed.report, verdict: { kind: 'passed', causes } } as const;
+  const lines = verdictLines({ ...passed, report }, { log: '/r/rehearsal.log' });
+  expect(lines.length).toBeLessThanOrEqual(12);
+  expect(lines.slice(-2)).toEqual([
+    'log:    /r/rehearsal.log',
+    'PASSED; one; 2 more not judged, see the report',
+  ]);
+});
+
+test('verbose adds the phase times and the memory', () => {
+  const short = verdictLines(passed);
+  expect(verdictLines(passed, { verbose: true }).filter((line) => !short.includes(line))).toEqual([
+    '   45.0 s  create infra-v1',
+    '   80.0 s  upgrade to infra-v2',
+    'memory: at most 256 MiB in this process',
+  ]);
+});
+
+test('lost writes are not checked if a member could not be read back', async () => {
+  const readBack = { kind: 'unreadable', member: 'kv-3', key: 'k1', because: 'no route' } as const;
+  expect(verdictLines(await judgedResult({ readBack }))[2]).toMatch(/^lost writes: not checked/);
+});

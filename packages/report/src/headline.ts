@@ -1,0 +1,101 @@
+import type { ImageFacts } from './model/change.js';
+import type { RunReport } from './model/report.js';
+import { duration, grouped, plural } from './words.js';
+
+/** Whether acknowledged writes survived the run. `unknown` is never shown as zero. */
+export interface LostWrites {
+  readonly kind: 'none' | 'check-failed' | 'unknown';
+  /** `0 of 2,957`, `check failed`, `not checked` or `not confirmed`. */
+  readonly value: string;
+  /** The reason for the value. */
+  readonly note: string;
+  /** `0 of 2,957 acknowledged writes lost`. */
+  readonly sentence: string;
+}
+
+/** The main results of a run, in the words that the page and the terminal share. */
+export interface Headline {
+  /** `Consul 1.7.3 → 1.8.7`, with the versions that the nodes reported. */
+  readonly versions: string;
+  readonly lostWrites: LostWrites;
+  /** The longest time without an acknowledged write, its limit and the step it overlaps most; null without traffic. */
+  readonly writePause: { readonly value: string; readonly note: string } | null;
+  /** The longest time that a node was out of the voters, and the node; null if the members were not sampled. */
+  readonly nodeOut: { readonly value: string; readonly note: string } | null;
+}
+
+/** The main results of a run. Pure. */
+export function headlineOf(report: RunReport): Headline {
+  return {
+    versions: versionChange(report),
+    lostWrites: lostWrites(report),
+    writePause: writePause(report),
+    nodeOut: nodeOut(report),
+  };
+}
+
+const productNames: Readonly<Partial<Record<string, string>>> = { consul: 'Consul', postgres: 'PostgreSQL' };
+
+function versionChange({ plan, nodes, changed, stop }: RunReport): string {
+  const service = productNames[plan.service] ?? plan.service;
+  const reported = (when: 'before' | 'after'): string =>
+    [...new Set(nodes.flatMap(({ version }) => version[when] ?? []))].sort().join(' and ');
+  const [before, after] = [reported('before'), reported('after')];
+  if (before === '') return `${service} ${after}`.trim();
+  if (after === '') return `${service} ${before} → unknown version`;
+  if (before !== after) return `${service} ${before} → ${after}`;
+  if (after !== plan.serviceVersion)
+    return `${service} stays at ${after} (${plan.serviceVersion} was planned)`;
+  const system = stop === null ? systemChange(changed.image.from, changed.image.to) : null;
+  if (system === null) return `${service} ${after}, version unchanged`;
+  return `${service} ${after}, only the operating system changes (${system})`;
+}
+
+/** `Debian 11 → 12`; null unless both base images are known to be different releases of Debian. */
+function systemChange(from: ImageFacts | null, to: ImageFacts): string | null {
+  const [before, after] = [from, to].map((image) => /^debian-(\d+)\b/.exec(image?.base ?? '')?.[1]);
+  return before === undefined || after === undefined || before === after
+    ? null
+    : `Debian ${before} → ${after}`;
+}
+
+/** Stored reports identify these checks only by name, so the names must not change. */
+const readBackCheck = 'no acknowledged write was lost';
+const historyCheck = 'the history is linearizable';
+
+function lostWrites({ checks, traffic }: RunReport): LostWrites {
+  const result = (name: string) => checks.find((check) => check.name === name)?.held;
+  const other = (kind: LostWrites['kind'], value: string, note: string): LostWrites => ({
+    kind,
+    value,
+    note,
+    sentence: `lost writes: ${value} (${note})`,
+  });
+  const readBack = result(readBackCheck);
+  if (readBack === 'no') return other('check-failed', 'check failed', 'members hold missing or wrong values');
+  const acknowledged = traffic?.writes.acknowledged ?? 0;
+  if (acknowledged === 0) return other('unknown', 'not checked', 'no writes to read back');
+  if (readBack !== 'yes') return other('unknown', 'not checked', 'not read back from every member');
+  // Reading back finds only the last write of each key. An earlier loss shows in the history.
+  if (result(historyCheck) !== 'yes')
+    return other('unknown', 'not confirmed', 'the history was not shown to be linearizable');
+  const value = `0 of ${grouped(acknowledged)}`;
+  const sentence = `${value} acknowledged write${acknowledged === 1 ? '' : 's'} lost`;
+  return { kind: 'none', value, note: 'read back from every member', sentence };
+}
+
+function writePause({ traffic }: RunReport): Headline['writePause'] {
+  const gap = traffic?.gaps[0];
+  if (traffic === null || gap === undefined) return null;
+  const [step] = gap.during;
+  const during = step === undefined ? '' : `, during ${step.name}`;
+  return { value: duration(gap.ms), note: `${duration(traffic.maxGapMs)} allowed${during}` };
+}
+
+function nodeOut({ quorum }: RunReport): Headline['nodeOut'] {
+  if (quorum === null) return null;
+  const [longest] = [...quorum.nodes].sort((a, b) => b.outMs - a.outMs);
+  if (longest === undefined || longest.outMs === 0) return { value: duration(0), note: 'no node was out' };
+  const absences = longest.out.length > 1 ? `, in ${plural(longest.out.length, 'absence')}` : '';
+  return { value: duration(longest.outMs), note: `${longest.node}${absences}` };
+}

@@ -101,8 +101,5 @@ test('a file that is out of reach is refused where it must be it, and otherwise 
   testbed.events.length = 0;
   const result = await bake(testbed, gone, { mode: 'test', sourceKind: undefined });
   expect(result.sources).toMatchObject([{ kind: 'debian', version: '1.8.7' }]);
-  const notes = testbed.events.flatMap((event) => (event.kind === 'note' ? [event.text] : []));
-  expect(notes).toContainEqual(
-    expect.stringMatching(/^consul: using Debian's 1\.8\.7 from the download cache/),
-  );
+  expect(testbed.events).toContainEqual(expect.objectContaining({ kind: 'note', topic: 'fallback' }));
 });

@@ -126,6 +126,22 @@ describe('after a confirmed unmount', () => {
     expect(decision).toMatchObject({ kind: 'reopen', step: 'detach-volume' });
   });
 
+  test('a snapshot that is not listed yet counts for a few seconds, unless it has failed', async () => {
+    const { decideAfter, plan } = await stoppedAt('step-started attach-volume');
+    const unlistedAfter = (ms: number): Decision =>
+      decideAfter((seen) => {
+        seen.cloud.snapshots = [];
+        seen.at += ms;
+        for (const guest of seen.guests) guest.at += ms;
+      });
+    expect(unlistedAfter(0)).toMatchObject({ kind: 'act', step: 'attach-volume' });
+    expect(unlistedAfter(plan.settings.freshMs)).toMatchObject({ kind: 'wait' });
+    const failed = decideAfter((seen) => {
+      for (const snapshot of seen.cloud.snapshots) snapshot.state = 'error';
+    });
+    expect(failed).toMatchObject({ kind: 'halt', halt: { because: 'the snapshot failed' } });
+  });
+
   test('polling slows down once the attach is accepted', async () => {
     expect(pauseMs(await stoppedAt('effect-intended attach-volume'), 4)).toBe(200);
     expect(pauseMs(await stoppedAt('effect-done attach-volume'), 4)).toBe(1_000);

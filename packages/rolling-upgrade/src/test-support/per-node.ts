@@ -17,12 +17,21 @@ export interface PerNode {
 export async function costPerNode(nodes: number, windowMs = 100): Promise<PerNode> {
   const scenario = new Scenario({ seed: 4, nodes });
   const plan = await scenario.mustPlan('upgrade', '2');
+  const hands = scenario.hands();
+  const attach = hands.ports.belongings.attach.bind(hands.ports.belongings);
+  // A rejected attach changes nothing: it polls for the end of the detach, as an observation does.
+  let polls = 0;
+  hands.ports.belongings.attach = async (effect, call) => {
+    const outcome = await attach(effect, call);
+    if (outcome.kind === 'again') polls += 1;
+    return outcome;
+  };
   const began = performance.now();
-  const end = await scenario.runOnce(plan);
+  const end = await scenario.runOnce(plan, hands);
   const seconds = (performance.now() - began) / 1_000;
   const wrong = [...aftermath(scenario.world, plan), ...(end.kind === 'finished' ? [] : [end.kind])];
   const { journal, effects: byKind } = scenario.world;
-  const effects = [...byKind.values()].reduce((sum, count) => sum + count, 0) / nodes;
+  const effects = [...byKind.values()].reduce((sum, count) => sum + count, -polls) / nodes;
   const bytes = journal.lines.reduce((sum, line) => sum + line.length, 0) / nodes;
   const perSecond = await decisionsPerSecond(scenario, windowMs);
   const text =

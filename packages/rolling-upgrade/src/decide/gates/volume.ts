@@ -31,11 +31,17 @@ export function volumeReleased(here: NodeSite): Verdict {
  * and the cloud rejects the attach until the detach is complete.
  */
 export function isDetachingCleanly(here: NodeSite): boolean {
-  const { 'take-down': down, 'detach-volume': detach } = subjectOf(here.progress, here.subject).steps;
-  if (down?.kind !== 'passed' || down.effect?.kind !== 'stop-service') return false;
-  if (down.result['unmounted'] !== 'yes' || detach?.kind !== 'acted') return false;
+  if (subjectOf(here.progress, here.subject).steps['detach-volume']?.kind !== 'acted') return false;
   const attachment = volumeOf(here)?.attachment;
-  return attachment?.kind !== 'free' && attachment?.instance === down.effect.instance;
+  if (attachment === undefined || attachment.kind === 'free') return false;
+  return attachment.instance === unmountedBy(here);
+}
+
+/** The instance whose confirmation of a clean unmount is in the journal, or null. */
+function unmountedBy({ progress, subject }: NodeSite): string | null {
+  const down = subjectOf(progress, subject).steps['take-down'];
+  if (down?.kind !== 'passed' || down.effect?.kind !== 'stop-service') return null;
+  return down.result['unmounted'] === 'yes' ? down.effect.instance : null;
 }
 
 /** The volume's content is final: it is released, or is being detached after a clean unmount. */
@@ -98,11 +104,15 @@ export function snapshotTaken(here: NodeSite): Verdict {
 
 /**
  * The snapshot that the cloud says it has just begun: it holds the data from that moment on, and no look that is older
- * could show it. Any later look has to.
+ * could show it. Any later look has to, except after a confirmed unmount, when the attach is retried: there the answer counts
+ * for `freshMs`, because the list of snapshots lags as much as the report that the volume is free.
  */
-function justTaken({ called, subject, progress }: NodeSite): string | null {
-  if (called?.has(keyOf(subject, 'snapshot-volume')) !== true) return null;
+function justTaken(here: NodeSite): string | null {
+  const { called, subject, progress, observation, plan } = here;
   const state = subjectOf(progress, subject).steps['snapshot-volume'];
-  const snapshot = state === undefined || state.kind === 'started' ? undefined : state.result['snapshot'];
+  if (state === undefined || state.kind === 'started') return null;
+  const isRetrying = unmountedBy(here) !== null && observation.at - state.at <= plan.settings.freshMs;
+  if (!isRetrying && called?.has(keyOf(subject, 'snapshot-volume')) !== true) return null;
+  const { snapshot } = state.result;
   return typeof snapshot === 'string' ? snapshot : null;
 }

@@ -30,8 +30,9 @@ const variant: SourceVariant = {
 const micromamba = (script: string): Promise<void> =>
   writeFile(join(bin, 'micromamba'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
 
+/** Like micromamba, it reads CONDA_PKGS_DIRS as a comma-separated list. */
 const download = (content: string, file = 'tool-1.7.3-h1_0.conda'): string =>
-  `mkdir "$CONDA_PKGS_DIRS/linux-64"; printf '${content}' >"$CONDA_PKGS_DIRS/linux-64/${file}"`;
+  `to="\${CONDA_PKGS_DIRS%%,*}/linux-64"; mkdir -p "$to"; printf '${content}' >"$to/${file}"`;
 
 const obtained = (): Promise<ObtainedSource> =>
   obtain({ name: 'demo', version: 'v1', sources: [{ name: 'tool', variants: [variant] }] }, 0, {

@@ -35,7 +35,8 @@ export async function fetchConda(
     // micromamba registers every prefix in ~/.conda, so it gets a temporary home with the user's settings.
     for (const file of userSettings.filter((one) => existsSync(join(homedir(), one))))
       await symlink(join(homedir(), file), join(work, file));
-    const own = { HOME: work, XDG_CACHE_HOME: work, CONDA_PKGS_DIRS: packages };
+    // CONDA_PKGS_DIRS is a comma-separated list and the work folder's name has commas, so the path is relative.
+    const own = { HOME: work, XDG_CACHE_HOME: work, CONDA_PKGS_DIRS: basename(packages) };
     const env = { ...childEnvironment('micromamba', process.env), ...own };
     const args = [
       'create',
@@ -50,7 +51,7 @@ export async function fetchConda(
       `--prefix=${join(work, 'unused')}`,
       `${name}=${version}=${build}`,
     ];
-    await run('micromamba', args, { env, timeout: downloadMs, signal }).catch((cause: unknown) => {
+    await run('micromamba', args, { cwd: work, env, timeout: downloadMs, signal }).catch((cause: unknown) => {
       signal?.throwIfAborted();
       throw new Unreachable(`cannot download ${name} ${version} from conda-forge: ${reason(cause)}`, {
         cause,

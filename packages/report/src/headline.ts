@@ -88,7 +88,7 @@ function writePause({ traffic }: RunReport): Headline['writePause'] {
   const gap = traffic?.gaps[0];
   if (traffic === null || gap === undefined) return null;
   const [step] = gap.during;
-  const during = step === undefined ? '' : `, during ${step.name}`;
+  const during = step === undefined ? '' : `; during ${step.name}`;
   return { value: duration(gap.ms), note: `${duration(traffic.maxGapMs)} allowed${during}` };
 }
 

@@ -9,6 +9,7 @@ import { inRows, type Placed } from './rows.js';
 
 const barTop = 3;
 const barHeight = 22;
+const fontSize = 11;
 const outTop = barTop + barHeight + 2;
 const outHeight = 4;
 
@@ -36,7 +37,7 @@ function segment(report: RunReport, frame: Frame, { span, row, rows }: Placed<Sp
   const height = barHeight / rows;
   const top = barTop + row * height;
   const word = segmentWord(span);
-  const fits = textWidth(word) + 6 <= width;
+  const fits = textWidth(word) + 6 <= width && height >= fontSize;
   const label = fits
     ? html`<text x="${at(x + width / 2)}" y="${at(top + height / 2 + 4)}" text-anchor="middle">${word}</text>`
     : null;

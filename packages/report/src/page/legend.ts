@@ -18,7 +18,7 @@ const writes: readonly Item[] = [
   ['rate acknowledged', 'acknowledged'],
   ['rate unknown', 'outcome unknown'],
   ['rate failed', 'failed'],
-  ['gap', 'write pause'],
+  ['gap', 'write pause (gap)'],
 ];
 
 /** The colours of the timeline: one row for the nodes' lanes and one for the writes. */

@@ -140,6 +140,12 @@ describe('the page', () => {
     expect(text.match(/\d\.\d\d %/g)).toHaveLength(1);
   });
 
+  test('labels no segment that is lower than its text', () => {
+    const labelled = [...page.matchAll(/<g class="span (?:(?!<\/g)[^])*?height="([\d.]+)" \/><text/g)];
+    expect(labelled.length).toBeGreaterThan(5);
+    expect(labelled.map(([, height]) => Number(height)).filter((height) => height < 11)).toEqual([]);
+  });
+
   test('says at whose turn the leader changed', () => {
     const nodes = page.slice(page.indexOf('Every node, before and after'));
     const last = [...nodes.matchAll(/<td class="figure">(\d+)<\/td>\s*<\/tr>/g)].map(([, count]) => count);

@@ -142,6 +142,14 @@ describe('after a confirmed unmount', () => {
     expect(failed).toMatchObject({ kind: 'halt', halt: { because: 'the snapshot failed' } });
   });
 
+  test('a runner that takes over does not count a snapshot that is not listed', async () => {
+    const { decideAfter } = await stoppedAt('step-started attach-volume', [
+      { kind: 'runner-attached', epoch: 9 },
+    ]);
+    expect(decideAfter(() => undefined)).toMatchObject({ kind: 'act', step: 'attach-volume' });
+    expect(decideAfter((seen) => void (seen.cloud.snapshots = []))).toMatchObject({ kind: 'wait' });
+  });
+
   test('polling slows down once the attach is accepted', async () => {
     expect(pauseMs(await stoppedAt('effect-intended attach-volume'), 4)).toBe(200);
     expect(pauseMs(await stoppedAt('effect-done attach-volume'), 4)).toBe(1_000);

@@ -10,7 +10,9 @@ service=$1
 timeout 10 systemctl stop moult-await.service "$service.service" 2>/dev/null || :
 is_stopped "$service" || answer again "$service is still $(state_of "$service")"
 mountpoint -q "$data" || answer done
-timeout 4 systemctl stop moult-data.service 2>/dev/null || :
+# The snapshot starts right after the answer. Unmounting does not flush a file system that another mount namespace still holds.
+timeout 2 sync -f "$data" || answer again "$data is not flushed yet"
+timeout 2 systemctl stop moult-data.service 2>/dev/null || :
 # A unit that failed to unmount counts as stopped to systemd, and is not asked again.
 if mountpoint -q "$data" && is_stopped moult-data; then umount "$data" 2>/dev/null || :; fi
 mountpoint -q "$data" || answer done

@@ -111,7 +111,9 @@ function justTaken(here: NodeSite): string | null {
   const { called, subject, progress, observation, plan } = here;
   const state = subjectOf(progress, subject).steps['snapshot-volume'];
   if (state === undefined || state.kind === 'started') return null;
-  const isRetrying = unmountedBy(here) !== null && observation.at - state.at <= plan.settings.freshMs;
+  // A runner that took over did not get the answer itself, and the snapshot may have been deleted in between.
+  const isRecent = state.at >= progress.attachedAt && observation.at - state.at <= plan.settings.freshMs;
+  const isRetrying = unmountedBy(here) !== null && isRecent;
   if (!isRetrying && called?.has(keyOf(subject, 'snapshot-volume')) !== true) return null;
   const { snapshot } = state.result;
   return typeof snapshot === 'string' ? snapshot : null;

@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +10,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { rehearse } from './rehearse/rehearse.js';
 import { readRequest } from './request/request.js';
 import type { JudgedResult } from './rehearse/result.js';
+import { verdictLines } from './rehearse/verdict-lines.js';
 import { plainUpgrade } from './scenario/upgrade.js';
 import { consul } from './service/consul.js';
 import { Screen } from './show/screen.js';
@@ -18,6 +20,7 @@ let folder: string;
 let result: JudgedResult;
 let report: RunReport;
 let isGreen = false;
+let printed = '';
 
 /** Which Consul an image holds depends on the archives that this machine reaches. */
 function versionOf({ sources }: ImageFacts): string {
@@ -30,7 +33,11 @@ beforeAll(async () => {
   const read = readRequest({}, { seed: 7, region: null });
   if (read.kind !== 'request') throw new Error(read.because.join(' '));
   using interrupts = onSignals((line) => process.stderr.write(`${line}\n`));
-  using show = new Screen(process.stderr, { quiet: false, now: () => performance.now() });
+  const write = (text: string): void => {
+    printed += text;
+    process.stderr.write(text);
+  };
+  using show = new Screen({ write }, { quiet: false, now: () => performance.now() });
   const parts = { request: read.request, service: consul, scenario: plainUpgrade, show, interrupts, folder };
   const ended = await rehearse(parts);
   if (ended.kind === 'failed') throw ended.error;
@@ -98,6 +105,20 @@ test('every node was out alone, for seconds, and was sampled while it was', () =
   }
   // Fewer were heard where the host let nobody answer: whether that was our act is the verdict's question.
   expect(report.quorum?.fewestVoters.voters).toBeLessThanOrEqual(2);
+});
+
+test("Consul's version changes if the older one can be obtained, and else the output says why not", () => {
+  const { from, to } = report.changed.image;
+  const hasConda = spawnSync('micromamba', ['--version']).status === 0;
+  const isChanged = versionOf(from ?? to) !== versionOf(to);
+  if (hasConda) expect(isChanged, printed).toBe(true);
+  expect(printed.includes('only the operating system changes')).toBe(!isChanged);
+});
+
+test('the output is short', () => {
+  const lines = [...printed.trimEnd().split('\n'), ...verdictLines(result)];
+  // One line per 30 s of silence depends on the host's speed.
+  expect(lines.filter((line) => !line.includes('    ... ')).length).toBeLessThanOrEqual(60);
 });
 
 test('what changed is said: images with their digests and sources, and what Terraform did', () => {

@@ -57,7 +57,14 @@ function connect(): Clients {
 }
 
 function rehearse(...flags: readonly string[]): ChildProcess {
-  const program = ['--conditions=@moult/source', '--import', 'tsx', 'e2e/src/rehearse/main.ts'];
+  const program = [
+    '--conditions=@moult/source',
+    '--import',
+    'tsx',
+    'e2e/src/rehearse/main.ts',
+    '--service',
+    'consul-os',
+  ];
   return spawn(process.execPath, [...program, '--cloud', 'aws', ...flags], {
     cwd: workspace,
     env: { ...sourcesEnvironment(process.env), ...cloud.env },

@@ -109,6 +109,7 @@ export async function rehearse(
     left = { kind: 'not-looked', because: 'no environment was created' };
     const session = { ...sessionOptionsOf(parts, place, watch), release: images.startRelease };
     environment = await actions.openThrowaway(session, lifeMs, place.account?.environment);
+    if (place.account !== null) show.summarize(`temporary environment ${place.account.environment}`);
 
     // Act.
     const evidence = await actions.runScenario(

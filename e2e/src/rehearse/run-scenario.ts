@@ -38,6 +38,9 @@ import type { RehearsalRequest } from '../request/request.js';
 /** Clients are at work for so long before anything is touched, and after all is done (ms): the quiet to compare with. */
 const quietMs = 3_000;
 
+/** The last lines of a failed `create`, which have its reason and next step, are shown without `--verbose` too. */
+const failureLines = 10;
+
 /** What an upgrade is watched with. */
 export interface ScenarioParts {
   readonly request: RehearsalRequest;
@@ -127,10 +130,17 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
 
 async function createCluster({ service, show }: ScenarioParts, session: ClusterSession): Promise<RunRead> {
   show.phase(`create ${service.from.name}`);
-  // What it says where it cannot go on, with its next step, is what a person is to read.
-  const code = await create(session);
+  const said: string[] = [];
+  const say = (line: string): void => {
+    said.push(line);
+    session.say(line);
+  };
+  const code = await create({ ...session, say });
   session.interrupts.first.throwIfAborted();
-  if (code !== 0) throw new NotBegun(`exit code ${String(code)}`);
+  if (code !== 0) {
+    for (const line of said.slice(-failureLines)) show.summarize(line);
+    throw new NotBegun(`exit code ${String(code)}`);
+  }
   const run = await readRun(session);
   if (run === null) throw new NotBegun('it has left no journal');
   return run;

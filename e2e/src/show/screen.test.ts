@@ -172,7 +172,7 @@ test('the short output has phases, summaries and one line after a long silence',
     '   0.0 s ── upgrade\n',
     '   0.0 s    kv-1 is back\n',
     '   0.0 s    kv-2 loses its machine\n',
-    '  30.0 s    ... kv-1 launch\n',
+    '  30.0 s    ... upgrade (30 s)\n',
   ]);
 });
 

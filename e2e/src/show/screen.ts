@@ -196,8 +196,10 @@ export class Screen implements Show {
 
   #heartbeat(): void {
     if (this.#now() - this.#printedAt < heartbeatMs) return;
-    const [activity = this.#phases.at(-1)?.name] = this.#activity();
-    if (activity !== undefined) this.summarize(`... ${activity}`);
+    const phase = this.#phases.at(-1);
+    if (phase === undefined) return;
+    const [activity = `${phase.name} (${seconds(this.#now() - phase.from)})`] = this.waits.lines();
+    this.summarize(`... ${activity}`);
   }
 
   /** The named waits or, without any, the latest detail that was not printed. */

@@ -31,6 +31,7 @@ class Fold {
   readonly #taken: StepTaken[] = [];
   readonly #open = new Map<string, Open>();
   readonly #attempts = new Map<string, number>();
+  readonly #acted = new Set<string>();
   #halted: Open | null = null;
 
   take({ at, fact }: Entry): void {
@@ -58,9 +59,12 @@ class Fold {
       case 'step-started':
         this.#begin({ subject, step, from: at });
         break;
-      case 'step-passed':
-        this.#close({ subject, step, from: at }, { to: at, state: 'passed', says: fact.says });
+      case 'step-passed': {
+        const isSkipped = step === 'hand-over' && !this.#acted.has(keyOf(fact));
+        const says = isSkipped ? `skipped: ${fact.says}` : fact.says;
+        this.#close({ subject, step, from: at }, { to: at, state: 'passed', says });
         break;
+      }
       case 'step-reopened': {
         // Whatever this subject had under way rested on what has come undone.
         const undone = [...this.#open.values()].filter((open) => open.subject === subject);
@@ -69,6 +73,8 @@ class Fold {
         break;
       }
       case 'effect-intended':
+        this.#acted.add(keyOf(fact));
+        break;
       case 'effect-done':
         break;
     }

@@ -2,7 +2,7 @@
 // Plain JavaScript, because starting a TypeScript loader takes longer than loading the bundle.
 // Usage: node tools/run-bundled.mjs infra/v2 status
 import { spawnSync } from 'node:child_process';
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync, statSync, utimesSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
@@ -15,8 +15,10 @@ await import(pathToFileURL(currentBundle() ?? rebuild()).href);
 /** The bundle's main file, or undefined if it is missing or one of its inputs has changed. */
 function currentBundle() {
   try {
-    const { main, inputs } = readIndex();
+    const { folder, main, inputs } = readIndex();
     statSync(main);
+    // Marks the bundle as in use, so that another project's rebuild does not remove it.
+    utimesSync(folder, new Date(), new Date());
     const isCurrent = Object.entries(inputs).every(
       ([path, ctimeMs]) => statSync(join(root, path)).ctimeMs === ctimeMs,
     );
@@ -40,7 +42,7 @@ function rebuild() {
   return readIndex().main;
 }
 
-/** @returns {{ main: string, inputs: Record<string, number> }} */
+/** @returns {{ folder: string, main: string, inputs: Record<string, number> }} */
 function readIndex() {
   return JSON.parse(readFileSync(index, 'utf8'));
 }

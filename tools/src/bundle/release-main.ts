@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { glob } from 'tinyglobby';
 import { writeBundle } from './bundle.js';
 
-/** A running command loads parts of its bundle late, so a replaced bundle is kept for this long (ms). */
+/** A running command loads parts of its bundle late, so a bundle is kept for this long after its last use (ms). */
 const keptMs = 7 * 24 * 3_600_000;
 
 const root = resolve(import.meta.dirname, '../../..');
@@ -41,5 +41,8 @@ for (const path of watched) {
   // A file that changed during the build may be bundled in its old state; 0 forces the next build.
   inputs[path] = ctimeMs < startedAt ? ctimeMs : 0;
 }
-await writeFile(join(folder, 'index.json'), JSON.stringify({ main: join(folder, `${main}.js`), inputs }));
+await writeFile(
+  join(folder, 'index.json'),
+  JSON.stringify({ folder, main: join(folder, `${main}.js`), inputs }),
+);
 await rename(join(folder, 'index.json'), index);

@@ -69,6 +69,10 @@ test('the verdict is green and every check held, each on evidence, but for speed
     phrases.checkMembersSampled,
     phrases.checkOneAtATime,
     phrases.checkMembership,
+    // Without the older Consul only the operating system changes, and this check has nothing to show.
+    ...(report.nodes.some(({ version }) => version?.before !== version?.after)
+      ? ['members went to the new version one by one, and none went back']
+      : []),
     phrases.checkNoForcedDetach,
     phrases.checkHostMeasured,
     phrases.checkConverged,

@@ -16,7 +16,10 @@ export async function runRehearsal(flags: {
   readonly seed: number;
 }): Promise<CampaignRun> {
   const main = join(workspace, 'e2e/src/rehearse/main.ts');
-  const options = Object.entries(flags).flatMap(([name, value]) => [`--${name}`, String(value)]);
+  // Campaigns use the released images, so that all scenarios compare and no result depends on one more download.
+  const service = flags.service === 'consul' ? 'consul-os' : flags.service;
+  const given = Object.entries({ ...flags, service });
+  const options = given.flatMap(([name, value]) => [`--${name}`, String(value)]);
   const node = ['--conditions=@moult/source', '--import', 'tsx', main, ...options, '--json', '--quiet'];
   const { stdout, stderr } = await execa('node', node, {
     cwd: workspace,

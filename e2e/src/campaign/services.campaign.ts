@@ -3,7 +3,7 @@ import { services } from '../service/services.js';
 import { rehearsalDeadlineMs, runRehearsal } from './run-rehearsal.js';
 
 // The scenarios campaign covers plain Consul.
-test.each(Object.keys(services).filter((service) => service !== 'consul'))(
+test.each(Object.keys(services).filter((service) => !['consul', 'consul-os'].includes(service)))(
   'the upgrade of %s passes its rehearsal',
   async (service) => {
     const { verdict, causes } = await runRehearsal({

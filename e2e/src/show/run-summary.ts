@@ -17,6 +17,8 @@ export class RunSummary {
   #isUpgrade = false;
   #leader: string | null = null;
   #isElecting = false;
+  /** A data conversion stops all members on purpose, which is not an election. */
+  #isConverting = false;
 
   /** The lines for a journal entry. */
   recorded(fact: Fact): readonly string[] {
@@ -28,6 +30,7 @@ export class RunSummary {
       const { subject, step, because } = fact.halt;
       return [`${subjectName(subject)}  halted at ${step}: ${because}`];
     }
+    if ('step' in fact && fact.step === 'convert-data') this.#isConverting = fact.kind !== 'step-passed';
     if (fact.kind !== 'step-passed' || !this.#isUpgrade) return [];
     const text = milestones[fact.step]?.(fact.says);
     return text === undefined ? [] : [`${subjectName(fact.subject)}  ${text}`];
@@ -35,6 +38,7 @@ export class RunSummary {
 
   /** The lines for an observation of the members. */
   observed(service: ServiceSeen): readonly string[] {
+    if (this.#isConverting) return [];
     const { leader, term, isElecting = false } = leadershipOf(service);
     const wasElecting = this.#isElecting;
     const previous = this.#leader;

@@ -39,6 +39,7 @@ export function short(digest: string): string {
 }
 
 const origins: Readonly<Record<string, string>> = {
+  conda: 'a package of conda-forge',
   debian: 'a package of Debian',
   url: 'the URL in the definition',
 };

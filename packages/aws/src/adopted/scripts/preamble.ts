@@ -11,11 +11,20 @@ answer() { # kind, because
   if [ $# -gt 1 ]; then printf '{"kind":"%s","because":"%s"}\\n' "$1" "$(text "$2")"; else printf '{"kind":"%s"}\\n' "$1"; fi
   exit 0
 }
-state_of() { systemctl show -p ActiveState --value "$unit.service"; }
-is_stopped() { case $(state_of) in inactive | failed) return 0 ;; esac; return 1; }
+# Prints a property of the service, or of another unit given by its full name. systemd 219 has no --value.
+property() { systemctl show -p "$1" "\${2:-$unit.service}" | sed "s/^$1=//"; }
+state_of() { property ActiveState; }
+# Ends the script if systemd reports no state, so do not call it in a subshell.
+is_stopped() {
+  case $(state_of) in
+    inactive | failed) return 0 ;;
+    '') echo "systemctl reports no state for $unit.service" >&2; exit 1 ;;
+  esac
+  return 1
+}
 # A server that leaves is no peer any more, and comes back only where others are named.
 refuse_leave() {
-  case $(systemctl show -p ExecStop --value "$unit.service") in
+  case $(property ExecStop) in
     *consul*leave*) answer refused "$unit.service stops Consul by consul leave, which takes the server out of its cluster: remove ExecStop from the unit" ;;
   esac
 }
@@ -51,12 +60,12 @@ data_on() {
 # owns what else lies there.
 is_steady() {
   [ "$(state_of)" = active ] || return 1
-  since=$(systemctl show -p ActiveEnterTimestampMonotonic --value "$unit.service")
+  since=$(property ActiveEnterTimestampMonotonic)
   read -r uptime _ </proc/uptime
   [ $((\${uptime%.*} - \${since:-0} / 1000000)) -gt 10 ]
 }
 is_given() {
-  user=$(systemctl show -p User --value "$unit.service")
+  user=$(property User)
   [ -n "$user" ] && id "$user" >/dev/null 2>&1 || return 0
   [ -z "$(find "$data" ! -user "$user" ! -name lost+found -print -quit)" ]
 }
@@ -65,7 +74,7 @@ give_data() {
   is_stopped || refuse_leave
   timeout 8 systemctl stop "$unit.service" 2>/dev/null || :
   is_stopped || answer again "$unit is still $(state_of), on data that is not its own"
-  group=$(systemctl show -p Group --value "$unit.service")
+  group=$(property Group)
   chown -R "$user:\${group:-$(id -gn "$user")}" "$data" || answer again "the data of $unit could not be given to $user"
 }
 `.trimStart();

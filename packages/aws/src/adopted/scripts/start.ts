@@ -2,7 +2,7 @@ import { preamble } from './preamble.js';
 
 /** Starts the service on its data, which becomes that of this machine's user. */
 export const startScript: string = `${preamble}
-[ "$(systemctl show -p LoadState --value "$unit.service")" != not-found ] || answer refused "its image has no service $unit"
+[ "$(property LoadState)" != not-found ] || answer refused "its image has no service $unit"
 [ "$(data_on)" = "$volume" ] || answer again "$data lies on $(data_on), not on $volume"
 give_data
 [ "$(state_of)" != active ] || answer done

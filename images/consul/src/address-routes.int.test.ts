@@ -50,6 +50,8 @@ beforeEach(() => {
   say(`${facts}/local-ipv4s`, '10.9.1.5\n10.9.1.77');
   say(`${facts}/subnet-ipv4-cidr-block`, '10.9.1.0/24');
   say(`${facts}/vpc-ipv4-cidr-block`, '10.9.0.0/16');
+  // The last block has the prefix length of the subnet, but is behind the router like the others.
+  say(`${facts}/vpc-ipv4-cidr-blocks`, '10.9.0.0/16\n100.64.0.0/16\n10.10.1.0/24');
   say('setting-service-address', '10.9.1.77');
   unit = spawn('sh', ['-c', inNewNetwork, 'sh', subnetOfItsOwn, join(folder, 'address')], {
     stdio: 'ignore',
@@ -78,24 +80,30 @@ const way = (to: string): string => {
 const ways = (): Record<string, string> => ({
   subnet: way('10.9.1.250'),
   vpc: way('10.9.2.250'),
+  secondaryBlock: way('100.64.2.250'),
+  smallBlock: way('10.10.1.250'),
   elsewhere: way('192.0.2.1'),
 });
 
 const withService = {
   subnet: 'src 10.9.1.77',
   vpc: 'via 10.9.1.1 src 10.9.1.77',
+  secondaryBlock: 'via 10.9.1.1 src 10.9.1.77',
+  smallBlock: 'via 10.9.1.1 src 10.9.1.77',
   elsewhere: 'via 10.9.1.1 src 10.9.1.5',
 };
 const withPrimary = {
   subnet: 'src 10.9.1.5',
   vpc: 'via 10.9.1.1 src 10.9.1.5',
+  secondaryBlock: 'via 10.9.1.1 src 10.9.1.5',
+  smallBlock: 'via 10.9.1.1 src 10.9.1.5',
   elsewhere: 'via 10.9.1.1 src 10.9.1.5',
 };
 
 const patience = { timeout: 15_000, interval: 200 };
 const noted = (): boolean => existsSync(join(folder, 'service-address'));
 
-test('in a subnet that is a part of the VPC, traffic into the rest of it goes through the router with the service address', async () => {
+test('traffic to every CIDR block of the VPC goes through the router with the service address', async () => {
   await expect.poll(noted, patience).toBe(true);
   expect(ways()).toEqual(withService);
 });

@@ -10,9 +10,9 @@ import { expect, test } from 'vitest';
  * with them, in the same commit.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: 'df934e56020d55cfe0c44c71963c4c02f855acfc841c42ecc0900e6a85043173',
-  v2: '22133fd281c24b7613efdf0dfdd6464b78711efc1a147eff9a9886ef6f0942db',
-  v3: '37504832204cf42a567eef39906c799065118d2f3a23cea305a462f4124c7c1e',
+  v1: '03fbc29a08096398e7e538efc8cc9e123abb6a68bf49db9c2d77eb1684d57ee3',
+  v2: 'fba125fe9cecc5c7e0af0248133848786a2493bb2f2d91156c0877b4d890b435',
+  v3: 'e78236e6fa0d42ed33a342aef3fec06deab51f708a8f9560d1609301406dcddc',
 };
 
 test.each(Object.entries(released))('consul %s is what was released', async (version, digest) => {

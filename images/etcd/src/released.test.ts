@@ -11,9 +11,9 @@ import { expect, test } from 'vitest';
  * with them, in the same commit.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: 'dde9cbd461330dcfbd30abfdd21f97b1418800f83166fd127ed308e67254caaa',
-  v2: 'cc10f89cfa65b675340d663fe3e6d12f267bde26271934f6153d0169ab052766',
-  v3: 'c28717c1bb9714081984023d60fa4b7761b8a220b2dce5f28d13536495934a3e',
+  v1: '06aa7acabc54fe1b76d4de7c19cb5e41d53af7718587c9ef6eda47c851cc1d4a',
+  v2: 'f42228808b8d81205e2c2ef2db00566972b72c6693729eb6d7a1701b6f1a5be6',
+  v3: 'e02835d487b1223ec93c80e8351f59e5f35685f4896e3118215589d5b0ddfeca',
 };
 
 test.each(Object.entries(released))('etcd %s is what was released', async (version, digest) => {

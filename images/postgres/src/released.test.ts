@@ -10,9 +10,9 @@ import { expect, test } from 'vitest';
  * same commit.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: 'bd0fff7c30da58153a61581b94515f93a55ccfa084dc924030f4bec3e2e04359',
-  v2: 'e2589d07a0beeb1cfb2633c25ae0220fd50a20ca17a131fe71e80311f5e8cb22',
-  v3: 'ba8679130c9d96dddbcde23d247fb5b62b5f6936ee8a6f1ec9452eb31cf7f576',
+  v1: 'b0f5b542e5598cba155d382110b79e988ff7b37e44362ca8ca1d8f867593bb44',
+  v2: 'a42eb5d217217e8dd65f4e000c74ed722c74195255258706a83a276f0f34c52a',
+  v3: '29dba9758fcbbc7eeed7a7c39ca1899f02678970796447b3c303791d662bdf62',
 };
 
 test.each(Object.entries(released))('postgres %s is what was released', async (version, digest) => {

@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
+import { DescribeImagesCommand } from '@aws-sdk/client-ec2';
 import { newLoginKey, poll, RootSshPool, SshFailed, type SshSession } from '@moult/aws';
 import { loadDefinition } from '@moult/image-builder';
 import { bakerySubnet } from '@moult/laboratory';
@@ -96,6 +97,25 @@ export class OwnersCluster implements AsyncDisposable {
       await rm(folder, { recursive: true, force: true });
       throw error;
     }
+  }
+
+  /** Builds an image from another one by running a shell script as root, and returns its id. An unchanged one is reused. */
+  async derive(base: string, name: string, script: string): Promise<string> {
+    const { Images = [] } = await this.place.clients.ec2Reads.send(
+      new DescribeImagesCommand({ ImageIds: [base] }),
+    );
+    const definition = {
+      name: `own-${name}`,
+      version: `from-${base}`,
+      base: { name: Images[0]?.Name, owners: ['self'] },
+      provision: [{ script: 'provision.sh' }],
+      tests: [{ script: 'test.sh' }],
+    };
+    const folder = await mkdtemp(join(this.#folder, 'image-'));
+    await writeFile(join(folder, 'image.ts'), `export const image = ${JSON.stringify(definition)};\n`);
+    await writeFile(join(folder, 'provision.sh'), `set -eu\n${script}\n`);
+    await writeFile(join(folder, 'test.sh'), 'test -e /etc/fstab\n');
+    return baked(this.place, folder, () => undefined);
   }
 
   /** File with the key that the machines let in. */
@@ -230,7 +250,7 @@ async function baked(
   folder: string,
   say: (line: string) => void,
 ): Promise<string> {
-  const definition = await loadDefinition(join(import.meta.dirname, folder));
+  const definition = await loadDefinition(resolve(import.meta.dirname, folder));
   const watch = (_: string, event: { readonly kind: string }): void => {
     if (event.kind === 'step-started') say(`${folder}: the next step`);
   };

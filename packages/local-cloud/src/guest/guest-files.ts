@@ -1,4 +1,4 @@
-import { cloudInitCommand, initScript, userDataScript } from './init-script.js';
+import { cloudInitCommand, initScript, splitUserDataScript, userDataScript } from './init-script.js';
 import { units } from './units.js';
 
 /** One file of the guest: absolute path, content, permission bits. */
@@ -12,6 +12,7 @@ export interface GuestFile {
 export function guestFiles(): GuestFile[] {
   return [
     { path: '/usr/lib/local-cloud/init', content: initScript, mode: 0o755 },
+    { path: '/usr/lib/local-cloud/split-user-data', content: splitUserDataScript, mode: 0o755 },
     { path: '/usr/lib/local-cloud/user-data', content: userDataScript, mode: 0o755 },
     { path: '/usr/bin/cloud-init', content: cloudInitCommand, mode: 0o755 },
     { path: '/var/lib/local-cloud/.keep', content: '', mode: 0o644 },

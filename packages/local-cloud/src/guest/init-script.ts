@@ -13,6 +13,10 @@ imds=http://169.254.169.254/latest
 state=/var/lib/cloud
 say() { printf 'local-cloud-init: %s\n' "$*" >/dev/console; }
 
+# As with cloud-init, result.json appears beside this file once the final stage has ended.
+install -d -m 755 /run/cloud-init
+: >/run/cloud-init/enabled
+
 # The bridge is programmed while this machine boots, so the first tries may meet nobody: 600 x 0.1 s, then give up.
 tries=0
 until token=$(curl -sf -m 2 -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 300' "$imds/api/token"); do
@@ -30,6 +34,10 @@ here=$state/instances/$id
 mkdir -p "$state/data" "$here"
 chmod 755 "$state" "$state/data" "$state/instances" "$here"
 ln -sfn "$here" "$state/instance"
+
+get user-data >"$here/user-data.txt" 2>/dev/null || : >"$here/user-data.txt"
+/usr/lib/local-cloud/split-user-data "$here"
+for hook in "$here"/boothooks/*; do [ ! -f "$hook" ] || "$hook" </dev/null >/dev/console 2>&1; done
 
 id -u admin >/dev/null 2>&1 || useradd --create-home --shell /bin/bash --groups adm,sudo admin
 printf 'admin ALL=(ALL) NOPASSWD:ALL\n' >/etc/sudoers.d/90-cloud-init-users
@@ -56,13 +64,48 @@ for type in ${hostKeyTypes.join(' ')}; do
 done
 chmod 644 /etc/ssh/ssh_host_*_key.pub
 
-get user-data >"$here/user-data.txt" 2>/dev/null || : >"$here/user-data.txt"
 printf '%s\n' "$id" >"$state/data/instance-id"
 `;
 
 /**
- * What cloud-init's final stage does, once sshd listens and once in the life of an instance: prints the host keys, then runs the
- * user data as root with its output on the console. Only scripts (`#!`, also gzipped) are executed; any other form is
+ * Writes the parts of the user data into `scripts` and `boothooks` of an instance's folder. It reads gzip and one level of MIME
+ * multipart. Parts are told apart by their first line.
+ */
+export const splitUserDataScript: string = String.raw`#!/bin/sh
+set -u
+cd "$1" || exit
+mkdir -p scripts boothooks parts
+gzip -cdq <user-data.txt >parts/whole 2>/dev/null || cp user-data.txt parts/whole
+boundary=$(sed -n '/^[[:space:]]*$/q; s/^Content-Type: multipart.*boundary="\{0,1\}\([^"[:space:]]*\).*/\1/p' parts/whole)
+if [ -z "$boundary" ]; then
+  mv parts/whole parts/part-001
+else
+  awk -v mark="--$boundary" '
+    { line = $0; sub(/\r$/, "", line) }
+    line == mark "--" { exit }
+    line == mark { file = sprintf("parts/part-%03d", ++count); body = 0; next }
+    count == 0 { next }
+    body { print line >file; next }
+    line == "" { body = 1 }
+    tolower(line) ~ /^content-transfer-encoding: *base64/ { file = file ".base64" }
+  ' parts/whole
+  for part in parts/*.base64; do [ ! -f "$part" ] || base64 -d "$part" >"parts/$(basename "$part" .base64)"; done
+fi
+for part in parts/part-???; do
+  [ -s "$part" ] || continue
+  if [ "$(head -n 1 "$part" | tr -d '\0')" = '#cloud-boothook' ]; then
+    tail -n +2 "$part" >"boothooks/$(basename "$part")"
+  else
+    cp "$part" scripts/
+  fi
+done
+rm -r parts
+find scripts boothooks -type f -exec chmod 700 {} +
+`;
+
+/**
+ * What cloud-init's final stage does, after `multi-user.target` and once in the life of an instance: runs the user data
+ * as root with its output on the console, then prints the host keys. Only scripts (`#!`) are executed; any other form is
  * refused loudly rather than half understood. The marker is written before the script starts: a script that reboots its
  * machine is not run a second time.
  *
@@ -73,9 +116,25 @@ set -u
 here=/var/lib/cloud/instance
 say() { printf 'local-cloud-init: %s\n' "$*" >/dev/console; }
 [ -d "$here/" ] || { say 'this instance was not initialised: user data is not run'; exit 1; }
-finish() { date -u '+%FT%TZ' >"$here/boot-finished"; exit "$1"; }
-[ ! -e "$here/sem/user-data" ] || exit 0
-mkdir -p "$here/sem" "$here/scripts"
+trap ': >/run/cloud-init/result.json' EXIT
+mkdir -p "$here/sem"
+
+failure=0
+if [ ! -e "$here/sem/user-data" ]; then
+  date -u '+%FT%TZ' >"$here/sem/user-data"
+  for script in "$here"/scripts/part-???; do
+    [ -f "$script" ] || continue
+    if [ "$(head -c 2 "$script")" != '#!' ]; then
+      say "user data refused: it begins with '$(head -c 40 "$script" | head -n 1 | tr -cd '[:print:]')'; only '#!' scripts are supported"
+      failure=1
+      continue
+    fi
+    { "$script" 2>&1 </dev/null; echo "$?" >"$here/scripts/exit-code"; } | tee -a /var/log/cloud-init-output.log >/dev/console
+    code=$(cat "$here/scripts/exit-code" 2>/dev/null || echo 1)
+    [ "$code" = 0 ] || { say "user data failed: exit code $code"; failure=$code; }
+  done
+fi
+[ ! -e "$here/boot-finished" ] || exit 0
 
 tell() { printf '<14>%s ec2: %s\n' "$(date '+%b %e %T')" "$*"; }
 {
@@ -89,22 +148,8 @@ tell() { printf '<14>%s ec2: %s\n' "$(date '+%b %e %T')" "$*"; }
   printf '%s\n' '-----END SSH HOST KEY KEYS-----'
 } >/dev/console
 
-date -u '+%FT%TZ' >"$here/sem/user-data"
-script=$here/scripts/part-001
-if gzip -cdq <"$here/user-data.txt" >"$script" 2>/dev/null; then :; else cp "$here/user-data.txt" "$script"; fi
-[ -s "$script" ] || finish 0
-case $(head -c 2 "$script") in
-'#!') ;;
-*)
-  say "user data refused: it begins with '$(head -c 40 "$script" | head -n 1 | tr -cd '[:print:]')'; only '#!' scripts are supported"
-  finish 1
-  ;;
-esac
-chmod 700 "$script"
-{ "$script" 2>&1 </dev/null; echo "$?" >"$here/scripts/exit-code"; } | tee -a /var/log/cloud-init-output.log >/dev/console
-code=$(cat "$here/scripts/exit-code" 2>/dev/null || echo 1)
-[ "$code" = 0 ] || say "user data failed: exit code $code"
-finish "$code"
+date -u '+%FT%TZ' >"$here/boot-finished"
+exit "$failure"
 `;
 
 /** `cloud-init status [--wait]` and `cloud-init clean`, the two commands that provisioning scripts call. */

@@ -15,10 +15,10 @@ ExecStart=/usr/lib/local-cloud/init
 WantedBy=multi-user.target
 `;
 
-/** As cloud-init's final stage: after everything else, not part of "the machine is up". */
+/** As cloud-init's final stage: after `multi-user.target`, so a unit that never becomes ready holds back user data and host keys. */
 const userDataUnit = `[Unit]
-Description=Host keys on the console, and user data of this instance
-After=local-cloud-init.service ssh.service
+Description=User data of this instance, then its host keys on the console
+After=local-cloud-init.service ssh.service multi-user.target
 Requires=local-cloud-init.service
 
 [Service]

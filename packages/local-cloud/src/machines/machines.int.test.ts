@@ -140,6 +140,15 @@ test('user data runs once, as root, with its output on the console, and not agai
   expect(after.output.split('\n')).toEqual(before);
 });
 
+test('as with cloud-init, the host keys are on the console only after the user data has ended', async () => {
+  const script = '#!/bin/sh\necho "target $(systemctl is-active multi-user.target)"; ls /run/cloud-init\n';
+  await cloud.launch('i-order', 19, { facts: { userData: userData(script) } });
+  const shown = await consoleHas('i-order', '-----END SSH HOST KEY KEYS-----');
+  expect(shown).toMatch(/target active\s+enabled\s[^]*BEGIN SSH HOST KEY KEYS/);
+  expect(shown).not.toContain('result.json');
+  await cloud.host.machines.remove('i-order');
+});
+
 test('user data that is no script is refused by name on the console', async () => {
   await cloud.launch('i-c', 13, { facts: { userData: userData('#cloud-config\npackages: [x]\n') } });
   expect(await consoleHas('i-c', 'user data refused')).toContain(

@@ -141,7 +141,7 @@ export { type BaseImageFound, newestBase } from './preflight/base-image.js';
 export { deniedActions } from './preflight/denied-actions.js';
 export { type DiskKey, diskKey, diskKeyPolicy } from './preflight/disk-key.js';
 export { type DeniedCall, deniedCalls, type PlannedResources } from './preflight/dry-runs.js';
-export { processorQuota, type Quota, vpcQuota } from './preflight/quotas.js';
+export { isStandardType, processorQuota, type Quota, vpcQuota } from './preflight/quotas.js';
 export { quotasBeside } from './preflight/quotas-client.js';
 export {
   adoptedEnvironment,
@@ -165,7 +165,9 @@ export { type Listening, type MachineSurvey, type ServerSurvey, surveyMachine } 
 export { type InstanceSelection, type InstanceSurvey, surveyInstances } from './adopted/survey-instances.js';
 export { shownHostKey } from './ssh/shown-host-key.js';
 export { trialEnvironment } from './adopted/trial-policy.js';
-export { makeTrialMachine, type TrialMachine, type TrialRequest, tryImage } from './adopted/trial-machine.js';
+export { type EmptyStartAnswer, tryEmptyStart, tryImage } from './adopted/trial-checks.js';
+export { makeMachineWithoutData, makeTrialMachine, type TrialMachine, type TrialRequest, userDataOf } from './adopted/trial-machine.js';
+export { longestSnapshotMs } from './adopted/trial-snapshot.js';
 export { GroupSuspension, type SuspendedGroup, type GroupsToSuspend } from './adopted/suspended-groups.js';
 export { giveOwnVolume, moveData } from './adopted/own-volume.js';
 export {

@@ -6,6 +6,8 @@ export interface VpcFound {
   readonly id: string;
   /** Every block of it, `10.77.0.0/16`. */
   readonly blocks: readonly string[];
+  /** The account that owns it, which differs for a shared VPC. */
+  readonly owner?: string | undefined;
   readonly environment: string | undefined;
   readonly cluster: string | undefined;
   /** ISO 8601; absent on what is to last. */
@@ -16,11 +18,12 @@ export interface VpcFound {
 export async function listVpcs(ec2: EC2Client): Promise<readonly VpcFound[]> {
   const found: VpcFound[] = [];
   for await (const { Vpcs = [] } of paginateDescribeVpcs({ client: ec2 }, {})) {
-    for (const { VpcId: id = '', CidrBlock = '', CidrBlockAssociationSet = [], Tags } of Vpcs) {
+    for (const { VpcId: id = '', CidrBlock = '', CidrBlockAssociationSet = [], OwnerId, Tags } of Vpcs) {
       const more = CidrBlockAssociationSet.map(({ CidrBlock: block = '' }) => block);
       found.push({
         id,
         blocks: [...new Set([CidrBlock, ...more].filter((block) => block !== ''))],
+        owner: OwnerId,
         environment: tagOf(Tags, tagKeys.environment),
         cluster: tagOf(Tags, tagKeys.cluster),
         expires: tagOf(Tags, tagKeys.expires),

@@ -1,6 +1,9 @@
 import { GetRoleCommand, type IAMClient, paginateSimulatePrincipalPolicy } from '@aws-sdk/client-iam';
 import type { PolicyDocument, Statement } from '../permissions/policy-document.js';
 
+/** An operator's policy has about a hundred actions, and IAM throttles bursts. */
+const parallelCalls = 4;
+
 /**
  * Which actions of a policy the policies of a principal do not allow, asked of IAM itself, sorted. The answer leaves out what
  * the session and the organisation forbid, and may name an action that is allowed on fewer resources than the policy does.
@@ -15,18 +18,22 @@ export async function deniedActions(
   if (arn.endsWith(':root')) return [];
   const PolicySourceArn = await principalOf(iam, arn);
   const denied = new Set<string>();
-  for (const statement of policy.Statement) {
-    const question = { PolicySourceArn, ...questionOf(statement) };
+  // One action per call: IAM answers InvalidInput to actions that need different authorization information.
+  const questions = policy.Statement.flatMap((statement) =>
+    statement.Action.map((action) => ({ PolicySourceArn, ActionNames: [action], ...questionOf(statement) })),
+  );
+  const simulate = async (question: (typeof questions)[number]): Promise<void> => {
     for await (const { EvaluationResults = [] } of paginateSimulatePrincipalPolicy({ client: iam }, question))
       for (const { EvalActionName = '', EvalDecision } of EvaluationResults)
         if (EvalDecision !== 'allowed') denied.add(EvalActionName);
-  }
+  };
+  for (let at = 0; at < questions.length; at += parallelCalls)
+    await Promise.all(questions.slice(at, at + parallelCalls).map(simulate));
   return [...denied].sort();
 }
 
-/** A statement as a question: its actions on its resources, with the tags that its conditions ask for. */
-function questionOf({ Action, Resource, Condition = {} }: Statement): {
-  readonly ActionNames: string[];
+/** A statement as a question: its resources, with the tags that its conditions ask for. */
+function questionOf({ Resource, Condition = {} }: Statement): {
   readonly ResourceArns: string[];
   readonly ContextEntries: { ContextKeyName: string; ContextKeyValues: string[]; ContextKeyType: 'string' }[];
 } {
@@ -35,7 +42,6 @@ function questionOf({ Action, Resource, Condition = {} }: Statement): {
   const present = Object.entries(Condition.Null ?? {}).filter(([, absent]) => absent === 'false');
   const context = [...wanted, ...present.map(([key]) => [key, 'any'] as const)];
   return {
-    ActionNames: [...Action],
     ResourceArns: [...Resource],
     ContextEntries: context.map(([key, value]) => ({
       ContextKeyName: key,

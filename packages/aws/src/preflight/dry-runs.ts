@@ -19,7 +19,9 @@ export interface PlannedResources {
   readonly machine: {
     readonly imageId: string;
     readonly instanceType: string;
-    /** Null while the cluster has none: then the account's default subnet stands for it. */
+    /** The existing subnet that a new cluster will use. Omit if it gets its own VPC: the default subnet then stands in. */
+    readonly subnet?: { readonly id: string; readonly publicAddress: boolean };
+    /** Null while the cluster has no launch template. */
     readonly from: {
       readonly template: string;
       readonly version: number;
@@ -34,6 +36,8 @@ export interface PlannedResources {
 export interface DeniedCall {
   readonly action: string;
   readonly because: string;
+  /** Set if the request only resembles the real one, which may therefore be allowed. */
+  readonly standIn?: true;
 }
 
 /**
@@ -71,12 +75,24 @@ function volumeDenied(
 
 async function launchDenied(
   ec2: EC2Client,
-  { imageId: ImageId, instanceType, from }: NonNullable<PlannedResources['machine']>,
+  { imageId: ImageId, instanceType, subnet, from }: NonNullable<PlannedResources['machine']>,
   TagSpecifications: TagSpecification[],
 ): Promise<DeniedCall | null> {
+  const named =
+    subnet === undefined
+      ? {}
+      : {
+          NetworkInterfaces: [
+            { DeviceIndex: 0, SubnetId: subnet.id, AssociatePublicIpAddress: subnet.publicAddress },
+          ],
+        };
   const where =
     from === null
-      ? { InstanceType: instanceType as never, MetadataOptions: { HttpTokens: 'required' as const } }
+      ? {
+          InstanceType: instanceType as never,
+          MetadataOptions: { HttpTokens: 'required' as const },
+          ...named,
+        }
       : {
           LaunchTemplate: { LaunchTemplateId: from.template, Version: String(from.version) },
           ...placeOf(from),
@@ -90,8 +106,9 @@ async function launchDenied(
     TagSpecifications,
   });
   const denied = await whyNot('ec2:RunInstances', () => ec2.send(command));
-  // A policy may allow launches into the cluster's own subnet alone, which is not there yet; what is forbidden is so everywhere.
-  return from !== null || denied?.because.includes('explicit deny') === true ? denied : null;
+  if (denied === null || from !== null) return denied;
+  // The stand-in lacks the cluster's template, security group and profile. A policy may allow only those, so an implicit deny means nothing.
+  return denied.because.includes('explicit deny') ? { ...denied, standIn: true } : null;
 }
 
 /** As the launch itself says it. */

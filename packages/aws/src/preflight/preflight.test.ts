@@ -40,6 +40,8 @@ function simulating(has: PolicyDocument, asked: unknown[] = []): IAMClient {
     GetRoleCommand: () => ({ Role: { Arn: 'arn:aws:iam::123456789012:role/teams/ops' } }),
     SimulatePrincipalPolicyCommand: (input: SimulatePrincipalPolicyCommandInput) => {
       asked.push(input.PolicySourceArn);
+      if (input.ActionNames?.length !== 1)
+        throw new Error('InvalidInput: the actions need different authorization information');
       const entries = (input.ContextEntries ?? []).map(
         ({ ContextKeyName = '', ContextKeyValues: [value = ''] = [] }): [string, string] => [
           ContextKeyName,
@@ -61,7 +63,7 @@ function simulating(has: PolicyDocument, asked: unknown[] = []): IAMClient {
 
 const user = 'arn:aws:iam::123456789012:user/ada';
 
-test('who has the policy of an operator is denied nothing of it', async () => {
+test('the operator policy is simulated one action per call, and its holder is denied nothing', async () => {
   expect(await deniedActions(simulating(policy), { arn: user, policy })).toEqual([]);
 });
 
@@ -85,7 +87,7 @@ test('a session is judged by its role, whose path only IAM knows; the root user 
   expect(await deniedActions(simulating({ ...policy, Statement: [] }), { arn: root, policy })).toEqual([]);
 });
 
-test('quotas are compared with what runs: standard on-demand instances, and VPCs', async () => {
+test('quotas are compared with what runs: standard on-demand instances, and the account’s own VPCs', async () => {
   const quotas = answering(new ServiceQuotasClient({ region: 'us-east-1' }), {
     GetServiceQuotaCommand: () => ({ Quota: { QuotaName: 'a limit', Value: 32 } }),
   });
@@ -94,14 +96,24 @@ test('quotas are compared with what runs: standard on-demand instances, and VPCs
     CpuOptions: { CoreCount: 1, ThreadsPerCore: 2 },
     ...more,
   });
-  const Instances = [machine('t3.small'), machine('m7i.large'), machine('g5.xlarge')];
+  const Instances = [
+    machine('t3.small'),
+    machine('im4gn.large'),
+    ...['g5', 'inf2', 'trn1', 'dl1', 'hpc7g', 'mac2'].map((family) => machine(`${family}.xlarge`)),
+  ];
   const spot = machine('c5.large', { InstanceLifecycle: 'spot' });
   const ec2 = answering(new EC2Client({ region: 'us-east-1' }), {
     DescribeInstancesCommand: () => ({ Reservations: [{ Instances: [...Instances, spot] }] }),
-    DescribeVpcsCommand: () => ({ Vpcs: [{ VpcId: 'vpc-1' }, { VpcId: 'vpc-2' }] }),
+    DescribeVpcsCommand: () => ({
+      Vpcs: [
+        { VpcId: 'vpc-1', OwnerId: '123456789012' },
+        { VpcId: 'vpc-2', OwnerId: '210987654321' },
+      ],
+    }),
   });
   expect(await processorQuota(quotas, ec2)).toEqual({ name: 'a limit', limit: 32, used: 4 });
   expect(await vpcQuota(quotas, ec2)).toEqual({ name: 'a limit', limit: 32, used: 2 });
+  expect(await vpcQuota(quotas, ec2, '123456789012')).toMatchObject({ used: 1 });
 });
 
 test('a base is found as a build finds it: deprecated where there is no other, whoever of Debian and Amazon owns it', async () => {
@@ -183,7 +195,7 @@ test('what the organisation forbids is known before anything is made, and nothin
   expect(await denied({})).toEqual([]);
   expect(await denied({ CreateVpc: forbidden, RunInstances: forbidden })).toEqual([
     { action: 'ec2:CreateVpc', because: rule },
-    { action: 'ec2:RunInstances', because: rule },
+    { action: 'ec2:RunInstances', because: rule, standIn: true },
   ]);
 });
 

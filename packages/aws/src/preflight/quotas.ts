@@ -24,16 +24,31 @@ export async function processorQuota(quotas: ServiceQuotasClient, ec2: EC2Client
   return { name, limit, used };
 }
 
+/** Whether a type counts against {@link processorQuota}. `dl`, `hpc`, `inf`, `mac` and `trn` have quotas of their own. */
+export function isStandardType(instanceType: string): boolean {
+  return /^([acdhimrtz]|im|is)\d/.test(instanceType);
+}
+
 /** What an instance counts against the quota: nothing when it is a spot one, or of another family. */
 function processorsOf({ CpuOptions, InstanceType, InstanceLifecycle }: Instance): number {
-  if (!/^[acdhimrtz]/.test(InstanceType ?? '') || InstanceLifecycle !== undefined) return 0;
+  if (!isStandardType(InstanceType ?? '') || InstanceLifecycle !== undefined) return 0;
   return (CpuOptions?.CoreCount ?? 0) * (CpuOptions?.ThreadsPerCore ?? 1);
 }
 
-/** https://docs.aws.amazon.com/vpc/latest/userguide/amazon-vpc-limits.html */
-export async function vpcQuota(quotas: ServiceQuotasClient, ec2: EC2Client): Promise<Quota> {
+/**
+ * VPCs of the region. With `account`, VPCs that other accounts share with it are not counted.
+ * https://docs.aws.amazon.com/vpc/latest/userguide/amazon-vpc-limits.html
+ */
+export async function vpcQuota(
+  quotas: ServiceQuotasClient,
+  ec2: EC2Client,
+  account?: string,
+): Promise<Quota> {
   const { name, limit } = await limitOf(quotas, { ServiceCode: 'vpc', QuotaCode: 'L-F678F1CE' });
-  return { name, limit, used: (await listVpcs(ec2)).length };
+  const own = (await listVpcs(ec2)).filter(
+    ({ owner = account }) => account === undefined || owner === account,
+  );
+  return { name, limit, used: own.length };
 }
 
 async function limitOf(

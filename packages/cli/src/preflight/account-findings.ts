@@ -9,11 +9,13 @@ import {
   diskKeyPolicy,
   findImage,
   findInstanceType,
+  isStandardType,
   operatorPolicy,
   processorQuota,
   quotasBeside,
   vpcQuota,
 } from '@moult/aws';
+import { partitionOf } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { clusterId, type ClusterSession } from '../session/cluster-session.js';
 import { defaultStateBucket } from '../session/default-state-bucket.js';
@@ -60,10 +62,16 @@ export async function accountFindings(parts: Parts, need: Need): Promise<readonl
         ? []
         : [
             asked('quota of VPCs', async () =>
-              judgeQuota(await vpcQuota(quotas, clients.ec2Reads), need.vpcs),
+              judgeQuota(await vpcQuota(quotas, clients.ec2Reads, identity.account), need.vpcs),
             ),
           ]),
       asked('quota of processors', async () => {
+        if (!isStandardType(need.instanceType))
+          return {
+            subject: 'quota of processors',
+            state: 'warning',
+            says: `not checked: ${need.instanceType} has a quota of its own`,
+          };
         const type = await findInstanceType(clients.ec2Reads, need.instanceType);
         return judgeQuota(
           await processorQuota(quotas, clients.ec2Reads),
@@ -81,7 +89,12 @@ async function permissions(parts: Parts, { description }: Need): Promise<Finding
   const { config, release, clients, identity, typed } = parts;
   const { region, keyPair, stateBucket = defaultStateBucket(identity.account, region) } = config;
   const scope = { account: identity.account, region, keyPair, stateBucket, image: release.image.name };
-  const policy = operatorPolicy({ ...scope, ...clusterId(parts), ...networkScope(config, description) });
+  const policy = operatorPolicy({
+    ...scope,
+    partition: partitionOf(region),
+    ...clusterId(parts),
+    ...networkScope(config, description),
+  });
   const denied = await deniedActions(clients.iam, { arn: identity.arn, policy });
   return judgePermissions(denied, `what an operator needs: ${typed.other('policy')}`);
 }
@@ -120,9 +133,16 @@ async function wouldAllow(parts: Parts, need: Need): Promise<Finding> {
     ...clusterId(parts),
     stack: description === null ? { vpcs: need.vpcs, zone } : null,
     // Without an image there is nothing to launch yet, which is a finding of its own.
-    machine: image.kind === 'none' ? null : { imageId: image.image.id, instanceType, from },
+    machine:
+      image.kind === 'none' ? null : { imageId: image.image.id, instanceType, from, ...namedSubnet(config) },
   });
   return judgeCalls(denied);
+}
+
+function namedSubnet({ subnets: [id] = [], publicAddresses }: Parts['config']): {
+  readonly subnet?: { readonly id: string; readonly publicAddress: boolean };
+} {
+  return id === undefined ? {} : { subnet: { id, publicAddress: publicAddresses === 'yes' } };
 }
 
 /**

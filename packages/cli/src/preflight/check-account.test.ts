@@ -146,3 +146,40 @@ test('who may not ask for that key is told what machines would lack', async () =
     /may not ask for its key .*machines end right after their start without kms:CreateGrant, kms:Decrypt/,
   );
 });
+
+test('VPCs that other accounts share do not count against the quota', async () => {
+  const Vpcs = [...foreign, { VpcId: 'vpc-5', CidrBlock: '10.5.0.0/16', OwnerId: '210987654321' }];
+  await expect(checkAccount(onAws(full({ DescribeVpcsCommand: { Vpcs } })), null)).resolves.toBeUndefined();
+});
+
+test('a type with a quota of its own is not refused for the standard quota', async () => {
+  const DescribeInstanceTypesCommand = {
+    InstanceTypes: [{ InstanceType: 'inf2.xlarge', VCpuInfo: { DefaultVCpus: 4 } }],
+  };
+  const session = onAws(full({ DescribeInstanceTypesCommand }));
+  const config = { ...session.config, instanceType: 'inf2.xlarge' };
+  await expect(checkAccount({ ...session, config }, description)).resolves.toBeUndefined();
+});
+
+test('the first launch is tested in the named subnet, and its denial is only a warning', async () => {
+  const launches: unknown[] = [];
+  const image = { ImageId: 'ami-1', CreationDate: '2026', Tags: [{ Key: 'moult:status', Value: 'tested' }] };
+  const session = onAws(
+    full({
+      DescribeAvailabilityZonesCommand: {},
+      DescribeImagesCommand: { Images: [image] },
+      CreateVolumeCommand: named('DryRunOperation', 'yes'),
+      RunInstancesCommand: (input: unknown) => {
+        launches.push(input);
+        throw rule;
+      },
+    }),
+  );
+  const said: string[] = [];
+  const config = { ...session.config, subnets: ['subnet-1', 'subnet-2', 'subnet-3'] };
+  await checkAccount({ ...session, config, say: (line) => void said.push(line) }, null);
+  expect(launches).toMatchObject([
+    { NetworkInterfaces: [{ SubnetId: 'subnet-1', AssociatePublicIpAddress: false }] },
+  ]);
+  expect(said).toContainEqual(expect.stringMatching(/^! what AWS would allow: ec2:RunInstances is denied/));
+});

@@ -65,15 +65,21 @@ export function judgeQuota({ name, limit, used }: Quota, wanted: number): Findin
   };
 }
 
-/** EC2's own answer counts: the command would fail on it half-way. Pure. */
+/** EC2's own answer counts: the command would fail on it half-way. The denial of a stand-in request is only a warning. Pure. */
 export function judgeCalls(denied: readonly DeniedCall[]): Finding {
   const subject = 'what AWS would allow';
   if (denied.length === 0)
     return { subject, state: 'fine', says: 'EC2 would make what the command asks for' };
+  const says = denied.map(({ action, because }) => `${action} is denied: ${because}`).join('; ');
+  if (denied.every(({ standIn }) => standIn === true)) {
+    const next =
+      "the test launch lacks the cluster's own network and role, so the real launch may be allowed";
+    return { subject, state: 'warning', says, next };
+  }
   return {
     subject,
     state: 'refused',
-    says: denied.map(({ action, because }) => `${action} is denied: ${because}`).join('; '),
+    says,
     next: 'ask the administrator of the account for an exception, or use an account without that rule',
   };
 }

@@ -148,16 +148,15 @@ function launchStatements(scope: PolicyScope): readonly Statement[] {
 }
 
 function roleStatements(scope: PolicyScope): readonly Statement[] {
-  // Either type in one: the policy has to stay short, and the actions know these two only.
   // IAM knows no path of what does not exist (yet), so whether it does can only be asked by the bare name.
   // Its end is the region, or nothing.
   const name = `${scope.environment}-${scope.cluster}*`;
+  // IAM rejects a wildcard as the resource type of its own ARNs.
+  const both = (path: string): readonly string[] =>
+    ['role', 'instance-profile'].map((type) => role(scope, type, path));
   return [
-    allow('ChangeRole', actionsOn(scope, 'roles of the cluster'), [role(scope, '*', own(scope))]),
-    allow('Read', actionsOn(scope, 'roles below /moult/'), [
-      role(scope, '*', 'moult/*'),
-      role(scope, '*', name),
-    ]),
+    allow('ChangeRole', actionsOn(scope, 'roles of the cluster'), both(own(scope))),
+    allow('Read', actionsOn(scope, 'roles below /moult/'), [...both('moult/*'), ...both(name)]),
   ];
 }
 

@@ -91,7 +91,10 @@ const commands: readonly {
   {
     name: 'policy',
     says: 'print the IAM policy with the least rights for upgrades',
-    options: [new Option('--check-image', 'include the rights that check-image needs')],
+    options: [
+      new Option('--check-image', 'include the rights that check-image needs'),
+      new Option('--part <number>', 'print one part of a policy that is too large for IAM'),
+    ],
   },
   {
     name: 'release',

@@ -43,7 +43,7 @@ const rolls: readonly ReleaseCommand[] = [
   },
   {
     name: 'rollback',
-    says: 'return the cluster to the previous release',
+    says: 'return the cluster to the image that it had before the last upgrade',
     options: [new Option('--yes', 'do not ask for confirmation where writes would be lost'), noWrites],
   },
   {
@@ -158,6 +158,9 @@ export const releaseCommands: readonly ReleaseCommand[] = [
   {
     name: 'policy',
     says: 'print the IAM policy with the least rights for operators of this cluster',
-    options: [new Option('--account <id>', 'id of the AWS account; default: that of the credentials')],
+    options: [
+      new Option('--account <id>', 'id of the AWS account; default: that of the credentials'),
+      new Option('--part <number>', 'print one part of a policy that is too large for IAM'),
+    ],
   },
 ];

@@ -21,6 +21,7 @@ import {
 } from '../adopted/commands.js';
 import { imageFor } from '../adopted/plan-adopted-rollout.js';
 import { openAdopted } from '../adopted/open-adopted.js';
+import { policyToPrint } from '../program/policy-parts.js';
 import { policyFor } from '../adopted/policy-for.js';
 import type { AdoptedCluster } from '../adopted/cluster/record.js';
 import { adoptedCommandHints } from '../adopted/adopted-command-hints.js';
@@ -48,6 +49,7 @@ interface Options {
   readonly deleteSnapshots?: true;
   readonly ui?: true;
   readonly checkImage?: true;
+  readonly part?: string;
 }
 
 type Does = (
@@ -95,8 +97,8 @@ const works: Readonly<Record<ClusterCommandName, Does>> = {
   resume: wish('resume'),
   abort: wish('abort'),
   journal: (account, cluster, options) => journal(account, runRecordsOf(account, cluster), options),
-  policy: (account, cluster, { checkImage: isChecked }) => {
-    printJson(policyFor(account, cluster, isChecked === true ? 'checked' : 'unchecked'));
+  policy: (account, cluster, { checkImage: isChecked, part }) => {
+    printJson(policyToPrint(policyFor(account, cluster, isChecked === true ? 'checked' : 'unchecked'), part));
     return Promise.resolve(0);
   },
   release: (account, cluster, { deleteSnapshots }) =>

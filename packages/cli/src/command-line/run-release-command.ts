@@ -176,8 +176,8 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
   sweep: onSessionOptions(throwaway, (parts, { dryRun, ...typed }: Json & { dryRun: Flag }) =>
     sweepAll(parts, { dryRun: dryRun === true, answer: readerOf(typed) }),
   ),
-  policy: onSessionOptions({}, (parts, { account }: { account?: string }) =>
-    policy(parts, { ...(account === undefined ? {} : { account }), answer: printJson }),
+  policy: onSessionOptions({}, (parts, { account, part }: { account?: string; part?: string }) =>
+    policy(parts, { ...(account === undefined ? {} : { account }), part, answer: printJson }),
   ),
 };
 

@@ -4,18 +4,21 @@ import type { SessionOptions } from '../session/open-session.js';
 import { policy } from './policy.js';
 
 /** The command where nobody has credentials, and what it printed and said. */
-async function printed(account?: string): Promise<{ resources: readonly string[]; said: readonly string[] }> {
+async function printed(
+  account?: string,
+  { part, config }: { part?: string; config?: object } = {},
+): Promise<{ resources: readonly string[]; said: readonly string[] }> {
   const said: string[] = [];
   const answers: PolicyDocument[] = [];
   const credentials = (): Promise<never> => Promise.reject(new Error('there are none'));
   const parts = {
-    config: { environment: 'prod', region: 'eu-central-1', keyPair: 'operator', cloud: 'aws' },
+    config: { environment: 'prod', region: 'eu-central-1', keyPair: 'operator', cloud: 'aws', ...config },
     release: { service: { name: 'consul' }, image: { name: 'consul', version: 'v2' } },
     cloud: { kind: 'aws', client: { region: 'eu-central-1', credentials }, env: {}, backend: [] },
     say: (line: string) => void said.push(line),
   } as unknown as SessionOptions;
   const answer = (one: PolicyDocument): void => void answers.push(one);
-  await policy(parts, { answer, ...(account === undefined ? {} : { account }) });
+  await policy(parts, { answer, part, ...(account === undefined ? {} : { account }) });
   return {
     resources: answers.flatMap(({ Statement }) => Statement.flatMap(({ Resource }) => Resource)),
     said,
@@ -37,4 +40,28 @@ test('where nobody can tell the account the policy names none, and that is said'
 
 test('what is no account is refused', async () => {
   await expect(printed('prod')).rejects.toThrow('--account: prod is not an account of AWS');
+});
+
+test('a policy that is too large for IAM is printed in parts only', async () => {
+  const account = '123456789012';
+  const config = {
+    environment: 'e'.repeat(24),
+    keyPair: 'k'.repeat(255),
+    stateBucket: 's'.repeat(63),
+    region: 'us-gov-west-1',
+  };
+  await expect(printed(account, { config })).rejects.toThrow(
+    'Run this command with --part 1, then with --part 2, and attach all 2 policies.',
+  );
+  const first = await printed(account, { config, part: '1' });
+  const second = await printed(account, { config, part: '2' });
+  expect(first.resources[0]).toBe('*');
+  expect(second.resources.at(-1)).toContain('consul-outputs');
+  await expect(printed(account, { config, part: '3' })).rejects.toThrow(
+    'no part 3. Use --part 1 or --part 2.',
+  );
+});
+
+test('a policy that fits is its own first part', async () => {
+  expect(await printed('123456789012', { part: '1' })).toEqual(await printed('123456789012'));
 });

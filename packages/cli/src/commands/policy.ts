@@ -11,21 +11,24 @@ import { defaultStateBucket } from '../session/default-state-bucket.js';
 import type { SessionOptions } from '../session/open-session.js';
 import { networkScope } from '../preflight/network-scope.js';
 import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { policyToPrint } from '../program/policy-parts.js';
 
 /** Where a policy is for, and whom it is given to. */
 export interface PolicyRequest {
   /** Twelve digits; absent: that of the credentials, and where there are none, any. */
   readonly account?: string;
+  /** Number of the part to print, from 1. Omit for the whole policy. */
+  readonly part?: string | undefined;
   readonly answer: (policy: PolicyDocument) => void;
 }
 
 /**
  * Gives the least that an operator of the cluster must be allowed. Needs neither a cluster nor credentials.
- * @throws {CommandFailed} when the account is none.
+ * @throws {CommandFailed} if the account or the part is invalid, or the whole policy is too large for IAM.
  */
 export async function policy(
   parts: Pick<SessionOptions, 'config' | 'release' | 'cloud' | 'say'>,
-  { account: given, answer }: PolicyRequest,
+  { account: given, part, answer }: PolicyRequest,
 ): Promise<ExitCode> {
   const { config, release } = parts;
   if (given !== undefined && !/^\d{12}$/.test(given))
@@ -39,7 +42,13 @@ export async function policy(
   const inside = networkScope(config, null, await vpcOf(parts));
   const scope = { account, region, environment, keyPair, stateBucket, ...inside };
   const partition = partitionOf(region);
-  answer(operatorPolicy({ ...scope, partition, cluster: release.service.name, image: release.image.name }));
+  const whole = operatorPolicy({
+    ...scope,
+    partition,
+    cluster: release.service.name,
+    image: release.image.name,
+  });
+  answer(policyToPrint(whole, part));
   return 0;
 }
 

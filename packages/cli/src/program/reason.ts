@@ -95,6 +95,7 @@ export const reasonCodes = [
   'image-not-found',
   'instance-type-unavailable',
   'invalid-input',
+  'policy-too-large',
   'invalid-subnets',
   'key-pair-not-found',
   'leftover-resources',

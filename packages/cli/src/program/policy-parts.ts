@@ -1,0 +1,49 @@
+import type { PolicyDocument } from '@moult/aws';
+import { CommandFailed } from './command-failed.js';
+
+/**
+ * Size limit of a managed policy in characters, not counting white space.
+ * https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_iam-quotas.html
+ */
+const managedPolicyLimit = 6_144;
+
+/** Splits a policy between statements into documents that each fit a managed policy. A policy that fits stays whole. Pure. */
+export function policyParts({ Version, Statement }: PolicyDocument): readonly PolicyDocument[] {
+  const parts: PolicyDocument[] = [];
+  for (const statement of Statement) {
+    const last = parts.at(-1);
+    const joined = { Version, Statement: [...(last?.Statement ?? []), statement] };
+    if (last !== undefined && sizeOf(joined) <= managedPolicyLimit) parts[parts.length - 1] = joined;
+    else parts.push({ Version, Statement: [statement] });
+  }
+  return parts;
+}
+
+/**
+ * Returns the document that `policy` prints: the part that `--part` names, or else the whole policy.
+ * @throws {CommandFailed} (1) if the whole policy is too large for IAM, or the part does not exist.
+ */
+export function policyToPrint(policy: PolicyDocument, part: string | undefined): PolicyDocument {
+  const parts = policyParts(policy);
+  const flags = parts.map((_, index) => `--part ${String(index + 1)}`);
+  if (part === undefined) {
+    if (parts.length <= 1) return policy;
+    throw CommandFailed.of(
+      'policy-too-large',
+      1,
+      `The policy has ${String(sizeOf(policy))} characters, and IAM allows ${String(managedPolicyLimit)} in a managed policy. ` +
+        `Run this command with ${flags.join(', then with ')}, and attach all ${String(parts.length)} policies.`,
+    );
+  }
+  const chosen = parts[flags.indexOf(`--part ${part}`)];
+  if (chosen !== undefined) return chosen;
+  throw CommandFailed.of(
+    'invalid-input',
+    1,
+    `--part: this policy has no part ${part}. Use ${flags.join(' or ')}.`,
+  );
+}
+
+function sizeOf(policy: PolicyDocument): number {
+  return JSON.stringify(policy).length;
+}

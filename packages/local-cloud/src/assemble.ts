@@ -35,7 +35,10 @@ export interface Parts {
 /** Wires what actions may use. */
 export function assemble(settings: Settings, parts: Parts): Context {
   const { clock = systemClock } = parts;
-  const latency = latencyProfiles[settings.latency];
+  const { snapshotMs } = settings;
+  const profile = latencyProfiles[settings.latency];
+  const latency =
+    snapshotMs === undefined ? profile : { ...profile, snapshot: [snapshotMs, snapshotMs] as const };
   const staleness = stalenessOf(settings, latency.staleness);
   // Two streams, so that a delay drawn for a boot does not shift which reads are stale.
   const delays = seeded(settings.seed);

@@ -27,6 +27,8 @@ export interface StartOptions {
   readonly seed?: number;
   /** How far Describe calls may lag behind writes, in milliseconds; `off` is for debugging only. Default: the profile's. */
   readonly staleReads?: 'off' | { readonly maxMs: number };
+  /** How long a snapshot stays pending, in milliseconds. Default: the profile's. */
+  readonly snapshotMs?: number;
   /** Default `us-east-1`. */
   readonly region?: string;
   /** Loopback port of the endpoint. Default: a free one. */
@@ -66,6 +68,7 @@ export interface StartOptions {
 export interface Settings {
   readonly latency: LatencyName;
   readonly seed: number;
+  readonly snapshotMs?: number | undefined;
   readonly staleReads: 'off' | 'profile' | { readonly maxMs: number };
   readonly region: string;
   readonly port: number;
@@ -83,6 +86,7 @@ export interface Settings {
 const schema = z.object({
   latency: z.enum(['fast', 'ec2']).default('fast'),
   seed: z.int().min(0).max(0xffffffff).optional(),
+  snapshotMs: z.number().min(0).max(86_400_000).optional(),
   staleReads: z.union([z.literal('off'), z.object({ maxMs: z.number().min(0).max(300_000) })]).optional(),
   region: z
     .string()

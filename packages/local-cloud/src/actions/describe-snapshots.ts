@@ -35,7 +35,7 @@ export const describeSnapshots: Action = defineAction({
     Filter: filterParams,
     ...pageParams,
   },
-  run({ store, accountId }, params) {
+  run({ store, accountId, clock, latency }, params) {
     const tagsOf = (snapshot: Snapshot) => store.tags.seen(snapshot.id) ?? {};
     const matches = matcher(filters(accountId), params.Filter, tagsOf);
     // Nobody shares a snapshot here: those there are belong to this account, which alone may use them.
@@ -44,8 +44,10 @@ export const describeSnapshots: Action = defineAction({
     );
     const all = seenOf(store.snapshots, params.SnapshotId, noSnapshot).filter((s) => mine && matches(s));
     const { members, nextToken } = page(all, params);
+    const percentOf = ({ startTime }: Snapshot): number =>
+      Math.min(99, Math.floor((100 * (clock.now() - startTime)) / Math.max(1, latency.snapshot[1])));
     return {
-      snapshotSet: items(members.map((snapshot) => snapshotXml(snapshot, accountId, tagsOf(snapshot)))),
+      snapshotSet: items(members.map((one) => snapshotXml(one, accountId, tagsOf(one), percentOf(one)))),
       nextToken,
     };
   },

@@ -75,3 +75,14 @@ test('a snapshot does not wait for a machine that is shutting down', async () =>
   });
   release();
 });
+
+test('a slow snapshot stays pending, and its progress grows', async () => {
+  const cloud = await paperCloud({ snapshotMs: 100_000 });
+  await snapshotted(cloud);
+  const described = async (afterMs: number) => {
+    await cloud.clock.advance(afterMs);
+    return JSON.stringify(await cloud.call('DescribeSnapshots'));
+  };
+  expect(await described(49_000)).toMatch(/"pending".*"50%"/);
+  expect(await described(50_000).then(() => described(1_000))).toMatch(/"completed".*"100%"/);
+});

@@ -39,13 +39,13 @@ export function attachmentXml(volumeId: string, attachment: Attachment): XmlNode
 }
 
 /** `Snapshot`: https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_Snapshot.html */
-export function snapshotXml(snapshot: Snapshot, owner: string, tags: Tags): XmlNode {
+export function snapshotXml(snapshot: Snapshot, owner: string, tags: Tags, percent = 0): XmlNode {
   return {
     snapshotId: snapshot.id,
     volumeId: snapshot.volumeId,
     status: snapshot.state,
     startTime: timestamp(snapshot.startTime),
-    progress: snapshot.state === 'completed' ? '100%' : '0%',
+    progress: snapshot.state === 'completed' ? '100%' : `${percent}%`,
     ownerId: owner,
     volumeSize: snapshot.sizeGiB,
     description: snapshot.description,

@@ -119,7 +119,7 @@ describe('the way back', () => {
     expect(wayBack({ from: '3.5.16', to: '3.4.23', spread: 'upgraded' })).toEqual({
       kind: 'refused',
       because:
-        'every member runs 3.5.16 and the cluster has risen with them; use the volume snapshot taken before the upgrade',
+        'every member runs 3.5.16 and the cluster version was raised, so the old version cannot read the data; use the volume snapshot taken before the upgrade',
     });
   });
 

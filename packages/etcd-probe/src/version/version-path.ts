@@ -34,7 +34,7 @@ export function isMinorStep(from: string, to: string): boolean {
 /**
  * Whether a data directory may be handed back to an older version. As long as one member still runs the old minor version,
  * the whole cluster speaks it and writes nothing the old one cannot read, so the old program may come back. Once all run the
- * new one, the cluster has risen for good, https://etcd.io/docs/v3.5/upgrades/upgrade_3_5/ ("Rollback"); from 3.6 on an operator
+ * new one, the cluster version is raised for good, https://etcd.io/docs/v3.5/upgrades/upgrade_3_5/ ("Rollback"); from 3.6 on an operator
  * can lower it again, https://etcd.io/docs/v3.6/downgrades/downgrade_3_6/, and then the members say so.
  */
 export function wayBack({ from, to, spread, facts }: WayBack): Ruling {
@@ -62,7 +62,7 @@ function oneMinorBack(
   if (spread === 'mixed' || isLowered) return allowed;
   const api = minor >= 6 ? 'enable the downgrade in etcd itself first, or ' : '';
   return refused(
-    `every member runs ${from} and the cluster has risen with them; ${api}use the volume snapshot taken before the upgrade`,
+    `every member runs ${from} and the cluster version was raised, so the old version cannot read the data; ${api}use the volume snapshot taken before the upgrade`,
   );
 }
 

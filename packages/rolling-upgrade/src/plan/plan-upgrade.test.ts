@@ -265,7 +265,7 @@ describe('a plan is refused', () => {
     const change = (seen: Writable<Observation>): void =>
       seen.cloud.volumes.slice(0, 2).forEach((one) => (one.history = 'initialised'));
     expect(await refusals({ intent: 'create', running: 'nothing', to: '1', change })).toContain(
-      'Volumes of kv-1, kv-2 hold data but no member answers: forming a new cluster beside it is refused.',
+      'No member answers, although the volumes of kv-1, kv-2 hold data: check that the machines are reachable and the service runs.',
     );
   });
 });

@@ -82,7 +82,7 @@ const sentences: { readonly [Kind in Refusal['kind']]: Sentence<Kind> } = {
   'cluster-exists': (refusal) =>
     `Members ${refusal.members.join(', ')} answer already: create is for an empty place.`,
   'data-without-cluster': (refusal) =>
-    `Volumes of ${refusal.nodes.join(', ')} hold data but no member answers: forming a new cluster beside it is refused.`,
+    `No member answers, although the volumes of ${refusal.nodes.join(', ')} hold data: check that the machines are reachable and the service runs.`,
 };
 
 /** One sentence for an operator. */

@@ -6,7 +6,7 @@ import { lingering, type NodeSite } from '../site.js';
 /** No other instance of this node can write: each is stopped, or says itself that its service is and the disk unmounted. */
 export function fenced(here: NodeSite): Verdict {
   const loose = unfenced(here).map((one) => one.id);
-  if (loose.length === 0) return holds('fenced', 'no other instance can write');
+  if (loose.length === 0) return holds('fenced', 'the old member cannot write data');
   return notYet('fenced', `${loose.join(', ')} may still write`, { loose });
 }
 

@@ -68,6 +68,6 @@ function taken({ called, subject }: NodeSite, { id, seen, step }: Wanted): Verdi
   if (state === 'error') return reopen(on, step, `${id} failed`);
   const isFresh = called?.has(keyOf(subject, step)) === true;
   return state !== undefined || isFresh
-    ? holds(on, `${id} holds it as it was`, { snapshot: id })
+    ? holds(on, `${id} was taken`, { snapshot: id })
     : notYet(on, `${id} is not visible yet`);
 }

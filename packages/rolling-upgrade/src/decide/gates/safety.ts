@@ -32,7 +32,8 @@ export function guardOn({ observation, plan }: Situation): Verdict {
   const on = 'guard-on';
   const { kind } = observation.service.guard;
   if (plan.forms === 'yes') return holds(on, 'no cluster exists yet');
-  if (kind === 'not-needed' || kind === 'on') return holds(on, `the guard is ${kind}`);
+  if (kind === 'not-needed') return holds(on, 'this service never removes an absent member');
+  if (kind === 'on') return holds(on, 'the guard is on');
   if (kind === 'unread') return notYet(on, 'the guard could not be read');
   return reopen(on, 'set-guard', 'the guard was switched off');
 }

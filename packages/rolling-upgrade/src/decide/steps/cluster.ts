@@ -16,7 +16,8 @@ export const setGuard: Step<Site> = {
     ({ observation, plan }) => {
       const { kind } = observation.service.guard;
       if (plan.forms === 'yes') return holds('guard-on', 'no cluster exists yet');
-      return kind === 'on' || kind === 'not-needed'
+      if (kind === 'not-needed') return holds('guard-on', 'this service never removes an absent member');
+      return kind === 'on'
         ? holds('guard-on', `the guard is ${kind}`)
         : notYet('guard-on', `the guard is ${kind}`);
     },

@@ -2,6 +2,7 @@ import type { EC2Client } from '@aws-sdk/client-ec2';
 import { z } from 'zod';
 import { DescribeSnapshotsCommand, DescribeVolumesCommand } from '@aws-sdk/client-ec2';
 import { describeInstance } from '../ec2/instance.js';
+import { tagKeys, tagOf } from '../ec2/tags.js';
 import { SshPool, type SshPoolOptions } from '../guest/ssh-pool.js';
 import type { Pins } from '../s3/pins.js';
 import type { HostKey } from '../ssh/host-key.js';
@@ -54,7 +55,7 @@ export class RootSshPool implements AsyncDisposable {
     void known?.sshPool[Symbol.asyncDispose]();
     const { ec2Reads, pins } = this.#parts;
     const own: Pins = {
-      keysOf: () => keysOf(ec2Reads, pins, root),
+      keysOf: () => keysOf(ec2Reads, pins, { instance, root }),
       // Pinned when a machine has proved that it has them.
       pin: (_, keys) => Promise.resolve(keys),
     };
@@ -79,8 +80,15 @@ async function rootOf(ec2: EC2Client, instance: string): Promise<string> {
 const volumesSchema = z.array(z.object({ SnapshotId: z.string().optional() }));
 const snapshotsSchema = z.array(z.object({ VolumeId: z.string() }));
 
-/** The keys of a root, or of the one whose snapshot it was made of: it has them too, and its console may not show them. */
-async function keysOf(ec2: EC2Client, pins: Pins, root: string): Promise<readonly HostKey[] | null> {
+/**
+ * The pinned keys of a root volume. A root restored from Moult's snapshot of the same instance keeps that snapshot's keys, and its console may
+ * not show them. Any other snapshot, such as that of an image made from a member, gets new keys from cloud-init.
+ */
+async function keysOf(
+  ec2: EC2Client,
+  pins: Pins,
+  { instance, root }: { readonly instance: string; readonly root: string },
+): Promise<readonly HostKey[] | null> {
   const known = await pins.keysOf(root);
   if (known !== null) return known;
   const { Volumes = [] } = await ec2.send(
@@ -94,6 +102,8 @@ async function keysOf(ec2: EC2Client, pins: Pins, root: string): Promise<readonl
       Filters: [{ Name: 'snapshot-id', Values: [snapshot] }],
     }),
   );
-  const [source] = snapshotsSchema.parse(Snapshots).map(({ VolumeId }) => VolumeId);
+  const [source] = snapshotsSchema
+    .parse(Snapshots.filter(({ Tags }) => tagOf(Tags, tagKeys.instance) === instance))
+    .map(({ VolumeId }) => VolumeId);
   return source === undefined ? null : pins.keysOf(source);
 }

@@ -1,7 +1,7 @@
 import { GetConsoleOutputCommand, type EC2Client } from '@aws-sdk/client-ec2';
 import type { HostKey } from '../ssh/host-key.js';
 import { isFatalAwsError } from '../wait/fatal.js';
-import { poll } from '../wait/poll.js';
+import { DeadlinePassed, poll } from '../wait/poll.js';
 import { hostKeysInConsole } from './host-keys.js';
 
 /** EC2 keeps the last 64 KiB (AWS, "Instance console output"); of an endpoint that gives more, the end says what counts. */
@@ -40,7 +40,13 @@ export async function readHostKeys(
       tell: patience.tell,
       isFatal: isWithoutConsole,
     },
-  );
+  ).catch((error: unknown) => {
+    // cloud-init writes the keys only to /dev/console, which is the last console on the kernel's command line.
+    if (error instanceof DeadlinePassed)
+      error.message +=
+        ' If the machine has booted, check that console=ttyS0 is the last console= on its kernel command line.';
+    throw error;
+  });
 }
 
 /**

@@ -1,13 +1,16 @@
 import { createHash } from 'node:crypto';
 import {
   AttachVolumeCommand,
+  CreateTagsCommand,
   CreateVolumeCommand,
   DescribeVolumesCommand,
   type EC2Client,
+  type Volume,
 } from '@aws-sdk/client-ec2';
 import type { Outcome } from '@moult/rolling-upgrade';
 import { freeDeviceName } from '../ec2/device-name.js';
 import { describeInstance } from '../ec2/instance.js';
+import { speedOf } from '../ec2/kept-root.js';
 import { toTags } from '../ec2/tags.js';
 import { describeVolume } from '../ec2/volume.js';
 import { changeGuest } from '../guest/change-guest.js';
@@ -21,7 +24,7 @@ import type { AdoptedNode } from './site.js';
 const visibleMs = 120_000;
 
 /**
- * Gives an instance a blank volume of the size and encryption of its root volume; again, it is the same one.
+ * Gives an instance a blank volume with the size, type, IOPS, throughput, encryption and tags of its root volume; again, it is the same one.
  * Gives its id once it is attached.
  */
 export async function giveOwnVolume(
@@ -32,17 +35,8 @@ export async function giveOwnVolume(
   const { root, deviceNames } = await describeInstance(ec2Reads, node.instance);
   const which = { Filters: [{ Name: 'volume-id', Values: [root ?? ''] }] };
   const [like] = (await ec2Reads.send(new DescribeVolumesCommand(which))).Volumes ?? [];
-  const { VolumeId: id = '' } = await ec2.send(
-    new CreateVolumeCommand({
-      AvailabilityZone: node.zone,
-      Size: like?.Size,
-      VolumeType: 'gp3',
-      Encrypted: like?.Encrypted,
-      KmsKeyId: like?.KmsKeyId,
-      ClientToken: createHash('sha256').update(`${node.instance} ${node.data}`).digest('hex'),
-      TagSpecifications: [{ ResourceType: 'volume', Tags: toTags({ Name: `${node.name}-data` }) }],
-    }),
-  );
+  if (like === undefined) throw new Error(`EC2 shows no root volume of ${node.instance}`);
+  const id = await createLike(ec2, node, like);
   const Device = freeDeviceName(deviceNames) ?? undefined;
   return poll(
     async () => {
@@ -54,6 +48,42 @@ export async function giveOwnVolume(
     },
     { what: `${id} at ${node.instance}`, everyMs: 1_000, deadlineMs: visibleMs, signal },
   );
+}
+
+/** Creates the volume, or returns the one that an earlier attempt created. Backup plans select volumes by tag, so the tags are copied. */
+async function createLike(
+  ec2: EC2Client,
+  node: Pick<AdoptedNode, 'data' | 'instance' | 'name' | 'zone'>,
+  root: Volume,
+): Promise<string> {
+  const name = toTags({ Name: `${node.name}-data` });
+  const copied = (root.Tags ?? []).filter(({ Key = '' }) => !/^(aws:|moult:|Name$)/.test(Key));
+  const create = async (
+    disk: Pick<Volume, 'Iops' | 'Throughput' | 'VolumeType'>,
+    Tags: Volume['Tags'],
+  ): Promise<string> => {
+    const { VolumeId = '' } = await ec2.send(
+      new CreateVolumeCommand({
+        AvailabilityZone: node.zone,
+        Size: root.Size,
+        ...disk,
+        Encrypted: root.Encrypted,
+        KmsKeyId: root.KmsKeyId,
+        ClientToken: createHash('sha256').update(`${node.instance} ${node.data}`).digest('hex'),
+        TagSpecifications: [{ ResourceType: 'volume', Tags }],
+      }),
+    );
+    return VolumeId;
+  };
+  try {
+    return await create(speedOf(root), [...name, ...copied]);
+  } catch (error) {
+    if (!(error instanceof Error && error.name === 'IdempotentParameterMismatch')) throw error;
+    // A released version of Moult began the move with a plain gp3 volume. The copy to it may be running, so the move must continue with it.
+    const id = await create({ VolumeType: 'gp3' }, name);
+    if (copied.length > 0) await ec2.send(new CreateTagsCommand({ Resources: [id], Tags: copied }));
+    return id;
+  }
 }
 
 /**

@@ -38,7 +38,7 @@ function isOther({ VolumeType, Iops = 0, Throughput = 0 }: Volume, template: Ebs
 }
 
 /** Only these types take a speed of their own. */
-function speedOf({ VolumeType, Iops, Throughput }: Volume): EbsBlockDevice {
+export function speedOf({ VolumeType, Iops, Throughput }: Volume): EbsBlockDevice {
   if (VolumeType === 'gp3') return { VolumeType, Iops, Throughput };
   return VolumeType === 'io1' || VolumeType === 'io2' ? { VolumeType, Iops } : { VolumeType };
 }

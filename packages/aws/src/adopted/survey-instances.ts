@@ -16,6 +16,8 @@ export type InstanceSelection =
 
 /** An instance that somebody else made, as far as EC2 tells of it. */
 export interface InstanceSurvey extends InstanceFacts {
+  /** For example `m6i.large`. */
+  readonly instanceType?: string;
   /** Name of the key pair that it was launched with; null for none. */
   readonly keyPair: string | null;
   /** The root is a disk of the host, and no volume. */
@@ -26,6 +28,7 @@ export interface InstanceSurvey extends InstanceFacts {
 
 const moreSchema = z.object({
   InstanceId: z.string(),
+  InstanceType: z.string().optional(),
   KeyName: z.string().optional(),
   RootDeviceType: z.string().default('ebs'),
 });
@@ -45,6 +48,7 @@ export async function surveyInstances(
         const own = more.find(({ InstanceId }) => InstanceId === facts.id);
         return {
           ...facts,
+          instanceType: own?.InstanceType ?? '',
           keyPair: own?.KeyName ?? null,
           rootIsLocal: own?.RootDeviceType === 'instance-store',
           userData: await userDataOf(ec2, facts.id),

@@ -40,7 +40,7 @@ test('a machine tells the volumes below its data, or that it is on the root volu
 
 const instance = (id: string, name: string): string =>
   `<item><instanceId>${id}</instanceId><imageId>ami-1</imageId><instanceState><name>running</name></instanceState>
-<placement><availabilityZone>us-east-1a</availabilityZone></placement><keyName>ops</keyName><architecture>arm64</architecture>
+<placement><availabilityZone>us-east-1a</availabilityZone></placement><keyName>ops</keyName><instanceType>m6g.metal</instanceType><architecture>arm64</architecture>
 <rootDeviceType>ebs</rootDeviceType><tagSet><item><key>Name</key><value>${name}</value></item></tagSet></item>`;
 
 test('instances come in the order of their names, with their user data, and terminated ones are not asked for', async () => {
@@ -54,7 +54,7 @@ test('instances come in the order of their names, with their user data, and term
   });
   const found = await surveyInstances(ec2, { by: 'tag', key: 'Role', value: 'etcd' });
   expect(found).toMatchObject([
-    { id: 'i-2', keyPair: 'ops', architecture: 'arm64', rootIsLocal: false },
+    { id: 'i-2', keyPair: 'ops', instanceType: 'm6g.metal', architecture: 'arm64', rootIsLocal: false },
     { id: 'i-1' },
   ]);
   expect(found.map((one) => one.userData?.toString() ?? null)).toContain('#!/bin/sh');

@@ -16,6 +16,8 @@ export interface Listening {
 export interface MachineSurvey {
   /** As `uname -m` has it. */
   readonly arch: string;
+  /** The version of systemd; null if `systemctl` reports none. */
+  readonly systemd?: number | null;
   /** The service of every server that runs there: etcd, consul. */
   readonly servers: readonly string[];
   /** Null where none, or more than one of those that are asked for, runs. */
@@ -58,7 +60,7 @@ export interface ServerSurvey {
   readonly configuration: readonly string[];
   /** Files on the root volume that its command line or its configuration names, and that were changed since the first boot. */
   readonly needed: readonly string[];
-  /** Its unit, drop-ins and program, where they were changed since. */
+  /** Its unit, drop-ins, environment files and program, where they were changed since. */
   readonly own: readonly string[];
   /** Everything on the root volume that was changed since, in so far as it may be somebody's; a folder ends in a slash. */
   readonly changed: readonly string[];
@@ -70,6 +72,10 @@ const names = z.array(z.string());
 /** Reads what {@link surveyScript} prints. */
 export const surveySchema: z.ZodType<MachineSurvey> = z.object({
   arch: z.string(),
+  systemd: z
+    .string()
+    .transform((version) => (/^\d/.test(version) ? Number.parseInt(version, 10) : null))
+    .exactOptional(),
   servers: names,
   server: z
     .object({

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { type AdoptedCluster, adoptedSchema, readAdopted } from './cluster/record.js';
+import { withSavedRoute } from './cluster/saved-route.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
 import { adoptedAccount } from '../testing/adopted-account.js';
 import { MemoryObjects } from '../testing/memory-objects.js';
@@ -37,11 +38,14 @@ const healthy: ClusterSurvey = {
 
 /** Runs the command on a state bucket in memory. Nobody sits at a terminal unless there are `answers`. */
 async function adopted(
-  of: Partial<Omit<AdoptRequest, 'ask'>> & { readonly answers?: readonly boolean[] } = {},
+  of: Partial<Omit<AdoptRequest, 'ask'>> & {
+    readonly answers?: readonly boolean[];
+    readonly via?: string;
+  } = {},
   store: MemoryObjects = new MemoryObjects(),
 ) {
-  const { answers, ...request } = of;
-  const account = adoptedAccount(store);
+  const { answers, via, ...request } = of;
+  const account = { ...adoptedAccount(store), ...(via === undefined ? {} : { via }) };
   const left = [...(answers ?? [])];
   const ask = answers === undefined ? null : () => Promise.resolve(left.shift() ?? false);
   const code = await adopt(
@@ -128,4 +132,34 @@ test('a state of Terraform that has the instances outweighs the word that it doe
   await expect(adopted({ state })).rejects.toMatchObject({ exitCode: 1 });
   const { record } = await adopted({ state, terraform: 'ignores-ami' });
   expect((await record())?.terraform).toBe('ignores-ami');
+});
+
+test('--via is saved beside the record, which stays as released versions read it', async () => {
+  const { store } = await adopted({ via: 'ops@bastion:2222' });
+  const key = 'moult/_adopted/kv/cluster.json';
+  expect(store.objects.get(key)).toBe((await adopted()).store.objects.get(key));
+  const account = adoptedAccount(store);
+  expect((await withSavedRoute(account, 'kv')).via).toBe('ops@bastion:2222');
+  expect((await withSavedRoute({ ...account, via: 'eice-01' }, 'kv')).via).toBe('eice-01');
+  expect(await withSavedRoute({ ...account, via: 'none' }, 'kv')).not.toHaveProperty('via');
+  expect(await withSavedRoute(account, 'other')).not.toHaveProperty('via');
+});
+
+// Safety rule: the saved route reaches ssh on the machine of every operator.
+test.each(['-oProxyCommand=id', '$(id),bastion'])('a saved route %s is refused', async (via) => {
+  const store = new MemoryObjects();
+  store.objects.set('moult/_adopted/kv/route.json', JSON.stringify({ version: 1, via }));
+  await expect(withSavedRoute(adoptedAccount(store), 'kv')).rejects.toThrow('route.json cannot be read');
+});
+
+test('findings name a node as the table does, which shows no root volume as a data volume', async () => {
+  const nodes = found.nodes.map((node) => ({ ...node, volume: `vol-root-${node.name}` }));
+  const findings = [
+    { kind: 'refused', reason: 'data-on-root', node: 'kv-1 (i-b)', says: 'on root.' },
+  ] as const;
+  const { lines } = await adopted({
+    survey: () => Promise.resolve({ ...healthy, found: { ...found, nodes }, findings }),
+  });
+  expect(lines).toContain('✗ b: on root.');
+  expect(lines.filter((line) => line.includes('none (on root)'))).toHaveLength(3);
 });

@@ -10,9 +10,10 @@ import {
   readAdopted,
   writeAdopted,
 } from './cluster/record.js';
+import { saveRoute } from './cluster/saved-route.js';
 import { type Finding, findingLines, obstacleReasons } from './survey/finding.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
-import { surveyLines } from './survey/survey-lines.js';
+import { surveyLines, withMemberNames } from './survey/survey-lines.js';
 import {
   howToImport,
   ignoreLines,
@@ -62,7 +63,8 @@ export async function adopt(
   const { say, typed } = account;
   const name = await freeName(account, request.name);
   const survey = await request.survey();
-  const findings = [...survey.findings, ...(await furtherFindings(account, survey, request.state))];
+  const further = await furtherFindings(account, survey, request.state);
+  const findings = withMemberNames(survey, [...survey.findings, ...further]);
   for (const line of [...surveyLines(survey), ...findingLines(findings)]) say(line);
   const end = (cluster: AdoptedCluster | null, adopted: boolean): void =>
     answer({ adopted, cluster, members: survey.members, findings });
@@ -122,7 +124,10 @@ export async function checkBeforeMove(
       'Terraform manages the instances, and would replace those that have an ebs_block_device and get another volume. Say --terraform-state FILE, with what terraform state pull prints.',
       account.typed.again,
     );
-  return { survey: { ...survey, findings: [...survey.findings, ...further] }, terraform };
+  return {
+    survey: { ...survey, findings: withMemberNames(survey, [...survey.findings, ...further]) },
+    terraform,
+  };
 }
 
 /** @throws {CommandFailed} (1) when it is no name, (4) when a cluster has it. */
@@ -242,6 +247,7 @@ function newVolumeLines(
 async function write(account: Account, cluster: AdoptedCluster, survey: ClusterSurvey): Promise<void> {
   await pinHostKeys(account, cluster.name, survey);
   await writeAdopted(account.clients.s3, account.stateBucket, cluster);
+  await saveRoute(account, cluster.name);
 }
 
 /** Remembers the host keys that machines proved to have, for a cluster of this name. */

@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { adoptedAccount } from '../testing/adopted-account.js';
 import { MemoryObjects } from '../testing/memory-objects.js';
 import { resumeGroups } from './suspended-groups.js';
+import { withSavedRoute } from './cluster/saved-route.js';
 import { type AdoptedCluster, listAdopted, readAdopted } from './cluster/record.js';
 
 // Owners have such files in their state buckets: a version that cannot read them shuts them out of their clusters. The record has the fields of
@@ -13,7 +14,7 @@ const prefix = 'moult/_adopted/kv/';
 
 function stored(): MemoryObjects {
   const store = new MemoryObjects();
-  for (const name of ['cluster.json', 'held-groups.json'])
+  for (const name of ['cluster.json', 'held-groups.json', 'route.json'])
     store.objects.set(
       `${prefix}${name}`,
       readFileSync(join(import.meta.dirname, '../../testdata/adopted', name), 'utf8'),
@@ -37,6 +38,10 @@ test('the record of a cluster that was adopted before is read', async () => {
     ['etcd-b', 2379],
     ['etcd-c', 2379],
   ]);
+});
+
+test('a saved route of version 1 is read', async () => {
+  expect((await withSavedRoute(adoptedAccount(stored()), 'kv')).via).toBe('admin@bastion.example.com:2222');
 });
 
 const released = join(import.meta.dirname, '../../../../tools/testdata/released');
@@ -80,5 +85,5 @@ test('what a command held off of Auto Scaling before it was killed goes on', asy
       'ScalingProcesses.member.4': 'Terminate',
     }),
   ]);
-  expect([...store.objects.keys()]).toEqual([`${prefix}cluster.json`]);
+  expect([...store.objects.keys()]).toEqual([`${prefix}cluster.json`, `${prefix}route.json`]);
 });

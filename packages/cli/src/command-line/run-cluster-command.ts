@@ -15,15 +15,16 @@ import {
   planAdopted,
   releaseAdopted,
   rollbackAdopted,
-  statusAdopted,
   upgradeAdopted,
   controlAdopted,
 } from '../adopted/commands.js';
+import { statusAdopted } from '../adopted/status.js';
 import { imageFor } from '../adopted/plan-adopted-rollout.js';
 import { openAdopted } from '../adopted/open-adopted.js';
 import { policyToPrint } from '../program/policy-parts.js';
 import { policyFor } from '../adopted/policy-for.js';
 import type { AdoptedCluster } from '../adopted/cluster/record.js';
+import { withSavedRoute } from '../adopted/cluster/saved-route.js';
 import { adoptedCommandHints } from '../adopted/adopted-command-hints.js';
 
 /** A command for an adopted cluster, as it was typed. */
@@ -40,6 +41,7 @@ export interface ClusterInvocation {
 /** What Commander makes of the options. */
 interface Options {
   readonly image?: string;
+  readonly snapshot?: string;
   readonly serviceVersion?: string;
   readonly writes?: boolean;
   readonly because?: string;
@@ -78,9 +80,9 @@ const readerOf = ({ json }: Options): ((data: unknown) => void) =>
   json === true ? printJson : () => undefined;
 
 const works: Readonly<Record<ClusterCommandName, Does>> = {
-  'check-image': async (account, cluster, { image }) => {
+  'check-image': async (account, cluster, { image, snapshot }) => {
     if (image === undefined) throw CommandFailed.of('invalid-input', 1, 'Which image? Give --image.');
-    return checkImage(account, cluster, await imageFor(account, cluster, image));
+    return checkImage(account, cluster, await imageFor(account, cluster, image), snapshot);
   },
   plan: (account, cluster, options) => planAdopted(account, cluster, options, readerOf(options)),
   upgrade: working(upgradeAdopted),
@@ -116,9 +118,10 @@ export function runClusterCommand(
   const typed = hintsFor(cluster, { options, args, environment });
   const credentials = lasting.has(command) ? ({ credentials: 'to-last' } as const) : {};
   const interrupts = command === 'connect' ? ({ interrupts: 'unsaid' } as const) : {};
-  return withAccount({ options, typed, environment, ...credentials, ...interrupts }, async (account) =>
-    works[command](account, await adoptedCluster(account, cluster), options, operands),
-  );
+  return withAccount({ options, typed, environment, ...credentials, ...interrupts }, async (account) => {
+    const record = await adoptedCluster(account, cluster);
+    return works[command](await withSavedRoute(account, cluster), record, options, operands);
+  });
 }
 
 /** How commands for this cluster are written down where this one was typed. */

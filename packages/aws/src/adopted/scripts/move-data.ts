@@ -4,13 +4,20 @@ import { preamble } from './preamble.js';
 const job = 'moult-move-data';
 
 /**
+ * Lets the survey tell Moult's line in `/etc/fstab` from the owner's changes. It contains the checksum of the file with that line, and its
+ * modification time is that of the owner's last change.
+ */
+export const fstabNote = '/var/lib/moult/fstab.cksum';
+
+/**
  * Moves the data of a service from the root volume to a volume of its own, which is mounted in its place from then on, also after a reboot.
  * The service stands still meanwhile and is started again whatever happens. Only a disk without a file system is formatted, or one of a copy
  * that was cut off. `done` once the service has its data on the volume; to be asked until then.
  */
 export const moveDataScript: string = `${preamble}
 [ "$(data_on)" != "$volume" ] || answer done
-case $(systemctl show -p ActiveState --value ${job}.service) in
+case $(property ActiveState ${job}.service) in
+  '') answer refused "systemctl reports no state for ${job}.service: $(property ActiveState ${job}.service 2>&1)" ;;
   activating | active | deactivating) answer again "its data is being copied" ;;
   failed)
     words=$(journalctl -q -u ${job}.service -n 3 -o cat --no-pager 2>/dev/null)
@@ -48,13 +55,18 @@ uuid=$(blkid -p -s UUID -o value "$device")
 # The service never starts beside its data: what is left on the root volume is old from now on.
 mkdir -p "/etc/systemd/system/$unit.service.d"
 printf '[Unit]\\nRequiresMountsFor=%s\\n' "$data" >"/etc/systemd/system/$unit.service.d/data-volume.conf"
+owner_changed=$(stat -c %z /etc/fstab 2>/dev/null || echo @0)
 printf 'UUID=%s %s ext4 defaults,nofail 0 2\\n' "$uuid" "$data" >>/etc/fstab
 systemctl daemon-reload
 mount "$device" "$data"
 mount --bind / "$root"
 mkdir -p "$root$data.before-move"
 find "$root$data" -mindepth 1 -maxdepth 1 -exec mv -t "$root$data.before-move" {} +
+mkdir -p "$(dirname ${fstabNote})"
+cksum </etc/fstab >${fstabNote}
+touch -d "$owner_changed" ${fstabNote}
 JOB
-systemd-run -q --unit=${job} --property=Type=oneshot --no-block sh /run/${job} "$unit" "$data" "$device" || answer again 'the copy could not be begun'
+# A simple service, for which systemd-run returns at once: systemd 219 has no --no-block.
+words=$(systemd-run --unit=${job} /bin/sh /run/${job} "$unit" "$data" "$device" 2>&1) || answer refused "the copy could not be started: $words"
 answer again 'its data is being copied'
 `.trimStart();

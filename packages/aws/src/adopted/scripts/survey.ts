@@ -1,3 +1,4 @@
+import { fstabNote } from './move-data.js';
 import { preamble } from './preamble.js';
 
 /**
@@ -33,7 +34,7 @@ servers=$(
   done
 )
 chosen=$(printf '%s\\n' "$servers" | awk -v wanted="$wanted" 'NF && (wanted == "" || $1 == wanted)')
-printf '{"arch":"%s","servers":' "$(uname -m)"
+printf '{"arch":"%s","systemd":"%s","servers":' "$(uname -m)" "$(text "$(systemctl --version | awk 'NR == 1 { print $2 }')")"
 printf '%s\\n' "$servers" | awk 'NF { print $1 }' | lines
 if [ "$(printf '%s\\n' "$chosen" | awk 'NF' | wc -l)" -ne 1 ]; then
   printf ',"server":null}\\n'
@@ -45,14 +46,18 @@ CHOSEN
 
 # cgroup v2 has one line, v1 one that is named after systemd.
 unit=$(sed -nE 's#^(0:|[0-9]+:name=systemd):.*/([^/]+)\\.service(/.*)?$#\\2#p' "/proc/$pid/cgroup" | head -n 1)
-property() { systemctl show -p "$1" --value "$unit.service" 2>/dev/null; }
+# Without an answer from systemd, the checks of the unit below would all pass.
+if [ -n "$unit" ] && [ -z "$(state_of)" ]; then
+  echo "systemctl reports no state for $unit.service: $(state_of 2>&1)" >&2
+  exit 1
+fi
 at=$(mounted_at)
 source=$(findmnt -nro SOURCE -T "$data" | tail -n 1)
 source=\${source%%\\[*}
 uuid=$(blkid -p -s UUID -o value "$source" 2>/dev/null)
 [ -n "$uuid" ] || uuid=$(findmnt -nro UUID -T "$data" | tail -n 1)
 fstab=$(awk -v at="$at" '$1 !~ /^#/ && $2 == at { print $4; exit }' /etc/fstab 2>/dev/null)
-mount_unit=$(systemctl show -p FragmentPath --value "$(systemd-escape -p --suffix=mount "$at")" 2>/dev/null)
+mount_unit=$(property FragmentPath "$(systemd-escape -p --suffix=mount "$at")")
 logs=$(open_files "$pid" '*.wal' | head -n 1)
 logs=$(dirname "\${logs:-$data/wal}")
 logs_on_root=no
@@ -83,7 +88,8 @@ named=$(
     esac
   done | sort -u
 )
-unit_files=$(printf '%s\\n' "$(property FragmentPath)" $(property DropInPaths) $(property EnvironmentFiles | sed 's/ (.*//') | awk 'NF')
+# Older versions of systemd print EnvironmentFiles as EnvironmentFile.
+unit_files=$(printf '%s\\n' "$(property FragmentPath)" $(property DropInPaths) $(property EnvironmentFiles | sed 's/^EnvironmentFile=//; s/ (.*//') | awk 'NF')
 
 # The marker of user data is written before it runs; that of the step after it tells when it had ended.
 sem=/var/lib/cloud/instance/sem
@@ -95,17 +101,28 @@ later() { # of the files that are named on standard input, those that are on the
     [ -z "$(find "$one" -maxdepth 0 -cnewer "$first_boot" 2>/dev/null)" ] || ! is_on_root "$one" || printf '%s\\n' "$one"
   done
 }
+is_from_moult() { # file; true if Moult wrote it and the owner has not changed it
+  case $1 in
+    "$data".before-move/* | /var/lib/moult/*) ;;
+    */"$unit".service.d/data-volume.conf | */"$unit".service.d/moult-data-volume.conf)
+      ! grep -qvE '^(\\[Unit]$|RequiresMountsFor=|ConditionPathIsMountPoint=)' "$1"
+      ;;
+    /etc/fstab) [ "$(cksum </etc/fstab)" = "$(cat ${fstabNote} 2>/dev/null)" ] && [ -z "$(find ${fstabNote} -newer "$first_boot")" ] ;;
+    *) return 1 ;;
+  esac
+}
+from_owner() { while read -r one; do is_from_moult "$one" || printf '%s\\n' "$one"; done; }
 tops=
 for top in /etc /usr/local /opt /srv /root /home /var/lib; do ! is_on_root "$top" || tops="$tops $top"; done
 changed=$(
   timeout 20 find $tops -xdev \\( -path "$data" -o -path /etc/ssl/certs -o -path /etc/alternatives -o -path '/etc/rc?.d' -o -path /var/lib/apt -o -path /var/lib/dpkg \\
     -o -path /var/lib/cloud -o -path /var/lib/systemd -o -path /var/lib/rpm -o -path /var/lib/dnf -o -path /var/lib/snapd -o -name .cache -o -name '*.log' \\) -prune \\
-    -o \\( -type f -o -type l \\) -cnewer "$first_boot" -print 2>/dev/null
+    -o \\( -type f -o -type l \\) -cnewer "$first_boot" -print 2>/dev/null | from_owner
 )
 # Software of its own has a folder there, with any number of files.
 folders='{ depth = $2 == "var" ? 4 : ($2 == "opt" || $2 == "srv") ? 3 : 99; if (NF > depth) { one = ""; for (i = 2; i <= depth; i++) one = one "/" $i; print one "/" } else print }'
 
-printf ',"server":{"service":"%s","unit":"%s","state":"%s","data":"%s"' "$service" "$(text "$unit")" "$(systemctl is-enabled "$unit.service" 2>/dev/null | head -n 1)" "$(text "$data")"
+printf ',"server":{"service":"%s","unit":"%s","state":"%s","data":"%s"' "$service" "$(text "$unit")" "$(systemctl is-enabled "$unit.service" | head -n 1)" "$(text "$data")"
 printf ',"stop":"%s"' "$(text "$(property ExecStop)")"
 printf ',"dataOn":"%s","device":"%s","logsOnRoot":"%s"' "$(text "$(data_on)")" "$(text "$source")" "$logs_on_root"
 printf ',"mount":{"at":"%s","uuid":"%s","type":"%s","options":"%s","fstab":"%s","unit":"%s"}' "$(text "$at")" "$(text "$uuid")" "$(findmnt -nro FSTYPE -T "$data" | tail -n 1)" \\
@@ -117,7 +134,7 @@ printf '%s\\n' "$said" | grep -E '\\.(json|hcl|ya?ml|conf)$' | lines
 printf ',"needed":'
 printf '%s\\n' "$named" | awk NF | later | lines
 printf ',"own":'
-printf '%s\\n%s\\n' "$unit_files" "$program" | awk NF | sort -u | later | lines
+printf '%s\\n%s\\n' "$unit_files" "$program" | awk NF | sort -u | later | from_owner | lines
 printf ',"changed":'
 printf '%s\\n' "$changed" | awk -F / "NF > 1 $folders" | sort -u | head -n 250 | lines
 printf '}}\\n'

@@ -1,6 +1,6 @@
 import { EtcdRefused } from '@moult/etcd-probe';
 import { expect, test } from 'vitest';
-import { memberFindings, notAnswered } from './ask-members.js';
+import { memberFindings, notAnswered, readersOf } from './ask-members.js';
 
 const asked = { member: 'a', question: '/v3/maintenance/status' };
 const about = { node: 'a', configuration: ['/etc/etcd/etcd.yml'] };
@@ -29,4 +29,13 @@ test('every reason against the members is a refusal; a caution is a warning', ()
     cautions: ['the quota is nearly used up'],
   });
   expect(found.map(({ kind }) => kind)).toEqual(['refused', 'refused', 'refused', 'warning']);
+});
+
+test('a member that requires a client certificate does not count as open to anonymous reads', async () => {
+  const nodes = [{ name: 'a', api: { scheme: 'https', host: '127.0.0.1', port: 2379 } }] as const;
+  const reach = { nodes, access: { tls: { ca: 'ca', cert: 'cert', key: 'key' } } };
+  const requiring: Parameters<typeof readersOf>[1] = (_, { tls }) =>
+    tls.cert === undefined ? Promise.reject(new Error('certificate required')) : Promise.resolve();
+  expect(await readersOf(reach, requiring)).toBe('with-certificate');
+  expect(await readersOf(reach, () => Promise.resolve())).toBe('everybody');
 });

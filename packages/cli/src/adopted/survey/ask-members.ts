@@ -79,7 +79,7 @@ export interface MemberSurvey {
 }
 
 /** Whom members let read a key; `unknown`: none of them said. */
-export type Readers = 'everybody' | 'who-logs-in' | 'unknown';
+export type Readers = 'everybody' | 'with-certificate' | 'who-logs-in' | 'unknown';
 
 /** Every member, and what makes it unsafe to take one of them out. */
 export interface MembersAsked {
@@ -105,7 +105,7 @@ export async function askMembers(
   }
   return {
     members: health.members,
-    readers: await readersOf(service, reach),
+    readers: await readersOf(reach, (node, access) => readAnyKey(service, { ...reach, access }, node)),
     findings: memberFindings(service, health.reasons, await driver.look(names)),
   };
 }
@@ -113,19 +113,35 @@ export async function askMembers(
 /** It need not exist. */
 const anyKey = 'moult/created';
 
-/** Asks without a login or a token: access control may be on and still let everybody read, and that is what counts. */
-async function readersOf(service: Service, { access, ...reach }: MemberReach): Promise<Readers> {
-  const nobody = { ...reach, access: { tls: access.tls } };
-  for (const { name } of reach.nodes) {
+/**
+ * Reads a key without a login or a token, because access control may be on and still allow anonymous reads. If that succeeds with the operator's
+ * client certificate, it is repeated without it.
+ */
+export async function readersOf(
+  { nodes, access: { tls } }: Pick<MemberReach, 'access' | 'nodes'>,
+  read: (node: string, access: MemberReach['access']) => Promise<unknown>,
+): Promise<Readers> {
+  for (const { name } of nodes) {
     try {
-      if (service === 'etcd') await (await etcdMember(nobody, name)).readKey(anyKey, 'linearizable');
-      else await (await consulMember(nobody, name)).readKey(anyKey, 'default');
-      return 'everybody';
+      await read(name, { tls });
     } catch (error) {
       if (error instanceof Error && 'heard' in error && error.heard === 'no-rights') return 'who-logs-in';
+      continue;
     }
+    if (tls.cert === undefined) return 'everybody';
+    // The error is a TLS alert or only a closed connection, depending on the TLS version.
+    return read(name, { tls: tls.ca === undefined ? {} : { ca: tls.ca } }).then(
+      () => 'everybody',
+      () => 'with-certificate',
+    );
   }
   return 'unknown';
+}
+
+async function readAnyKey(service: Service, reach: MemberReach, node: string): Promise<unknown> {
+  return service === 'etcd'
+    ? (await etcdMember(reach, node)).readKey(anyKey, 'linearizable')
+    : (await consulMember(reach, node)).readKey(anyKey, 'default');
 }
 
 /** What was seen of the members, as findings. `reasons`: why their cluster is not healthy. Pure. */

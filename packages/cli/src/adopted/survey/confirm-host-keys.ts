@@ -1,4 +1,5 @@
 import { fingerprint, type HostKey, type InstanceSurvey, shownHostKey } from '@moult/aws';
+import type { Account } from '../cluster/account.js';
 import { notOpened, type Target } from './enter-machine.js';
 import type { Finding } from './finding.js';
 import { instanceLabel } from './instances.js';
@@ -25,7 +26,7 @@ export interface KeysAsked {
 export async function confirmHostKeys(
   unknown: readonly UnknownMachine[],
   { confirmKeys, user }: KeysAsked,
-  signal: AbortSignal,
+  account: Pick<Account, 'cloud' | 'interrupts' | 'via'>,
 ): Promise<{ readonly confirmed: readonly ConfirmedMachine[]; readonly findings: readonly Finding[] }> {
   const refused = ({ instance, target }: UnknownMachine): Finding => ({
     kind: 'refused',
@@ -38,9 +39,10 @@ export async function confirmHostKeys(
   const shown = await Promise.all(
     unknown.map(({ instance, target }) =>
       // Nobody is logged in to, so any name will do.
-      shownHostKey({ ...target, user: user ?? 'admin' }, signal).then(
+      shownHostKey({ ...target, user: user ?? 'admin' }, account.interrupts.first).then(
         (key): ConfirmedMachine => ({ instance, target, key }),
-        (error: unknown) => notOpened(instance, error instanceof Error ? error : new Error(String(error))),
+        (error: unknown) =>
+          notOpened(instance, error instanceof Error ? error : new Error(String(error)), account),
       ),
     ),
   );

@@ -6,6 +6,7 @@ import {
   SshFailed,
   type SshTarget,
 } from '@moult/aws';
+import type { Account } from '../cluster/account.js';
 import type { Finding } from './finding.js';
 import { instanceLabel } from './instances.js';
 
@@ -45,17 +46,27 @@ export async function enterMachine(
   return refused ?? 'unknown-key';
 }
 
+const unreachableAdvice = {
+  aws: 'Open port 22 of its security group to this machine, use --reached-at private or public, or name a bastion with --via USER@HOST or as ProxyJump in ~/.ssh/config.',
+  local:
+    'Open port 22 of its security group to this machine, or name a bastion with --via USER@HOST. On the local cloud, ProxyJump in ~/.ssh/config is ignored.',
+  via: 'Check that ssh can log in to the host that --via names, and that the security group opens port 22 to it.',
+} as const;
+
 const advice = {
-  unreachable:
-    'Open port 22 of its security group to this machine, say --reached-at private or public, or name a bastion as ProxyJump in ~/.ssh/config.',
   'host-key':
     'Compare its key with what ssh-keyscan shows from inside, then ssh-keygen -R ADDRESS, and log in once with ssh.',
   authentication: 'Name the user with --user, and a key with --identity-file.',
 } as const;
 
 /** Why a machine could not be logged in to. Pure. */
-export function notOpened(instance: Pick<InstanceSurvey, 'id' | 'tags'>, error: Error): Finding {
-  const next = error instanceof SshFailed ? { next: advice[error.failure] } : {};
+export function notOpened(
+  instance: Pick<InstanceSurvey, 'id' | 'tags'>,
+  error: Error,
+  { cloud, via }: Pick<Account, 'cloud' | 'via'>,
+): Finding {
+  const unreachable = unreachableAdvice[via === undefined ? cloud.kind : 'via'];
+  const next = error instanceof SshFailed ? { next: { ...advice, unreachable }[error.failure] } : {};
   return {
     kind: 'refused',
     reason: 'ssh-failed',

@@ -1,6 +1,7 @@
 import type { InstanceSelection } from '@moult/aws';
 import { expect, test } from 'vitest';
 import { instanceSurvey } from '../../testing/surveys.js';
+import { obstacleReasons } from './finding.js';
 import { judgeInstances } from './instances.js';
 
 const meant: InstanceSelection = { by: 'tag', key: 'Role', value: 'etcd' };
@@ -64,4 +65,13 @@ test('a data volume that ends with its instance, and a stack that made it, are w
   expect(found[1]?.next).toBe(
     `aws ec2 modify-instance-attribute --instance-id i-1 --block-device-mappings '[{"DeviceName":"/dev/sdf","Ebs":{"DeleteOnTermination":false}}]'`,
   );
+});
+
+test.each([
+  ['m6i.metal', ['root-not-replaceable']],
+  ['m7i.metal-24xl', ['root-not-replaceable']],
+  ['m6i.large', []],
+])('an instance of type %s is refused for %j', (instanceType, reasons) => {
+  const found = judgeInstances({ by: 'id', ids: ['i-1'] }, [instanceSurvey({ instanceType })]);
+  expect(obstacleReasons(found)).toEqual(reasons);
 });

@@ -84,7 +84,7 @@ export function groupOf(tags: InstanceSurvey['tags']): string | undefined {
 }
 
 function judgeInstance(instance: InstanceSurvey): readonly Finding[] {
-  const { id, state, tags, root, rootIsLocal, data, keyPair } = instance;
+  const { id, state, tags, root, rootIsLocal, data, keyPair, instanceType = '' } = instance;
   const node = instanceLabel(instance);
   const refused = (reason: Reason, says: string, next?: string): Finding => ({
     kind: 'refused',
@@ -100,6 +100,15 @@ function judgeInstance(instance: InstanceSurvey): readonly Finding[] {
       : [refused('instance-not-running', `the instance is ${state}.`, 'Start it, and wait for its member.')]),
     ...(rootIsLocal || root === undefined
       ? [refused('root-not-replaceable', 'its root is no EBS volume, and cannot be replaced.')]
+      : []),
+    // EC2 User Guide, "Replace a root volume". Its exception, Mac instances, runs no systemd.
+    ...(instanceType.includes('.metal')
+      ? [
+          refused(
+            'root-not-replaceable',
+            `EC2 does not replace the root volume of a bare metal instance (${instanceType}).`,
+          ),
+        ]
       : []),
     ...owners(instance).map((one) => ({ ...one, node })),
     ...(tagOf(tags, tagKeys.cluster) === undefined

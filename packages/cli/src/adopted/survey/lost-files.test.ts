@@ -21,7 +21,15 @@ test('a file that a member needs to start is refused, until somebody says that t
   expect(judgeLostFiles(nodes, 'given')).toMatchObject([{ kind: 'warning' }]);
 });
 
-test('what else was changed is listed once for all nodes, the own files of the service first, and without what systems make', () => {
+// Safety rule: the same holds for a cluster without TLS, whose command line names no file.
+test('a unit, drop-in, program or environment file from after the first boot is refused', () => {
+  const own = ['/etc/etcd.env', '/etc/systemd/system/etcd.service', '/usr/local/bin/etcd'];
+  const found = judgeLostFiles([node('a', { own, changed: own })], 'unknown');
+  expect(found).toMatchObject([{ kind: 'refused', reason: 'files-missing' }]);
+  expect(found[0]?.next?.split('\n').slice(0, 3)).toEqual(own);
+});
+
+test('what else was changed is listed once for all nodes, and without what systems make', () => {
   const changed = [
     '/etc/hostname',
     '/var/lib/dhcp/',
@@ -29,10 +37,9 @@ test('what else was changed is listed once for all nodes, the own files of the s
     '/etc/cron.d/backup',
     '/opt/agent/',
   ];
-  const own = ['/etc/systemd/system/etcd.service'];
-  const [found, more] = judgeLostFiles([node('a', { changed, own }), node('b', { changed, own })], 'unknown');
+  const [found, more] = judgeLostFiles([node('a', { changed }), node('b', { changed })], 'unknown');
   expect(found?.kind).toBe('warning');
-  expect(found?.next?.split('\n').slice(0, -1)).toEqual([...own, '/etc/cron.d/backup', '/opt/agent/']);
+  expect(found?.next?.split('\n').slice(0, -1)).toEqual(['/etc/cron.d/backup', '/opt/agent/']);
   expect(more).toBeUndefined();
 });
 

@@ -23,11 +23,8 @@ const ofTheSystem = [
  * data. Refused where a member needs such a file to start, unless the operator says that the image has it (`given`). Pure.
  */
 export function judgeLostFiles(nodes: readonly NodeFiles[], given: 'given' | 'unknown'): readonly Finding[] {
-  const needed = whoHas(nodes, ({ needed: files }) => files);
-  const own = whoHas(nodes, (node) => node.own.filter((file) => !needed.has(file)));
-  const others = whoHas(nodes, ({ changed }) =>
-    changed.filter((file) => !needed.has(file) && !own.has(file)),
-  );
+  const needed = whoHas(nodes, (node) => [...node.own, ...node.needed]);
+  const others = whoHas(nodes, ({ changed }) => changed.filter((file) => !needed.has(file)));
   const advice = 'Put them into the new image, or let user data make them.';
   const member: Finding = {
     ...(given === 'given' ? { kind: 'warning' } : { kind: 'refused', reason: 'files-missing' }),
@@ -38,14 +35,15 @@ export function judgeLostFiles(nodes: readonly NodeFiles[], given: 'given' | 'un
       ...(given === 'given' ? [] : ['If the image has them, say so with --yes-missing-files.']),
     ].join('\n'),
   };
-  const rest = new Map([...own, ...others]);
   const room = Math.max(0, most - needed.size);
   const further: Finding = {
     kind: 'warning',
     says: 'changed since the first boot, and missing on a new root volume:',
-    next: [...listed(rest, nodes.length, room), `${advice} What is not needed may go.`].join('\n'),
+    next: [...listed(others, nodes.length, room), `${advice} Ignore those that the node does not need.`].join(
+      '\n',
+    ),
   };
-  return [...(needed.size === 0 ? [] : [member]), ...(rest.size === 0 ? [] : [further])];
+  return [...(needed.size === 0 ? [] : [member]), ...(others.size === 0 ? [] : [further])];
 }
 
 function whoHas(

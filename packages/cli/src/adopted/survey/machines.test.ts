@@ -1,6 +1,7 @@
 import type { MachineSurvey, ServerSurvey } from '@moult/aws';
 import { expect, test } from 'vitest';
 import { instanceSurvey, machineSurvey } from '../../testing/surveys.js';
+import { obstacleReasons } from './finding.js';
 import { judgeMachine, type SurveyedMachine, unitsDiffer } from './machines.js';
 
 const surveyed = (machine: MachineSurvey, userData: string | null = null): SurveyedMachine => ({
@@ -72,4 +73,13 @@ test('nodes with different units are refused, because a record has one', () => {
     { says: 'the nodes have different systemd units: etcd, etcd3.' },
   ]);
   expect(unitsDiffer(machines.slice(1))).toEqual([]);
+});
+
+// Safety rule: an upgrade must be able to tell whether it has stopped a member.
+test.each([
+  [null, ['systemd-too-old']],
+  [218, ['systemd-too-old']],
+  [219, []],
+])('systemd %j is refused for %j', (systemd, reasons) => {
+  expect(obstacleReasons(judgeMachine(surveyed({ ...machineSurvey(), systemd }), null))).toEqual(reasons);
 });

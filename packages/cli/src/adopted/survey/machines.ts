@@ -48,6 +48,8 @@ export function judgeMachine(
   const { server, servers } = machine;
   const of = (findings: readonly Finding[]): readonly Finding[] =>
     findings.map((finding) => ({ ...finding, node }));
+  const outdated = judgeSystemd(machine);
+  if (outdated.length > 0) return of(outdated);
   if (server === null) return of([noServer(servers, wanted)]);
   const place = { data: server.data, mountedAt: server.mount.at };
   const userData = instance.userData === null ? '' : userDataText(instance.userData);
@@ -55,6 +57,17 @@ export function judgeMachine(
   // In a container its folders have other names: what is said of them would mislead.
   const data = unit.some(({ kind }) => kind === 'refused') ? [] : judgeData(server, instance, rootData);
   return of([...unit, ...data, ...judgeUserData(userData, place)]);
+}
+
+/** The version in Amazon Linux 2 and RHEL 7, and the oldest whose options the scripts are tested with. */
+const oldestSystemd = 219;
+
+function judgeSystemd({ systemd = oldestSystemd }: MachineSurvey): readonly Finding[] {
+  if (systemd !== null && systemd >= oldestSystemd) return [];
+  const found =
+    systemd === null ? 'systemctl reports no version' : `the machine has systemd ${String(systemd)}`;
+  const says = `${found}; Moult needs systemd ${String(oldestSystemd)} or newer to stop and start the member.`;
+  return [{ kind: 'refused', reason: 'systemd-too-old', says }];
 }
 
 function noServer(servers: readonly string[], wanted: string | null): Finding {

@@ -26,8 +26,17 @@ test('a machine whose host key nothing knows is not dialled where no person can 
 
 test('a login that fails is told with what to see to', () => {
   const next = (failure: SshFailed['failure']): string | undefined =>
-    notOpened(instance, new SshFailed(failure, 'no')).next;
+    notOpened(instance, new SshFailed(failure, 'no'), adoptedAccount()).next;
   expect(next('unreachable')).toContain('port 22');
   expect(next('authentication')).toContain('--user');
   expect(next('host-key')).toContain('ssh-keygen -R');
+});
+
+test('an unreachable machine gets the advice for the route that was taken', () => {
+  const aws = adoptedAccount();
+  const next = (account: Parameters<typeof notOpened>[2]): string | undefined =>
+    notOpened(instance, new SshFailed('unreachable', 'no'), account).next;
+  expect(next(aws)).toMatch(/--via USER@HOST or as ProxyJump/);
+  expect(next({ cloud: { ...aws.cloud, kind: 'local' } })).toMatch(/--via .*ProxyJump .* is ignored/);
+  expect(next({ ...aws, via: 'ops@bastion' })).not.toContain('ProxyJump');
 });

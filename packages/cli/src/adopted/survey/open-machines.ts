@@ -53,16 +53,16 @@ export async function openMachines(
   const open = async (instance: InstanceSurvey, keys: readonly KeySource[]): Promise<void> => {
     const target = targets.get(instance.id);
     if (target === undefined) {
-      results.push(opened(instance, new Error('it has no address to log in to')));
+      results.push(opened(account, instance, new Error('it has no address to log in to')));
       return;
     }
     const entered = await enterMachine({ target, users, signal }, keys);
     if (entered === 'unknown-key') unknown.push({ instance, target });
-    else results.push(opened(instance, entered));
+    else results.push(opened(account, instance, entered));
     if (!(entered instanceof Error) && entered !== 'unknown-key') users = [entered.target.user];
   };
   for (const instance of instances) await open(instance, sources.get(instance.id) ?? []);
-  const { confirmed, findings } = await confirmHostKeys(unknown, asked, signal);
+  const { confirmed, findings } = await confirmHostKeys(unknown, asked, account);
   for (const { instance, key } of confirmed) await open(instance, [() => Promise.resolve([key])]);
   return {
     machines: instances.flatMap(({ id }) =>
@@ -98,7 +98,7 @@ function sourcesFor({ environment, clients }: Account, instance: InstanceSurvey)
   return [() => knownHostKeys(hosts, environment), () => console];
 }
 
-function opened(instance: InstanceSurvey, entered: Error | SshSession): Opened {
+function opened(account: Account, instance: InstanceSurvey, entered: Error | SshSession): Opened {
   if (!(entered instanceof Error)) return { machines: [{ instance, session: entered }], findings: [] };
-  return { machines: [], findings: [notOpened(instance, entered)] };
+  return { machines: [], findings: [notOpened(instance, entered, account)] };
 }

@@ -56,7 +56,7 @@ export async function surveyCluster(account: Account, asked: SurveyAsked): Promi
   const running = instances.filter(({ state }) => state === 'running');
   const nothing = { instances, found: null, members: [], hostKeys: new Map<string, never>() };
   if (running.length === 0) return { ...nothing, findings: seen };
-  account.say(`asking ${running.map(instanceLabel).join(', ')}`);
+  account.say(`inspecting ${running.map(({ id }) => id).join(', ')}`);
   const { machines: open, findings: closed } = await openMachines(account, running, asked.login);
   const close = (): Promise<unknown> =>
     Promise.all(open.map(({ session }) => session[Symbol.asyncDispose]()));
@@ -68,8 +68,16 @@ export async function surveyCluster(account: Account, asked: SurveyAsked): Promi
     interrupt.throwIfAborted();
     const inside = await surveyInside(account, open, asked);
     interrupt.throwIfAborted();
-    const findings = [...seen, ...closed, ...inside.findings];
     const { known } = inside;
+    // With all members known there is a table, and the lists use its names.
+    const named =
+      known.length < instances.length
+        ? inside.machines
+        : known.map((one) => ({ ...one, node: one.member.name }));
+    const files = named.flatMap(({ node, machine }) =>
+      machine.server === null ? [] : [{ node, ...machine.server }],
+    );
+    const findings = [...seen, ...closed, ...inside.findings, ...judgeLostFiles(files, asked.files)];
     const [server] = known.map((one) => one.server);
     if (server === undefined || known.length < instances.length || open[0] === undefined)
       return { ...nothing, findings };
@@ -112,14 +120,15 @@ export async function surveyCluster(account: Account, asked: SurveyAsked): Promi
 async function surveyInside(
   account: Account,
   open: readonly OpenMachine[],
-  { service, files, rootData }: SurveyAsked,
-): Promise<{ readonly known: readonly NamedMachine[]; readonly findings: readonly Finding[] }> {
+  { service, rootData }: SurveyAsked,
+): Promise<{
+  readonly machines: readonly SurveyedMachine[];
+  readonly known: readonly NamedMachine[];
+  readonly findings: readonly Finding[];
+}> {
   const asked = await Promise.all(open.map((machine) => askMachine(machine, service)));
   const machines = asked.flatMap((one) => ('machine' in one ? [one] : []));
   const silent = asked.flatMap((one) => ('machine' in one ? [] : [one]));
-  const lost = machines.flatMap(({ node, machine }) =>
-    machine.server === null ? [] : [{ node, ...machine.server }],
-  );
   const named = await Promise.all(
     machines.map((one) =>
       nameMember(
@@ -130,13 +139,13 @@ async function surveyInside(
     ),
   );
   return {
+    machines,
     known: named.flatMap((one) => ('member' in one ? [one] : [])),
     findings: [
       ...silent,
       ...unitsDiffer(machines),
       ...machines.flatMap((one) => judgeMachine(one, service, rootData)),
       ...named.flatMap((one) => ('kind' in one ? [one] : [])),
-      ...judgeLostFiles(lost, files),
     ],
   };
 }
@@ -149,8 +158,15 @@ async function askMachine(
   try {
     return { node, instance, machine: await surveyMachine(session, service) };
   } catch (error) {
+    const says = `${reasonOf(error)}.`;
     const next = 'The user must be allowed to run sudo without a password: name another one with --user.';
-    return { kind: 'refused', reason: 'survey-failed', node, says: `${reasonOf(error)}.`, next };
+    return {
+      kind: 'refused',
+      reason: 'survey-failed',
+      node,
+      says,
+      ...(says.includes('systemctl') ? {} : { next }),
+    };
   }
 }
 

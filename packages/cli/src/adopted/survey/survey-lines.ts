@@ -1,10 +1,12 @@
 import { columnLines } from '../../render/column-lines.js';
 import type { Readers } from './ask-members.js';
+import type { Finding } from './finding.js';
+import { instanceLabel } from './instances.js';
 import type { ClusterSurvey } from './survey-cluster.js';
 
 const accessControl: Readonly<Record<Readers, (service: string) => string>> = {
-  everybody: (service) =>
-    `${service} lets everybody read who reaches it: no ACL or auth, or one that allows it`,
+  everybody: (service) => `${service} allows anonymous reads: any client that can connect may read its data`,
+  'with-certificate': (service) => `${service} requires a client certificate: upgrades need it, too`,
   'who-logs-in': (service) =>
     `${service} asks for a ${service === 'consul' ? 'token (ACL)' : 'login (auth)'}: upgrades need it, too`,
   unknown: (service) => `${service} did not say whether it asks for a login`,
@@ -13,14 +15,16 @@ const accessControl: Readonly<Record<Readers, (service: string) => string>> = {
 /** What was found, as a table of nodes. Empty where too little was found out. Pure. */
 export function surveyLines({
   found,
+  instances,
   members,
   readers = 'unknown',
-}: Pick<ClusterSurvey, 'found' | 'members' | 'readers'>): readonly string[] {
+}: Pick<ClusterSurvey, 'found' | 'instances' | 'members' | 'readers'>): readonly string[] {
   if (found === null) return [];
   const { service, unit, login, nodes } = found;
   const rows = nodes.map(({ name, instance, zone, address, volume, data }) => {
     const member = members.find((one) => one.name === name);
-    return [name, instance, zone, address, volume, data, member?.version ?? '-', member?.role ?? '-'];
+    const dataVolume = instances.some(({ root }) => root === volume) ? 'none (on root)' : volume;
+    return [name, instance, zone, address, dataVolume, data, member?.version ?? '-', member?.role ?? '-'];
   });
   const head = ['node', 'instance', 'zone', 'address', 'data volume', 'data', 'version', 'role'];
   return [
@@ -28,4 +32,16 @@ export function surveyLines({
     accessControl[readers](service),
     ...columnLines([head, ...rows]),
   ];
+}
+
+/** Names the nodes of findings as the table does: by their members, where all of those are known. Pure. */
+export function withMemberNames(
+  { found, instances }: Pick<ClusterSurvey, 'found' | 'instances'>,
+  findings: readonly Finding[],
+): readonly Finding[] {
+  return findings.map((finding) => {
+    const id = instances.find((one) => instanceLabel(one) === finding.node)?.id;
+    const member = found?.nodes.find(({ instance }) => instance === id);
+    return member === undefined ? finding : { ...finding, node: member.name };
+  });
 }

@@ -46,7 +46,7 @@ export function readTerraformState(text: string): TerraformSeen {
  * What Terraform must not compare with the configuration: a new root volume has another image, and may have another size, type and encryption.
  * The provider replaces an instance for an `encrypted` or `kms_key_id` that differs.
  */
-export const ignored = 'ignore_changes = [ami, root_block_device]';
+const ignored = 'ignore_changes = [ami, root_block_device]';
 
 /** What the owner of the instances writes, so that Terraform leaves nodes alone whose root volumes were replaced. */
 export const ignoreLines: readonly string[] = [

@@ -158,6 +158,8 @@ export {
 export { AdoptedGuests } from './adopted/guests.js';
 export { Ec2Roots } from './adopted/roots.js';
 export { RootSshPool } from './adopted/root-ssh-pool.js';
+export { dryRunReplacement } from './adopted/dry-run-replacement.js';
+export { bootModeProblems } from './adopted/image-features.js';
 export { type ImageFit, imageNamed, type InstanceFit, instancesFit, unfitFor } from './adopted/image-fit.js';
 export { readParameter } from './adopted/secret-parameter.js';
 export { adoptedPolicy, type AdoptedScope } from './adopted/adopted-policy.js';
@@ -166,7 +168,13 @@ export { type InstanceSelection, type InstanceSurvey, surveyInstances } from './
 export { shownHostKey } from './ssh/shown-host-key.js';
 export { trialEnvironment } from './adopted/trial-policy.js';
 export { type EmptyStartAnswer, tryEmptyStart, tryImage } from './adopted/trial-checks.js';
-export { makeMachineWithoutData, makeTrialMachine, type TrialMachine, type TrialRequest, userDataOf } from './adopted/trial-machine.js';
+export {
+  makeMachineWithoutData,
+  makeTrialMachine,
+  type TrialMachine,
+  type TrialRequest,
+  userDataOf,
+} from './adopted/trial-machine.js';
 export { longestSnapshotMs } from './adopted/trial-snapshot.js';
 export { GroupSuspension, type SuspendedGroup, type GroupsToSuspend } from './adopted/suspended-groups.js';
 export { giveOwnVolume, moveData } from './adopted/own-volume.js';

@@ -30,5 +30,5 @@ test('an instance is known by its node’s name and the size of its root volume'
   const volume = '<volumeSet><item><volumeId>vol-root</volumeId><size>20</size></item></volumeSet>';
   const { ec2 } = scriptedEc2({ DescribeInstances: [instanceAnswer()], DescribeVolumes: [volume] });
   const nodes = [{ name: 'kv-1', instance: 'i-1' }] as unknown as Parameters<typeof instancesFit>[1]['nodes'];
-  expect(await instancesFit(ec2, { nodes })).toEqual([{ ...instance, rootGiB: 20 }]);
+  expect(await instancesFit(ec2, { nodes })).toMatchObject([{ ...instance, rootGiB: 20 }]);
 });

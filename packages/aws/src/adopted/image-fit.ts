@@ -1,5 +1,6 @@
 import {
   DescribeImagesCommand,
+  DescribeInstancesCommand,
   DescribeVolumesCommand,
   type EC2Client,
   type Image as Ec2Image,
@@ -8,6 +9,13 @@ import { GetParameterCommand } from '@aws-sdk/client-ssm';
 import type { Image } from '@moult/rolling-upgrade';
 import type { Clients } from '../calls/clients.js';
 import { describeInstances } from '../ec2/instance.js';
+import {
+  featureMismatches,
+  type ImageFeatures,
+  imageFeatures,
+  type InstanceFeatures,
+  instanceFeatures,
+} from './image-features.js';
 import type { AdoptedSite } from './site.js';
 
 /** An image of somebody's own, and what decides whether an instance can have its root volume. */
@@ -18,6 +26,8 @@ export interface ImageFit {
   readonly virtualization: string;
   /** Size of its root volume; null where EC2 does not tell it. */
   readonly rootGiB: number | null;
+  /** Omit to skip their comparison. */
+  readonly features?: ImageFeatures;
 }
 
 /** The same of an instance. */
@@ -26,6 +36,8 @@ export interface InstanceFit {
   readonly architecture: string;
   readonly virtualization: string;
   readonly rootGiB: number;
+  /** Omit to skip their comparison. */
+  readonly features?: InstanceFeatures;
 }
 
 /** Why there is no image to use, in a sentence. */
@@ -44,7 +56,7 @@ export async function imageNamed(
   const id = /^(ssm:|\/)/.test(wanted) ? await parameter(clients, name) : wanted;
   if (id === null) return { kind: 'none', because: `The SSM parameter ${name} has no image id.` };
   const which = /^ami-[0-9a-f]+$/.test(id)
-    ? { Filters: [{ Name: 'image-id', Values: [id] }] }
+    ? { Filters: [{ Name: 'image-id', Values: [id] }], IncludeDeprecated: true }
     : { Owners: ['self'], Filters: [{ Name: 'name', Values: [id] }] };
   const { Images = [] } = await clients.ec2Reads.send(new DescribeImagesCommand(which));
   const found = Images.filter(({ State }) => State === 'available').sort((one, other) =>
@@ -59,7 +71,12 @@ export async function imageNamed(
 
 /** Why instances cannot get the root of an image, a sentence each. Pure. */
 export function unfitFor(image: ImageFit, instances: readonly InstanceFit[]): readonly string[] {
-  return instances.flatMap(({ node, architecture, virtualization, rootGiB }) => [
+  // EC2 User Guide, "Replace a root volume". An image of one's own that was built from such an image is not excluded.
+  if (image.features?.source === 'marketplace')
+    return [
+      `${image.image.id} is an AWS Marketplace image, from which EC2 replaces no root volume: build your own image from it.`,
+    ];
+  return instances.flatMap(({ node, architecture, virtualization, rootGiB, features }) => [
     ...(architecture === image.architecture
       ? []
       : [`${node} is ${architecture}, and ${image.image.id} is for ${image.architecture}.`]),
@@ -73,6 +90,9 @@ export function unfitFor(image: ImageFit, instances: readonly InstanceFit[]): re
       : [
           `The root volume of ${node} has ${String(rootGiB)} GiB, and that of ${image.image.id} ${String(image.rootGiB)}: build the image with ${String(rootGiB)}.`,
         ]),
+    ...(features === undefined || image.features === undefined
+      ? []
+      : featureMismatches({ ...image.features, id: image.image.id }, { ...features, node })),
   ]);
 }
 
@@ -82,7 +102,12 @@ export async function instancesFit(
   { nodes }: Pick<AdoptedSite, 'nodes'>,
 ): Promise<readonly InstanceFit[]> {
   const ids = nodes.map(({ instance }) => instance);
-  const found = await describeInstances(ec2, { Filters: [{ Name: 'instance-id', Values: ids }] });
+  const which = { Filters: [{ Name: 'instance-id', Values: ids }] };
+  const [found, { Reservations = [] }] = await Promise.all([
+    describeInstances(ec2, which),
+    ec2.send(new DescribeInstancesCommand(which)),
+  ]);
+  const described = Reservations.flatMap(({ Instances = [] }) => Instances);
   const roots = found.flatMap(({ root }) => root ?? []);
   const { Volumes = [] } =
     roots.length === 0
@@ -94,6 +119,7 @@ export async function instancesFit(
     architecture,
     virtualization,
     rootGiB: sizes.get(root) ?? 0,
+    features: instanceFeatures(described.find(({ InstanceId }) => InstanceId === id) ?? {}),
   }));
 }
 
@@ -107,6 +133,7 @@ function fitOf(found: Ec2Image & { readonly ImageId: string }): ImageFit {
     architecture: found.Architecture ?? 'x86_64',
     virtualization: found.VirtualizationType ?? 'hvm',
     rootGiB: root?.VolumeSize ?? null,
+    features: imageFeatures(found),
   };
 }
 

@@ -18,16 +18,21 @@ const schema = z.object({
   Tags: z.array(z.object({ Key: z.string(), Value: z.string().default('') })).default([]),
 });
 
-/** Snapshots of our own account that carry a plan, of a cluster in one environment or in any (`null`). */
+/** Snapshots of our own account that carry a plan, of a cluster in one environment or in any (`null`); with `volumes`, only of those. */
 export async function keptSnapshots(
   ec2: EC2Client,
-  { environment, cluster }: { readonly environment: string | null; readonly cluster: string },
+  {
+    environment,
+    cluster,
+    volumes,
+  }: { readonly environment: string | null; readonly cluster: string; readonly volumes?: readonly string[] },
 ): Promise<readonly KeptSnapshot[]> {
   const found: KeptSnapshot[] = [];
   const Filters = [
     { Name: 'tag-key', Values: [tagKeys.plan] },
     { Name: `tag:${tagKeys.cluster}`, Values: [cluster] },
     ...(environment === null ? [] : [{ Name: `tag:${tagKeys.environment}`, Values: [environment] }]),
+    ...(volumes === undefined ? [] : [{ Name: 'volume-id', Values: [...volumes] }]),
   ];
   for await (const page of paginateDescribeSnapshots({ client: ec2 }, { OwnerIds: ['self'], Filters })) {
     found.push(...(page.Snapshots ?? []).flatMap(parse));

@@ -1,4 +1,4 @@
-import { imageNamed, instancesFit, credentialsExpiry, unfitFor } from '@moult/aws';
+import { bootModeProblems, imageNamed, instancesFit, credentialsExpiry, unfitFor } from '@moult/aws';
 import {
   describeRefusal,
   guardLeft,
@@ -13,6 +13,7 @@ import {
   releaseSchema,
 } from '@moult/rolling-upgrade';
 import { CommandFailed } from '../program/command-failed.js';
+import { cautionLine } from '../render/plan-lines.js';
 import type { RunSeen } from '../rollout/current-run.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
 import { neededMs } from '../rollout/observe-cluster.js';
@@ -21,6 +22,7 @@ import { findObstacles } from './find-obstacles.js';
 import { rulesFor } from './cluster/members.js';
 import type { SeenAdopted } from './open-adopted.js';
 import type { AdoptedCluster } from './cluster/record.js';
+import { restoreLines, rollbackCautions } from './rollback-limits.js';
 import { findingLines, obstacleReasons } from './survey/finding.js';
 
 /** What the nodes are to run: an image, and the version that the members must report then. */
@@ -43,14 +45,23 @@ export type PlannedAdoptedRollout =
  * The image that somebody named, if every instance can have its root volume.
  * @throws {CommandFailed} with every reason why not.
  */
-export async function imageFor({ clients }: Account, cluster: AdoptedCluster, said: string): Promise<Image> {
+export async function imageFor(
+  { clients, say }: Account,
+  cluster: AdoptedCluster,
+  said: string,
+): Promise<Image> {
   const [found, instances] = await Promise.all([
     imageNamed(clients, said),
     instancesFit(clients.ec2Reads, cluster),
   ]);
   if (found.kind === 'none') throw CommandFailed.of('image-not-found', 1, found.because);
-  const unfit = unfitFor(found, instances);
+  const boot = await bootModeProblems(clients.ec2Reads, found, instances);
+  const unfit = [
+    ...unfitFor(found, instances),
+    ...boot.flatMap(({ kind, says }) => (kind === 'unsupported' ? [says] : [])),
+  ];
   if (unfit.length > 0) throw CommandFailed.of('image-incompatible', 4, unfit);
+  for (const { says } of boot) say(cautionLine(says));
   return found.image;
 }
 
@@ -104,6 +115,7 @@ export async function planAdoptedRollout(
   const nodes = cluster.nodes.map(({ name, zone, volume, address }) => ({ name, zone, volume, address }));
   const strategy = 'replace-root-volume';
   const seen = await observeUntilHealthy(opened.look, { cluster: cluster.name, nodes, strategy });
+  refuseUnreachable(account, seen);
   const credentialsEnd = await credentialsExpiry(account.clients.ec2Reads, { now: seen.at, neededMs });
   const observation = { ...seen, cloud: { ...seen.cloud, credentialsEnd } };
   const serviceVersion = target.serviceVersion ?? versionOf(observation);
@@ -121,7 +133,16 @@ export async function planAdoptedRollout(
   const rules = rulesFor(cluster.service, observation.service, serviceVersion);
   const roots: readonly KnownRoot[] = knownRoots(last.progress);
   const left = guardLeft(last.progress);
-  const planned = planUpgrade({ intent, release, observation, rules, guardLeft: left, roots });
+  const irreversible = intent === 'upgrade' ? rollbackCautions(seen.service, rules, serviceVersion) : [];
+  const service = { ...seen.service, cautions: [...irreversible, ...(seen.service.cautions ?? [])] };
+  const planned = planUpgrade({
+    intent,
+    release,
+    observation: { ...observation, service },
+    rules,
+    guardLeft: left,
+    roots,
+  });
   switch (planned.kind) {
     case 'planned':
       if (intent === 'rollback') refuseWithoutOldRoot(planned.plan);
@@ -136,7 +157,12 @@ export async function planAdoptedRollout(
       throw CommandFailed.of(
         planned.refusals.map(({ kind }) => kind),
         4,
-        planned.refusals.map(describeRefusal),
+        [
+          ...planned.refusals.map(describeRefusal),
+          ...(planned.refusals.some(({ kind }) => kind === 'no-way-back')
+            ? await restoreLines(account, cluster, last.progress.plan?.hash)
+            : []),
+        ],
         account.typed.other('status'),
       );
   }
@@ -160,6 +186,27 @@ export function refuseWithoutOldRoot({ moves, image }: Pick<Plan, 'image' | 'mov
 async function refuseChanged(account: Account, cluster: AdoptedCluster): Promise<void> {
   const obstacles = await findObstacles(account, cluster);
   if (obstacles.length > 0) throw CommandFailed.of(obstacleReasons(obstacles), 4, findingLines(obstacles));
+}
+
+/**
+ * Without any answer the planner cannot tell a cluster that is down from one that this machine does not reach.
+ * @throws {CommandFailed} (4) with the reason for each member, if none answers.
+ */
+function refuseUnreachable({ typed, via }: Account, { service, guests }: Observation): void {
+  const silent = service.members.flatMap(({ node, answer }) =>
+    answer.kind === 'silent' ? [{ node, ...answer }] : [],
+  );
+  if (silent.length < service.members.length) return;
+  const lines = ['No member answers.', ...silent.map(({ node, because }) => `${node}: ${because}`)];
+  if (guests.some(({ answer }) => answer.kind === 'answered')) {
+    const reason = silent.some(({ heard }) => heard === 'no-rights') ? 'not-let-in' : 'api-unreachable';
+    throw CommandFailed.of(reason, 4, lines, typed.other('status'));
+  }
+  const advice =
+    via === undefined
+      ? 'No machine is reachable by SSH. If they are behind a bastion, name it with --via USER@HOST.'
+      : `No machine is reachable by SSH through ${via}. Name another route with --via, or use --via none.`;
+  throw CommandFailed.of('ssh-failed', 4, [...lines, advice], typed.other('status'));
 }
 
 /** The one version that all members report. */

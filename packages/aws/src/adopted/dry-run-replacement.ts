@@ -1,0 +1,38 @@
+import { CreateReplaceRootVolumeTaskCommand, type EC2Client } from '@aws-sdk/client-ec2';
+import { failureOf, worded } from '../calls/failure-of.js';
+import { ownerTags } from '../ec2/cluster.js';
+import { toTags } from '../ec2/tags.js';
+import { type AdoptedSite, siteOf } from './site.js';
+
+/** EC2's answer to a dry run: `denied` is a missing permission, `rejected` any other refusal, `unknown` neither yes nor no. */
+export type ReplacementAnswer =
+  | { readonly kind: 'allowed' }
+  | { readonly kind: 'denied' | 'rejected' | 'unknown'; readonly because: string };
+
+/**
+ * Sends the task that replaces a root volume with `DryRun`, which changes nothing. The tags are those of the real call, because a policy may
+ * depend on them. Omit `image` to check only the permission for the instance.
+ */
+export async function dryRunReplacement(
+  ec2: EC2Client,
+  site: AdoptedSite,
+  { instance, image }: { readonly instance: string; readonly image?: string | undefined },
+): Promise<ReplacementAnswer> {
+  const command = new CreateReplaceRootVolumeTaskCommand({
+    DryRun: true,
+    InstanceId: instance,
+    ImageId: image,
+    DeleteReplacedRootVolume: false,
+    TagSpecifications: [{ ResourceType: 'replace-root-volume-task', Tags: toTags(ownerTags(siteOf(site))) }],
+  });
+  try {
+    await ec2.send(command);
+    return { kind: 'unknown', because: 'EC2 did not answer the dry run as one' };
+  } catch (error) {
+    if (!(error instanceof Error)) throw error;
+    if (error.name === 'DryRunOperation') return { kind: 'allowed' };
+    const because = worded(error).replace(/\s*Encoded authorization failure message.*$/, '');
+    if (error.name === 'UnauthorizedOperation') return { kind: 'denied', because };
+    return { kind: failureOf(error).kind === 'refused' ? 'rejected' : 'unknown', because };
+  }
+}

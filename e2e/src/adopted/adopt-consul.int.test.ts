@@ -69,9 +69,25 @@ async function trialGroup(until: Promise<unknown>): Promise<SecurityGroup | unde
   return last;
 }
 
+const unit = '/etc/systemd/system/consul.service';
+
+// Safety rule: a member never starts without its data. This image would do so at its second boot, once user data has configured it.
+test('an image with the service enabled and no fstab line is refused before any server stops', async () => {
+  const image = await owner.derive(owner.images.v2, 'consul-unguarded', "sed -i '/consul-data/d' /etc/fstab");
+  const refused = await owner.moult(['cluster', 'upgrade', 'kv', '--image', image]);
+  expect(refused.code, refused.said).toBe(4);
+  expectReason(refused, 'image-starts-without-data');
+  expect(refused.said).not.toContain('take-down');
+});
+
 // Safety rule: a machine with a copy of a member's data would speak for that member.
 test('an image is tried beside them, and no server hears of it', async () => {
-  const trial = owner.moult(['cluster', 'check-image', 'kv', '--image', owner.images.v2]);
+  // The image binds the address of the machine that it runs on, and the node's user data waits for the data volume.
+  const ownAddress = `sed -i 's/-config-dir=.*/& -bind=\${OWN}/; /^User=/a EnvironmentFile=-/run/own\\nExecStartPre=+/usr/local/bin/own' ${unit}
+printf '%s\\n' '#!/bin/sh' '[ -e /run/own ] || echo "OWN=$(hostname -I | cut -d" " -f1)" >/run/own' >/usr/local/bin/own
+chmod 755 /usr/local/bin/own`;
+  const image = await owner.derive(owner.images.v2, 'consul-own-address', ownAddress);
+  const trial = owner.moult(['cluster', 'check-image', 'kv', '--image', image]);
   const group = await trialGroup(trial);
   expect(code(await trial)).toBe('done');
   expect(group?.IpPermissionsEgress).toEqual([]);

@@ -152,7 +152,7 @@ export class OwnersCluster implements AsyncDisposable {
    */
   async moult(
     args: readonly string[],
-    onLine: (line: string, stop: () => void) => void = () => undefined,
+    onLine: (line: string, stop: (signal?: NodeJS.Signals) => void) => void = () => undefined,
     env: Readonly<Record<string, string>> = {},
   ): Promise<Ended> {
     const child = execa(process.execPath, ['packages/cli/dist/main.js', ...args], {
@@ -168,7 +168,8 @@ export class OwnersCluster implements AsyncDisposable {
       reject: false,
       stdin: 'ignore',
     });
-    for await (const line of child.iterable({ from: 'stderr' })) onLine(line, () => child.kill('SIGINT'));
+    for await (const line of child.iterable({ from: 'stderr' }))
+      onLine(line, (signal = 'SIGINT') => child.kill(signal));
     const { exitCode, stdout, stderr } = await child;
     return { code: exitCode, said: stderr, data: stdout };
   }

@@ -1,11 +1,10 @@
 import {
   AuthorizeSecurityGroupIngressCommand,
+  type BlockDeviceMapping,
   CreateSecurityGroupCommand,
-  CreateSnapshotCommand,
   DescribeInstanceAttributeCommand,
   DescribeInstancesCommand,
   DescribeSecurityGroupsCommand,
-  DescribeSnapshotsCommand,
   type EC2Client,
   type Instance,
   type IpPermission,
@@ -15,14 +14,12 @@ import {
   type SecurityGroup,
   type Tag,
 } from '@aws-sdk/client-ec2';
-import type { Outcome } from '@moult/rolling-upgrade';
 import { describeInstances } from '../ec2/instance.js';
 import { toTags } from '../ec2/tags.js';
-import { changeGuest } from '../guest/change-guest.js';
 import { type PollResult, poll } from '../wait/poll.js';
-import type { RootSessionSource } from './adopted-observer.js';
-import { trialScript } from './scripts/trial.js';
 import type { AdoptedNode } from './site.js';
+import { takeTrialSnapshot } from './trial-snapshot.js';
+import { trialUserData } from './trial-user-data.js';
 
 /** What a trial machine is made of. */
 export interface TrialRequest {
@@ -34,6 +31,14 @@ export interface TrialRequest {
   /** On everything that is made: by these it is found and removed. */
   readonly tags: Readonly<Record<string, string>>;
   readonly signal: AbortSignal;
+  /** Tags of the instance and its group, if they differ. It is called after the snapshots, which may take hours. */
+  readonly machineTags?: () => Readonly<Record<string, string>>;
+  /** `public`: the machine gets a public address, whatever its subnet's default is. Default: the subnet decides. */
+  readonly reachedAt?: 'private' | 'public';
+  /** An existing snapshot of the node's data volume, used instead of a new one. */
+  readonly snapshot?: string | undefined;
+  /** Receives the progress of snapshots. */
+  readonly say?: (line: string) => void;
 }
 
 /** An instance that nobody knows, with a copy of a node's data. */
@@ -48,38 +53,17 @@ export interface TrialMachine {
  * no role and none of the cluster's tags. In are let those who may log in to the node.
  */
 export async function makeTrialMachine(request: TrialRequest): Promise<TrialMachine> {
-  const { ec2, ec2Reads, node, image, tags } = request;
+  const { ec2Reads, node, snapshot } = request;
   const like = await instanceOf(request);
-  const device = like.BlockDeviceMappings?.find(({ Ebs }) => Ebs?.VolumeId === node.volume)?.DeviceName ?? '';
+  const volumes = otherVolumes(like);
+  const device = volumes.find(({ id }) => id === node.volume)?.DeviceName ?? '';
   const copies = await Promise.all(
-    (like.BlockDeviceMappings ?? []).flatMap(({ DeviceName, Ebs }) =>
-      Ebs?.VolumeId === undefined || DeviceName === like.RootDeviceName
-        ? []
-        : [
-            copyOf(request, Ebs.VolumeId).then((SnapshotId) => ({
-              DeviceName,
-              Ebs: { ...ends, SnapshotId },
-            })),
-          ],
-    ),
-  );
-  const group = await groupLike(request, like);
-  const { Instances = [] } = await ec2.send(
-    new RunInstancesCommand({
-      ImageId: image,
-      InstanceType: like.InstanceType,
-      MinCount: 1,
-      MaxCount: 1,
-      SubnetId: like.SubnetId,
-      SecurityGroupIds: [group],
-      KeyName: like.KeyName,
-      UserData: await userDataOf(request),
-      MetadataOptions: { HttpTokens: like.MetadataOptions?.HttpTokens ?? 'optional' },
-      BlockDeviceMappings: copies,
-      TagSpecifications: tagged(['instance', 'volume'], tags),
+    volumes.map(async ({ DeviceName, id }) => {
+      const given = id === node.volume ? snapshot : undefined;
+      return { DeviceName, Ebs: { ...ends, SnapshotId: given ?? (await takeTrialSnapshot(request, id)) } };
     }),
   );
-  const instance = Instances[0]?.InstanceId ?? '';
+  const instance = await launch(request, like, copies);
   const volume = await waited(request, `${instance} with its data`, async () => {
     const which = { Filters: [{ Name: 'instance-id', Values: [instance] }] };
     const [seen] = await describeInstances(ec2Reads, which);
@@ -89,6 +73,52 @@ export async function makeTrialMachine(request: TrialRequest): Promise<TrialMach
       : { kind: 'done', value: found };
   });
   return { instance, volume };
+}
+
+/** Boots an image like {@link makeTrialMachine}, but with a root volume only. Returns the instance's id. */
+export async function makeMachineWithoutData(request: TrialRequest): Promise<string> {
+  const like = await instanceOf(request);
+  // An image that was made from a member maps that member's volumes too.
+  return launch(
+    request,
+    like,
+    otherVolumes(like).map(({ DeviceName }) => ({ DeviceName, NoDevice: '' })),
+  );
+}
+
+function otherVolumes({
+  BlockDeviceMappings = [],
+  RootDeviceName,
+}: Instance): readonly { readonly DeviceName: string; readonly id: string }[] {
+  return BlockDeviceMappings.flatMap(({ DeviceName = '', Ebs }) =>
+    Ebs?.VolumeId === undefined || DeviceName === RootDeviceName ? [] : [{ DeviceName, id: Ebs.VolumeId }],
+  );
+}
+
+async function launch(request: TrialRequest, like: Instance, devices: BlockDeviceMapping[]): Promise<string> {
+  const tags = request.machineTags?.() ?? request.tags;
+  const group = await groupLike({ ...request, tags }, like);
+  const { SubnetId } = like;
+  // Only default subnets assign public addresses by themselves, and asking for one needs a described interface.
+  const network =
+    request.reachedAt === 'public'
+      ? { NetworkInterfaces: [{ DeviceIndex: 0, SubnetId, Groups: [group], AssociatePublicIpAddress: true }] }
+      : { SubnetId, SecurityGroupIds: [group] };
+  const { Instances = [] } = await request.ec2.send(
+    new RunInstancesCommand({
+      ImageId: request.image,
+      InstanceType: like.InstanceType,
+      MinCount: 1,
+      MaxCount: 1,
+      ...network,
+      KeyName: like.KeyName,
+      UserData: trialUserData(await userDataOf(request.ec2Reads, request.node.instance)),
+      MetadataOptions: { HttpTokens: like.MetadataOptions?.HttpTokens ?? 'optional' },
+      BlockDeviceMappings: devices,
+      TagSpecifications: tagged(['instance', 'volume'], tags),
+    }),
+  );
+  return Instances[0]?.InstanceId ?? '';
 }
 
 /** What a copy of a volume is like. */
@@ -111,24 +141,10 @@ async function instanceOf({ ec2Reads, node }: TrialRequest): Promise<Instance> {
   return found;
 }
 
-async function userDataOf({ ec2Reads, node }: TrialRequest): Promise<string | undefined> {
-  const asked = { InstanceId: node.instance, Attribute: 'userData' } as const;
+/** An instance's user data in base64, if it has any. */
+export async function userDataOf(ec2Reads: EC2Client, instance: string): Promise<string | undefined> {
+  const asked = { InstanceId: instance, Attribute: 'userData' } as const;
   return (await ec2Reads.send(new DescribeInstanceAttributeCommand(asked))).UserData?.Value;
-}
-
-/** A snapshot of a volume as after a power cut, which every member has to come up from. */
-async function copyOf(request: TrialRequest, VolumeId: string): Promise<string> {
-  const { ec2, ec2Reads, tags } = request;
-  const taken = { VolumeId, TagSpecifications: tagged(['snapshot'], tags) };
-  const { SnapshotId = '' } = await ec2.send(new CreateSnapshotCommand(taken));
-  await waited(request, `the snapshot of ${VolumeId}`, async () => {
-    const which = { Filters: [{ Name: 'snapshot-id', Values: [SnapshotId] }] };
-    const [found] = (await ec2Reads.send(new DescribeSnapshotsCommand(which))).Snapshots ?? [];
-    return found?.State === 'completed'
-      ? { kind: 'done', value: undefined }
-      : { kind: 'not-yet', because: `${SnapshotId} is ${found?.Progress ?? 'not visible'}` };
-  });
-  return SnapshotId;
 }
 
 /** A group that lets nobody out, and in only for SSH who may log in to the node too. */
@@ -182,15 +198,4 @@ function forSsh({ IpProtocol, FromPort = 0, ToPort = 65_535, ...from }: IpPermis
 /** EC2 refuses a call that names a rule twice. */
 function distinct(ways: readonly IpPermission[]): IpPermission[] {
   return [...new Map(ways.map((one) => [JSON.stringify(one), one])).values()];
-}
-
-/** Has the trial machine bring its service up on its data; to be called until it is done, or refused. Nothing is thrown. */
-export function tryImage(sshPool: RootSessionSource, unit: string, node: AdoptedNode): Promise<Outcome> {
-  const { instance, data, volume, address, mount } = node;
-  const way = { open: () => sshPool.open(instance, 4_000), drop: () => sshPool.drop(instance) };
-  const what = {
-    script: trialScript,
-    arguments: [unit, data, volume, address, mount.at, mount.uuid, mount.type, mount.options],
-  };
-  return changeGuest(way, what, { notAfter: Infinity, now: () => Date.now() });
 }

@@ -1,97 +1,80 @@
-import {
-  type AdoptedNode,
-  listResources,
-  makeTrialMachine,
-  type Pins,
-  removeResource,
-  tagKeys,
-  trialEnvironment,
-  tryImage,
-} from '@moult/aws';
-import type { Image } from '@moult/rolling-upgrade';
+import { DescribeSnapshotsCommand } from '@aws-sdk/client-ec2';
+import { makeTrialMachine, tryImage } from '@moult/aws';
+import { errorMessage, type Image } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode } from '../program/command-failed.js';
-import { lastAnswer } from '../program/last-answer.js';
-import type { Account } from './cluster/account.js';
-import { machineSessions } from './machine-sessions.js';
-import type { AdoptedCluster } from './cluster/record.js';
-import { withAdoptedLease } from './with-adopted-lease.js';
 import { sayReasons } from '../program/reason.js';
-
-/** What is left of a trial that was killed may be removed by whoever sweeps after this time (ms). */
-const lifeMs = 2 * 3_600_000;
-
-/** A machine that has not brought its service up by then (ms) does not do so by itself. */
-const patienceMs = 300_000;
-
-/** Between two looks (ms). */
-const everyMs = 2_000;
+import type { Account } from './cluster/account.js';
+import type { AdoptedCluster } from './cluster/record.js';
+import {
+  applyVerdict,
+  bootWithoutData,
+  type Candidate,
+  isUnreachable,
+  trialUnreachable,
+} from './require-safe-image.js';
+import { pollTrial, withTrial, withTrialLease } from './trial.js';
 
 /**
- * Boots an image beside the cluster, where it reaches no member, with a copy of a node's data, and says whether the service comes up on it by
- * itself. Everything that was made for that is removed again. 4 when it does not. Two at once would remove each other's machine.
+ * Boots an image twice beside the cluster, where it reaches no member. Without a data volume the service must not start; with a copy
+ * of a node's data it must come up by itself. Returns 4 if it does not. `snapshot`: an existing copy of a data volume to use.
  */
-export function checkImage(account: Account, cluster: AdoptedCluster, image: Image): Promise<ExitCode> {
-  return withAdoptedLease(account, { cluster, lease: 'check-image.json' }, (leased) =>
-    checkAlone(leased, cluster, image),
-  );
-}
-
-async function checkAlone(account: Account, cluster: AdoptedCluster, image: Image): Promise<ExitCode> {
-  const { clients, say, interrupts } = account;
-  const [node] = cluster.nodes;
-  if (node === undefined) throw new Error(`${cluster.name} has no node`);
-  const trial = trialEnvironment(cluster.name);
-  // Of one that was killed.
-  await removeTrial(account, trial);
-  try {
-    say(`${image.name} boots with a copy of the data of ${node.name}, without access to the members`);
-    const machine = await makeTrialMachine({
-      ec2: clients.ec2,
-      ec2Reads: clients.ec2Reads,
-      node,
-      image: image.id,
-      tags: {
-        Name: `check of ${image.name}`,
-        [tagKeys.environment]: trial,
-        [tagKeys.expires]: new Date(account.now().getTime() + lifeMs).toISOString(),
-      },
-      signal: interrupts.first,
-    });
-    const seen = await watch(account, cluster, { ...node, ...machine, name: 'trial' });
-    say(seen.says);
-    if (seen.isFit) return 0;
-    sayReasons(account, 'image-check-failed');
-    return 4;
-  } finally {
-    await removeTrial(account, trial);
-  }
-}
-
-async function removeTrial({ clients }: Account, environment: string): Promise<void> {
-  for (const thing of await listResources(clients.ec2Reads, environment))
-    await removeResource(clients.ec2, thing);
-}
-
-/** Tries until the service runs on its data, does not, or time is over. */
-async function watch(
+export async function checkImage(
   account: Account,
-  { unit, login }: Pick<AdoptedCluster, 'login' | 'unit'>,
-  node: AdoptedNode,
-): Promise<{ readonly isFit: boolean; readonly says: string }> {
-  const { interrupts } = account;
-  // Its keys are read from its console, and nobody needs them afterwards.
-  const nothingKept: Pins = { keysOf: () => Promise.resolve(null), pin: (_, keys) => Promise.resolve(keys) };
-  await using sshPool = await machineSessions(account, { login }, nothingKept);
-  const outcome = await lastAnswer(
-    () => tryImage(sshPool, unit, node),
-    ({ kind }) => kind === 'done' || kind === 'refused',
-    { what: unit, everyMs, deadlineMs: patienceMs, signal: interrupts.first },
-  ).catch((error: unknown) => {
-    throw interrupts.first.aborted
-      ? CommandFailed.of('interrupted', 130, 'Stopped; the machine is removed.')
-      : error;
+  cluster: AdoptedCluster,
+  image: Image,
+  snapshot?: string,
+): Promise<ExitCode> {
+  const candidate = { cluster, image };
+  return withTrialLease(account, cluster, async (leased) => {
+    const owner = snapshot === undefined ? cluster : await startingWithOwnerOf(leased, cluster, snapshot);
+    const verdict = await bootWithoutData(leased, candidate).catch((error: unknown) => {
+      // A boot may stop for want of the volume, so only the second trial can call the machine unreachable.
+      if (!isUnreachable(error)) throw error;
+      return { kind: 'undecided', because: errorMessage(error) } as const;
+    });
+    applyVerdict(leased, candidate, verdict);
+    return bootWithData(leased, { cluster: owner, image }, snapshot);
   });
-  return outcome.kind === 'done'
-    ? { isFit: true, says: `✓ ${unit} comes up on the data that it finds` }
-    : { isFit: false, says: `✗ ${outcome.because}` };
+}
+
+/** Puts first the node whose data the snapshot has: the trial needs that node's address, user data and file system. */
+async function startingWithOwnerOf(
+  { clients }: Account,
+  cluster: AdoptedCluster,
+  snapshot: string,
+): Promise<AdoptedCluster> {
+  const which = { Filters: [{ Name: 'snapshot-id', Values: [snapshot] }] };
+  const [found] = (await clients.ec2Reads.send(new DescribeSnapshotsCommand(which))).Snapshots ?? [];
+  const node = cluster.nodes.find(({ volume }) => volume === found?.VolumeId);
+  if (node === undefined || found?.State !== 'completed')
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      `${snapshot} is not a completed snapshot of a data volume of ${cluster.name}.`,
+    );
+  return { ...cluster, nodes: [node, ...cluster.nodes.filter((other) => other !== node)] };
+}
+
+async function bootWithData(
+  account: Account,
+  candidate: Candidate,
+  snapshot: string | undefined,
+): Promise<ExitCode> {
+  const { cluster, image } = candidate;
+  const { answer, wasReached } = await withTrial(account, candidate, async (request) => {
+    account.say(
+      `${image.name} boots with a copy of the data of ${request.node.name}, without access to the members`,
+    );
+    const node = { ...request.node, ...(await makeTrialMachine({ ...request, snapshot })), name: 'trial' };
+    return pollTrial(account, cluster, (sessions) => tryImage(sessions, cluster.unit, node));
+  });
+  if (answer.kind === 'done') {
+    account.say(`✓ ${cluster.unit} comes up on the data that it finds`);
+    return 0;
+  }
+  // A refused login is the image's fault; no answer at all may be the network's.
+  if (!wasReached && answer.kind !== 'refused') throw trialUnreachable(answer.because);
+  account.say(`✗ ${answer.because}`);
+  sayReasons(account, 'image-check-failed');
+  return 4;
 }

@@ -7,7 +7,7 @@ export const cli = inFolder('packages/cli/src', {
   adoptedRun: 'adopted/adopted-run.ts',
   adoptedSafetyTest: 'adopted/data-safety.test.ts',
   applyStack: 'commands/apply-stack.ts',
-  checkImage: 'adopted/check-image.ts',
+  checkImage: 'adopted/trial.ts',
   chooseAddresses: 'session/choose-addresses.ts',
   chooseAddressesTest: 'session/choose-addresses.test.ts',
   choosePlacement: 'session/choose-placement.ts',

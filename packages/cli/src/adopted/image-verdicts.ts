@@ -1,0 +1,60 @@
+import { createHash } from 'node:crypto';
+import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
+import { objectText, userDataOf } from '@moult/aws';
+import { z } from 'zod';
+import type { Account } from './cluster/account.js';
+import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
+import { modelNode } from './trial.js';
+
+/** The result of booting an image without the data volume. */
+export interface ImageVerdict {
+  readonly kind: 'safe' | 'unsafe' | 'undecided';
+  readonly because: string;
+}
+
+/** The stored verdict on one image for one cluster. */
+export interface StoredVerdict {
+  /** Null if there is none, or it is damaged, or the user data has changed since: then the trial is repeated. */
+  readonly verdict: ImageVerdict | null;
+  readonly write: (verdict: ImageVerdict) => Promise<void>;
+}
+
+const schema = z.object({
+  version: z.literal(1),
+  /** SHA-256 of the user data, which may start or guard the service as well. */
+  userData: z.string(),
+  kind: z.enum(['safe', 'unsafe', 'undecided']),
+  because: z.string(),
+});
+
+/** Reads `images/IMAGE.json` beside the cluster's record. */
+export async function storedVerdict(
+  { clients, stateBucket }: Pick<Account, 'clients' | 'stateBucket'>,
+  cluster: AdoptedCluster,
+  image: string,
+): Promise<StoredVerdict> {
+  const at = {
+    Bucket: stateBucket,
+    Key: `${adoptedPlace(stateBucket, cluster.name).prefix}images/${image}.json`,
+  };
+  const script = await userDataOf(clients.ec2Reads, modelNode(cluster).instance);
+  const userData = createHash('sha256')
+    .update(script ?? '')
+    .digest('hex');
+  const write = async (verdict: ImageVerdict): Promise<void> => {
+    const Body = `${JSON.stringify({ version: 1, userData, ...verdict })}\n`;
+    await clients.s3.send(new PutObjectCommand({ ...at, Body, ContentType: 'application/json' }));
+  };
+  try {
+    const text = await objectText(await clients.s3.send(new GetObjectCommand(at)), at.Key);
+    const stored = schema.safeParse(JSON.parse(text ?? '')).data;
+    return {
+      verdict: stored?.userData === userData ? { kind: stored.kind, because: stored.because } : null,
+      write,
+    };
+  } catch (error) {
+    if (error instanceof SyntaxError || (error instanceof Error && error.name === 'NoSuchKey'))
+      return { verdict: null, write };
+    throw error;
+  }
+}

@@ -1,0 +1,56 @@
+import type { Image } from '@moult/rolling-upgrade';
+import { expect, test } from 'vitest';
+import { adoptedAccount } from '../testing/adopted-account.js';
+import { awsClients, named } from '../testing/aws-clients.js';
+import { MemoryObjects } from '../testing/memory-objects.js';
+import type { AdoptedCluster } from './cluster/record.js';
+import { storedVerdict } from './image-verdicts.js';
+import { previewImageCheck, requireSafeImage } from './require-safe-image.js';
+
+const node = { instance: 'i-1', mount: { at: '/var/lib/etcd', type: 'xfs' } };
+const cluster = { name: 'kv', unit: 'etcd', nodes: [node], login: {} } as unknown as AdoptedCluster;
+const candidate = { cluster, image: { id: 'ami-1', name: 'new' } as Image };
+
+/** An account with the permissions of the released policy, which allows no trial. */
+function withoutTrials(store = new MemoryObjects(), userData = 'YQ==') {
+  const denied = named('UnauthorizedOperation', 'not allowed');
+  const known: Record<string, object> = {
+    DescribeInstanceAttributeCommand: { UserData: { Value: userData } },
+  };
+  const answers = new Proxy(known, { get: (target, name: string) => target[name] ?? denied });
+  return { ...adoptedAccount(store), clients: awsClients(answers, store) };
+}
+
+async function remembering(kind: 'safe' | 'unsafe'): Promise<MemoryObjects> {
+  const store = new MemoryObjects();
+  await (await storedVerdict(withoutTrials(store), cluster, 'ami-1')).write({ kind, because: 'seen' });
+  return store;
+}
+
+test.each([requireSafeImage, previewImageCheck])(
+  '%o refuses an image that is known to be unsafe, with the lines to add',
+  async (check) => {
+    const refusal = check(withoutTrials(await remembering('unsafe')), candidate);
+    await expect(refusal).rejects.toMatchObject({ exitCode: 4, reasons: ['image-starts-without-data'] });
+    await expect(refusal).rejects.toThrow('ConditionPathIsMountPoint=/var/lib/etcd');
+  },
+);
+
+test('an image that is known to be safe needs no second trial', async () => {
+  const account = withoutTrials(await remembering('safe'));
+  await requireSafeImage(account, candidate);
+  expect(account.lines).toEqual([expect.stringMatching(/^✓ ami-1/)]);
+});
+
+test('a verdict holds only for its image and its user data', async () => {
+  const store = await remembering('safe');
+  expect((await storedVerdict(withoutTrials(store), cluster, 'ami-2')).verdict).toBeNull();
+  expect((await storedVerdict(withoutTrials(store, 'Yg=='), cluster, 'ami-1')).verdict).toBeNull();
+});
+
+test('without the permissions for a trial the upgrade goes on with a warning, and nothing is remembered', async () => {
+  const account = withoutTrials();
+  await requireSafeImage(account, candidate);
+  expect(account.lines).toEqual([expect.stringMatching(/^ {2}! .*policy.* --check-image/)]);
+  expect((await storedVerdict(account, cluster, 'ami-1')).verdict).toBeNull();
+});

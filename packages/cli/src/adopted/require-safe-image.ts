@@ -1,0 +1,131 @@
+import { makeMachineWithoutData, tryEmptyStart } from '@moult/aws';
+import { errorMessage, type Image } from '@moult/rolling-upgrade';
+import { CommandFailed } from '../program/command-failed.js';
+import { cautionLine } from '../render/plan-lines.js';
+import type { Account } from './cluster/account.js';
+import type { AdoptedCluster } from './cluster/record.js';
+import { type ImageVerdict, storedVerdict } from './image-verdicts.js';
+import { modelNode, pollTrial, withTrial, withTrialLease } from './trial.js';
+
+/** An image for a cluster. */
+export interface Candidate {
+  readonly cluster: AdoptedCluster;
+  readonly image: Image;
+}
+
+/**
+ * Refuses an image whose service starts without its data volume: such a member would join the cluster empty. Boots the image unless
+ * its verdict is stored. If no trial is possible, it warns; the run then rolls a node back at the first sign of an empty start.
+ * @throws {CommandFailed} (4) with the lines that the image needs.
+ */
+export async function requireSafeImage(account: Account, candidate: Candidate): Promise<void> {
+  const { cluster, image } = candidate;
+  const stored = async (): Promise<ImageVerdict | null> =>
+    (await storedVerdict(account, cluster, image.id)).verdict;
+  const withoutTrial = async (error: unknown): Promise<ImageVerdict> => {
+    if (account.interrupts.first.aborted || (error instanceof CommandFailed && !isUnreachable(error)))
+      throw error;
+    // The trial may have stored its verdict and failed only to remove its machine.
+    return (await stored()) ?? { kind: 'undecided', because: whyNoTrial(account, error) };
+  };
+  const verdict =
+    (await stored()) ??
+    (await withTrialLease(account, cluster, (leased) => bootWithoutData(leased, candidate)).catch(
+      withoutTrial,
+    ));
+  applyVerdict(account, candidate, verdict);
+}
+
+/**
+ * For `plan`, which starts no machine: applies a stored verdict, or says that `upgrade` will get one.
+ * @throws {CommandFailed} (4) if the image is known to be unsafe.
+ */
+export async function previewImageCheck(account: Account, candidate: Candidate): Promise<void> {
+  const { cluster, image } = candidate;
+  const { verdict } = await storedVerdict(account, cluster, image.id);
+  if (verdict !== null) applyVerdict(account, candidate, verdict);
+  else
+    account.say(
+      `upgrade first boots ${image.id} on a trial machine, to check that ${cluster.unit} does not start without its data`,
+    );
+}
+
+/**
+ * Boots the image without a data volume and stores the verdict. Call it under the trial lease.
+ * @throws {CommandFailed} (1) if the machine cannot be reached, which says nothing about the image.
+ */
+export async function bootWithoutData(account: Account, candidate: Candidate): Promise<ImageVerdict> {
+  const { cluster, image } = candidate;
+  const { write } = await storedVerdict(account, cluster, image.id);
+  return withTrial(account, candidate, async (request) => {
+    const instance = await makeMachineWithoutData(request);
+    account.say(`${image.name} boots on ${instance} without a data volume and without access to the members`);
+    const node = { ...request.node, instance };
+    const { answer, wasReached } = await pollTrial(account, cluster, (sessions) =>
+      tryEmptyStart(sessions, cluster.unit, node),
+    );
+    const { kind, because } = answer;
+    if (!wasReached) throw trialUnreachable(`${because} (an fstab line without nofail stops this boot too)`);
+    if (kind === 'again') return { kind: 'undecided', because };
+    await write({ kind, because });
+    return { kind, because };
+  });
+}
+
+/** Whether an error is that of {@link trialUnreachable}. */
+export function isUnreachable(error: unknown): boolean {
+  return error instanceof CommandFailed && error.reasons.includes('trial-unreachable');
+}
+
+/** The failure for a trial machine that never accepted a login. */
+export function trialUnreachable(because: string): CommandFailed {
+  return CommandFailed.of(
+    'trial-unreachable',
+    1,
+    `The trial machine was not reached, so the image was not judged: ${because}.`,
+  );
+}
+
+/**
+ * Prints a verdict.
+ * @throws {CommandFailed} (4) if it is `unsafe`.
+ */
+export function applyVerdict(
+  { say }: Pick<Account, 'say'>,
+  { cluster, image }: Candidate,
+  { kind, because }: ImageVerdict,
+): void {
+  if (kind === 'unsafe')
+    throw CommandFailed.of('image-starts-without-data', 4, [
+      `${image.id} is refused: ${because}. A member would join the cluster with an empty directory. Add to the image:`,
+      ...linesToAdd(cluster),
+    ]);
+  if (kind === 'safe') say(`✓ ${image.id} does not start a member without its data: ${because}`);
+  else
+    say(
+      cautionLine(
+        `It is not known whether ${image.id} starts ${cluster.unit} without its data: ${because.replace(/\.$/, '')}. If it does, the first node is stopped and rolled back.`,
+      ),
+    );
+}
+
+/** The condition works for every node. Their file systems have different UUIDs, so a shared fstab line needs a label. */
+function linesToAdd(cluster: AdoptedCluster): readonly string[] {
+  const { at, type } = modelNode(cluster).mount;
+  return [
+    `  /etc/systemd/system/${cluster.unit}.service.d/data.conf:`,
+    '    [Unit]',
+    `    RequiresMountsFor=${at}`,
+    `    ConditionPathIsMountPoint=${at}`,
+    'Moult then mounts the data and starts the service. To let the node come back by itself, give the data volumes one label and add:',
+    '  /etc/fstab:',
+    `    LABEL=YOUR-LABEL ${at} ${type} defaults,nofail 0 2`,
+  ];
+}
+
+function whyNoTrial({ typed }: Account, error: unknown): string {
+  const isDenied = error instanceof Error && error.name === 'UnauthorizedOperation';
+  return isDenied
+    ? `the credentials may not start a trial machine (${typed.other('policy', '--check-image')} prints the permissions)`
+    : errorMessage(error);
+}

@@ -1,0 +1,104 @@
+import {
+  type AdoptedNode,
+  listResources,
+  longestSnapshotMs,
+  type Pins,
+  removeResource,
+  type RootSessionSource,
+  tagKeys,
+  trialEnvironment,
+  type TrialRequest,
+} from '@moult/aws';
+import type { Image } from '@moult/rolling-upgrade';
+import { CommandFailed } from '../program/command-failed.js';
+import { lastAnswer } from '../program/last-answer.js';
+import type { Account } from './cluster/account.js';
+import type { AdoptedCluster } from './cluster/record.js';
+import { machineSessions } from './machine-sessions.js';
+import { withAdoptedLease } from './with-adopted-lease.js';
+
+/** A sweep may remove the machine of a killed trial after this time (ms). */
+const lifeMs = 2 * 3_600_000;
+
+/** A machine that has given no result by then (ms) will not give one. */
+const patienceMs = 300_000;
+
+/** Runs trials under a lease: two at once would remove each other's machine. */
+export function withTrialLease<Value>(
+  account: Account,
+  cluster: AdoptedCluster,
+  work: (leased: Account) => Promise<Value>,
+): Promise<Value> {
+  return withAdoptedLease(account, { cluster, lease: 'check-image.json' }, work);
+}
+
+/** The node whose type, subnet and user data a trial machine gets. */
+export function modelNode({ name, nodes: [node] }: AdoptedCluster): AdoptedNode {
+  if (node === undefined) throw new Error(`${name} has no node`);
+  return node;
+}
+
+/** Does one trial, and removes its resources afterwards and those of a killed trial before. Call it under {@link withTrialLease}. */
+export async function withTrial<Value>(
+  account: Account,
+  { cluster, image }: { readonly cluster: AdoptedCluster; readonly image: Image },
+  work: (request: TrialRequest) => Promise<Value>,
+): Promise<Value> {
+  const { clients, say, interrupts } = account;
+  const environment = trialEnvironment(cluster.name);
+  const remove = async (): Promise<void> => {
+    for (const thing of await listResources(clients.ec2Reads, environment))
+      await removeResource(clients.ec2, thing);
+  };
+  const tagsFor = (ms: number): TrialRequest['tags'] => ({
+    Name: `check of ${image.name}`,
+    [tagKeys.environment]: environment,
+    [tagKeys.expires]: new Date(account.now().getTime() + ms).toISOString(),
+  });
+  await remove();
+  try {
+    return await work({
+      ec2: clients.ec2,
+      ec2Reads: clients.ec2Reads,
+      node: modelNode(cluster),
+      image: image.id,
+      tags: tagsFor(longestSnapshotMs + lifeMs),
+      machineTags: () => tagsFor(lifeMs),
+      reachedAt: cluster.login.reachedAt,
+      signal: interrupts.first,
+      say,
+    });
+  } catch (error) {
+    throw interrupts.first.aborted
+      ? CommandFailed.of('interrupted', 130, 'Stopped; the trial machine is removed.')
+      : error;
+  } finally {
+    await remove();
+  }
+}
+
+/** Repeats a check on a trial machine until it has a result or time is up. `wasReached`: whether any login succeeded. */
+export async function pollTrial<Answer extends { readonly kind: string }>(
+  account: Account,
+  cluster: AdoptedCluster,
+  check: (sessions: RootSessionSource) => Promise<Answer>,
+): Promise<{ readonly answer: Answer; readonly wasReached: boolean }> {
+  // Its keys are read from its console and are not needed afterwards.
+  const nothingKept: Pins = { keysOf: () => Promise.resolve(null), pin: (_, keys) => Promise.resolve(keys) };
+  await using sshPool = await machineSessions(account, cluster, nothingKept);
+  const seen = { wasReached: false };
+  const sessions: RootSessionSource = {
+    open: async (instance, limitMs) => {
+      const session = await sshPool.open(instance, limitMs);
+      seen.wasReached = true;
+      return session;
+    },
+    drop: (instance) => sshPool.drop(instance),
+  };
+  const answer = await lastAnswer(
+    () => check(sessions),
+    ({ kind }) => kind !== 'again' && kind !== 'unknown',
+    { what: cluster.unit, everyMs: 2_000, deadlineMs: patienceMs, signal: account.interrupts.first },
+  );
+  return { answer, ...seen };
+}

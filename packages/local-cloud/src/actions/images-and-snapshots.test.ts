@@ -86,3 +86,9 @@ test('a slow snapshot stays pending, and its progress grows', async () => {
   expect(await described(49_000)).toMatch(/"pending".*"50%"/);
   expect(await described(50_000).then(() => described(1_000))).toMatch(/"completed".*"100%"/);
 });
+
+test('an empty NoDevice suppresses a device', async () => {
+  const cloud = await paperCloud();
+  await cloud.launch('BlockDeviceMapping.1.DeviceName=/dev/sdf&BlockDeviceMapping.1.NoDevice=');
+  expect(cloud.context.store.volumes.all().map(({ kind }) => kind)).toEqual(['root']);
+});

@@ -4,9 +4,9 @@ import { emptyNode, type ParamNode, type ParamTree } from './query.js';
 
 /**
  * Texts that are data: an empty tag or attribute is one, and so is an empty member of a list. A dry run is no text, and whoever
- * names one without saying whether must not find the call carried out.
+ * names one without saying whether must not find the call carried out. An empty `NoDevice` is how a device is suppressed.
  */
-const mayBeEmpty = /^(Value|DryRun|[0-9]+)$/;
+const mayBeEmpty = /^(Value|DryRun|NoDevice|[0-9]+)$/;
 
 /** Beyond `0` and `false`, what asks for what is so anyway. Terraform's AWS provider says some of it in every launch. */
 const saidAnyway: Readonly<Record<string, string>> = {

@@ -5,7 +5,7 @@ import {
   StopInstancesCommand,
   waitUntilInstanceStopped,
 } from '@aws-sdk/client-ec2';
-import { type ExpectedHalt, expectHalt, expectReason, expectReasons, phrases } from '@moult/laboratory';
+import { type ExpectedHalt, expectHalt, expectReasons, phrases } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { OwnersTraffic, writesWhileOut } from './owners-traffic.js';
 import { type Ended, OwnersCluster } from './owners-cluster.js';
@@ -70,11 +70,7 @@ test('it is upgraded under traffic, stopped after the first node, and goes back'
   });
   expect(stopped.code, stopped.said).toBe(130);
   expect((await versions()).toSorted()).toEqual(['3.4.23', '3.4.23', '3.5.16']);
-  // Nobody knows whether a runner is at work still: it is asked to stop, and the way back is free.
-  const early = await owner.moult(['cluster', 'rollback', 'kv']);
-  expectReason(early, 'under-way');
-  expect(early.said).toContain('next: npx moult cluster pause kv');
-  expect(code(await owner.moult(['cluster', 'pause', 'kv', '--because', 'it goes back']))).toBe('done');
+  // The runner has released its lease, so no pause is needed.
   expect(code(await owner.moult(['cluster', 'rollback', 'kv']))).toBe('done');
   expect(await versions()).toEqual(['3.4.23', '3.4.23', '3.4.23']);
 });

@@ -21,6 +21,7 @@ export type {
   MemberSeen,
   MemberSilence,
   Observation,
+  ServiceCrash,
   ServiceSeen,
   UnsafeSetting,
   VolumeSeen,

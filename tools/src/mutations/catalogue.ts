@@ -1,5 +1,6 @@
 import { addressInvariants } from './data/addresses.js';
 import { adoptionInvariants } from './data/adoption.js';
+import { emptyStartInvariants } from './data/empty-start.js';
 import { leaseInvariants } from './data/leases.js';
 import { postgresInvariants } from './data/postgres.js';
 import { removalInvariants } from './data/removal.js';
@@ -12,6 +13,7 @@ import { planRules } from './engine/plan-rules.js';
 import { rootRules } from './engine/root-rules.js';
 import { runRules } from './engine/run-rules.js';
 import { takeDownRules } from './engine/take-down-rules.js';
+import { wayBackRules } from './engine/way-back-rules.js';
 import type { DataInvariant, Mutation } from './mutation.js';
 
 const engineSources = 'packages/rolling-upgrade/src';
@@ -24,6 +26,7 @@ export const engineRules: readonly Mutation[] = [
   ...rootRules,
   ...dataRules,
   ...runRules,
+  ...wayBackRules,
 ];
 
 /** The data invariants of ARCHITECTURE.md. */
@@ -36,6 +39,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...addressInvariants,
   ...adoptionInvariants,
   ...postgresInvariants,
+  ...emptyStartInvariants,
 ];
 
 /** Every mutation, with its rule prefixed by `engine: ` or `data/ID: `. */

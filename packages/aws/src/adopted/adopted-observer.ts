@@ -13,6 +13,7 @@ import { ownerFilters } from '../ec2/cluster.js';
 import { describeInstances, type InstanceFacts } from '../ec2/instance.js';
 import { describeSnapshots } from '../ec2/snapshots.js';
 import { describeVolumes } from '../ec2/volume.js';
+import { crashSchema } from '../guest/protocol.js';
 import { queryGuest } from '../guest/query-guest.js';
 import { CredentialsWatch } from '../observe/credentials-expiry.js';
 import type { SshSession } from '../ssh/session.js';
@@ -48,12 +49,17 @@ const statusSchema = z.object({
   /** `no`: the service's user has another number here than where the data was written. */
   given: z.enum(['yes', 'no']),
   disks: z.object({ root: disk.exactOptional(), data: disk.exactOptional() }).catch({}),
+  startedEmpty: z.literal(true).exactOptional(),
+  mountDependency: z.literal('missing').exactOptional(),
+  crash: crashSchema.exactOptional(),
 });
 
 /** Sees an adopted cluster: its instances and volumes by their ids, its machines each by asking it. */
 export class AdoptedObserver implements Observer {
   readonly #parts: AdoptedObserverOptions;
   readonly #credentials: CredentialsWatch;
+  /** When each root volume was attached, in epoch seconds: an empty start may be several reboots ago. */
+  readonly #attachedAt = new Map<string, number>();
 
   constructor(parts: AdoptedObserverOptions) {
     this.#parts = parts;
@@ -73,6 +79,10 @@ export class AdoptedObserver implements Observer {
       byIds('volume-id', volumes, (Filters) => describeSnapshots(ec2Reads, [...mine, ...Filters])),
       this.#credentials.end(),
     ]);
+    for (const { root, rootAttachedAt } of instances) {
+      if (root !== undefined && rootAttachedAt !== undefined)
+        this.#attachedAt.set(root, Math.floor(rootAttachedAt.getTime() / 1000));
+    }
     return {
       instances: instances.flatMap((facts) => this.#instance(facts)),
       // Whoever adopts a cluster has data: no volume of it is ever formatted.
@@ -106,7 +116,7 @@ export class AdoptedObserver implements Observer {
       const node = this.#nodeOf(instance);
       if (node === undefined) throw new Error(`${instance} is not an instance of ${this.#parts.site.name}`);
       const session = await sshPool.open(instance, openMs, root);
-      const status = await this.#ask(session, node).catch((error: unknown) => {
+      const status = await this.#ask(session, node, root).catch((error: unknown) => {
         sshPool.drop(instance);
         throw error;
       });
@@ -117,17 +127,23 @@ export class AdoptedObserver implements Observer {
     }
   }
 
-  #ask(session: SshSession, { data, volume }: AdoptedNode): Promise<z.infer<typeof statusSchema>> {
-    const words = [this.#parts.site.unit, data, volume];
+  #ask(
+    session: SshSession,
+    { data, volume, mount }: AdoptedNode,
+    root: string | undefined,
+  ): Promise<z.infer<typeof statusSchema>> {
+    const attachedAt = root === undefined ? undefined : this.#attachedAt.get(root);
+    const words = [this.#parts.site.unit, data, volume, mount.at, String(attachedAt ?? '')];
     const question = { script: statusScript, arguments: words, schema: statusSchema, deadlineMs: statusMs };
     return queryGuest(session, question);
   }
 
   #answer(
-    { name, volume }: AdoptedNode,
-    { fit, service, dataOn, given, disks }: z.infer<typeof statusSchema>,
+    node: AdoptedNode,
+    { fit, service, dataOn, given, disks, startedEmpty, ...faults }: z.infer<typeof statusSchema>,
     root: string | undefined,
   ): GuestSeen['answer'] {
+    const { name, volume } = node;
     const isMounted = dataOn === volume;
     const on = dataOn === 'root' ? (root ?? dataOn) : dataOn;
     const seen: DisksSeen = disks;
@@ -141,9 +157,20 @@ export class AdoptedObserver implements Observer {
       // Its address stays with it, and nobody waits for one.
       addresses: [],
       disks: seen,
+      ...faults,
+      ...(startedEmpty === true ? { emptyStart: describeEmptyStart(this.#parts.site.unit, node) } : {}),
       ...(root === undefined ? {} : { root }),
       // What the service cannot use is not in its place: mounting gives it to the service's user.
       dataOn: given === 'no' ? `${dataOn}, as another user's` : on,
     };
   }
+}
+
+/** The cause of an empty start, and the lines that prevent it. */
+function describeEmptyStart(unit: string, { data, mount: { at, type, options } }: AdoptedNode): string {
+  return (
+    `${unit} started on an empty ${data} before its data volume was mounted. ` +
+    `Add the lines "[Unit]", "RequiresMountsFor=${at}" and "ConditionPathIsMountPoint=${at}" to /etc/systemd/system/${unit}.service.d/data.conf in the image. ` +
+    `Moult then mounts the volume; to mount it at boot, also add "LABEL=<label> ${at} ${type} ${options} 0 2" to /etc/fstab`
+  );
 }

@@ -147,3 +147,10 @@ test('a task whose end is open counts as under way, and one of another run is no
     tasks: [{ id: 'replacevol-1', instance: 'i-1', state: 'in-progress' }],
   });
 });
+
+test('an old root volume is reattached by its id', async () => {
+  const { roots, calls } = rootsWith({ CreateReplaceRootVolumeTask: ['<replaceRootVolumeTask/>'] });
+  const by = { kind: 'volume', volume: 'vol-1' } as const;
+  await roots.replace({ kind: 'replace-root', instance: 'i-1', volume: 'vol-2', by }, testCall);
+  expect(Object.fromEntries(calls[0] ?? [])).toMatchObject({ InstanceId: 'i-1', VolumeId: 'vol-1' });
+});

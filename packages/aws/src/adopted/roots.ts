@@ -71,7 +71,7 @@ export class Ec2Roots implements Roots {
     const command = new CreateReplaceRootVolumeTaskCommand({
       InstanceId: instance,
       ClientToken: call.token,
-      ...(by.kind === 'image' ? { ImageId: by.image } : { SnapshotId: by.snapshot }),
+      ...sourceParameter(by),
       DeleteReplacedRootVolume: false,
       TagSpecifications: [{ ResourceType: 'replace-root-volume-task', Tags: toTags(ownerTags(site)) }],
     });
@@ -128,6 +128,17 @@ export class Ec2Roots implements Roots {
         return { kind: 'again', because: worded(error) };
       return error instanceof Error && error.name === 'InvalidVolume.NotFound' ? done() : failureOf(error);
     }
+  }
+}
+
+function sourceParameter(by: EffectOf<'replace-root'>['by']): Readonly<Record<string, string>> {
+  switch (by.kind) {
+    case 'image':
+      return { ImageId: by.image };
+    case 'snapshot':
+      return { SnapshotId: by.snapshot };
+    case 'volume':
+      return { VolumeId: by.volume };
   }
 }
 

@@ -27,7 +27,13 @@ const instanceSchema = z.object({
     .array(
       z.object({
         DeviceName: z.string(),
-        Ebs: z.object({ VolumeId: z.string(), DeleteOnTermination: z.boolean().optional() }).optional(),
+        Ebs: z
+          .object({
+            VolumeId: z.string(),
+            DeleteOnTermination: z.boolean().optional(),
+            AttachTime: z.date().optional(),
+          })
+          .optional(),
       }),
     )
     .default([]),
@@ -68,6 +74,8 @@ export interface InstanceFacts {
   readonly interface: { readonly id: string; readonly addresses: readonly string[] } | undefined;
   /** Its root volume; undefined when it has none, which a replacement that failed half-way leaves. */
   readonly root: string | undefined;
+  /** When its root volume was attached. */
+  readonly rootAttachedAt?: Date;
   /** Where its root volume is, or would be. */
   readonly rootDevice?: string;
   /** Every device name in use, the root's included. */
@@ -89,6 +97,7 @@ function parseInstance(raw: unknown): InstanceFacts {
     );
   const one = parsed.data;
   const primary = one.NetworkInterfaces.find((card) => card.Attachment?.DeviceIndex === 0);
+  const root = one.BlockDeviceMappings.find(({ DeviceName }) => DeviceName === one.RootDeviceName)?.Ebs;
   return {
     id: one.InstanceId,
     image: one.ImageId,
@@ -103,7 +112,8 @@ function parseInstance(raw: unknown): InstanceFacts {
       id: primary.NetworkInterfaceId,
       addresses: primary.PrivateIpAddresses.map((address) => address.PrivateIpAddress),
     },
-    root: one.BlockDeviceMappings.find(({ DeviceName }) => DeviceName === one.RootDeviceName)?.Ebs?.VolumeId,
+    root: root?.VolumeId,
+    ...(root?.AttachTime === undefined ? {} : { rootAttachedAt: root.AttachTime }),
     ...(one.RootDeviceName === undefined ? {} : { rootDevice: one.RootDeviceName }),
     deviceNames: one.BlockDeviceMappings.map((mapping) => mapping.DeviceName),
     data: one.BlockDeviceMappings.flatMap(({ DeviceName: device, Ebs }) =>

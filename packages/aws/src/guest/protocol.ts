@@ -1,4 +1,4 @@
-import type { DisksSeen, Outcome } from '@moult/rolling-upgrade';
+import type { DisksSeen, Outcome, ServiceCrash } from '@moult/rolling-upgrade';
 import { z } from 'zod';
 
 /**
@@ -33,9 +33,17 @@ export interface GuestStatus {
   readonly addresses: readonly string[];
   /** What the machine tells of its disks; absent where it cannot. */
   readonly disks?: DisksSeen;
+  /** Present while systemd waits to restart the service. */
+  readonly crash?: ServiceCrash;
 }
 
 const disk = z.object({ bytes: z.number().positive(), freeBytes: z.number().nonnegative() });
+
+/** Reads a status script's report of a crash. */
+export const crashSchema: z.ZodType<ServiceCrash> = z.object({
+  kind: z.enum(['failed', 'restarting']),
+  log: z.string(),
+});
 
 /** Reads what the status script prints. An identity file without a line for something gives an empty text. */
 export const guestStatusSchema: z.ZodType<GuestStatus> = z.object({
@@ -54,6 +62,7 @@ export const guestStatusSchema: z.ZodType<GuestStatus> = z.object({
   addresses: z.array(z.ipv4()),
   // A figure that cannot be read is unknown; a machine is not silent for want of it.
   disks: z.object({ root: disk.exactOptional(), data: disk.exactOptional() }).catch({}).exactOptional(),
+  crash: crashSchema.exactOptional(),
 });
 
 /** Reads what a changing script prints: what came of it, and why; of a success, what an operator has to know (`says`). */

@@ -71,6 +71,14 @@ export class S3Lease implements Lease {
     return isMine ? { kind: 'held', held: heldOf(current) } : this.#taken(current, stored);
   }
 
+  /** The current holder; null if the lease is released or has expired. Changes nothing. */
+  async holder(): Promise<string | null> {
+    const stored = await this.#objects.read(this.#name);
+    if (stored === null) return null;
+    const current = this.#parsed(stored);
+    return this.#leftOf(current, stored) <= 0 ? null : current.holder;
+  }
+
   /** Failing is no reason to throw: a lease that is not given back runs out by itself. */
   async release(held: Held): Promise<void> {
     try {

@@ -1,6 +1,6 @@
 import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Ask, knownRoots, warningsOf } from '@moult/rolling-upgrade';
+import { type Ask, knownRoots } from '@moult/rolling-upgrade';
 import { recordControl } from '../commands/control-run.js';
 import { expectedLine } from '../commands/expected.js';
 import { runLines } from '../commands/status.js';
@@ -9,8 +9,6 @@ import { cautionLine, idleLines, planLines, printedPlan } from '../render/plan-l
 import { isDone, reportRunEnd } from '../render/describe-run-end.js';
 import { reasonPlaceholder } from '../render/command-hints.js';
 import { currentRunAt, journalAt, type RunSeen, runUnderWay } from '../rollout/current-run.js';
-import { leadershipLine, leadershipOf } from '../render/leadership.js';
-import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
 import type { Account } from './cluster/account.js';
 import { startAdoptedRun, resumeAdoptedRun, runRecordsOf, type AdoptedSession } from './adopted-run.js';
 import {
@@ -20,13 +18,17 @@ import {
   type RolloutTarget,
   previousTarget,
 } from './plan-adopted-rollout.js';
-import { heldLine, resumeGroups } from './suspended-groups.js';
+import { checkReplacement } from './check-replacement.js';
+import { resumeGroups } from './suspended-groups.js';
+import { rulesFor } from './cluster/members.js';
+import { hasLiveRunner } from '../rollout/live-runner.js';
+import { refuseDowngrade } from './refuse-downgrade.js';
 import { refuseStranded } from './refuse-stranded.js';
 import { leaveSnapshots, pruneAdopted } from './old-snapshots.js';
 import { openAdopted } from './open-adopted.js';
+import { previewImageCheck, requireSafeImage } from './require-safe-image.js';
 import { removeSentinels } from './sentinels.js';
 import { type AdoptedCluster, forgetAdopted, listAdopted, readAdopted } from './cluster/record.js';
-import { ignored } from './survey/terraform-state.js';
 
 /** What an upgrade is to bring, as it was typed. */
 export interface AdoptedUpgrade {
@@ -67,8 +69,10 @@ export async function planAdopted(
     return 0;
   }
   const { plan, seen } = considered;
-  const lines = [...planLines(plan, seen), ...terraformLines(cluster), expectedLine(plan)];
+  const lines = [...planLines(plan, seen), expectedLine(plan)];
   for (const line of lines) account.say(line);
+  await checkReplacement(account, cluster, plan, 'preview');
+  await previewImageCheck(account, { cluster, image: target.image });
   answer({ roll: plan });
   return 2;
 }
@@ -88,7 +92,7 @@ export async function upgradeAdopted(work: AdoptedSession, wanted: AdoptedUpgrad
   return roll(work, 'upgrade', { target: await targetOf(account, cluster, wanted), last });
 }
 
-/** Goes back to what ran before the last upgrade; one that stands still is aborted first. */
+/** Goes back to what ran before the last upgrade; one without a live runner is aborted first, after every check that could refuse. */
 export async function rollbackAdopted(work: AdoptedSession): Promise<ExitCode> {
   const { account, cluster } = work;
   const records = runRecordsOf(account, cluster);
@@ -98,11 +102,13 @@ export async function rollbackAdopted(work: AdoptedSession): Promise<ExitCode> {
   const target = previousTarget(last.progress);
   if (record !== null) {
     const { kind } = last.progress.phase;
-    // A runner may be at work: it is asked to stop where no node is out, and not overtaken.
-    if (kind === 'running')
+    if (kind === 'running' && (await hasLiveRunner(records)))
       throw underWayError(account, last, account.typed.other('pause', reasonPlaceholder));
     if (kind !== 'aborting') {
       await refuseStranded(work, last);
+      const to = target.serviceVersion;
+      const seen = await work.opened.look.driver.look(cluster.nodes.map(({ name }) => name));
+      refuseDowngrade(rulesFor(cluster.service, seen, to), seen, { to, subjects: last.progress.subjects });
       await recordControl(account, journalAt(records, record.run), { kind: 'abort', because: 'rollback' });
     }
     const end = await resumeAdoptedRun(work, await currentRunAt(records));
@@ -138,39 +144,6 @@ export async function controlAdopted(
   }
   if (what.kind !== 'pause') return goOnWith(work, await currentRunAt(records));
   account.say('the runner stops at its next safe point');
-  return 0;
-}
-
-/** Says which run the cluster is in, and how every member is. Changes nothing. */
-export async function statusAdopted(
-  account: Account,
-  cluster: AdoptedCluster,
-  answer: (status: unknown) => void,
-): Promise<ExitCode> {
-  const last = await currentRunAt(runRecordsOf(account, cluster));
-  for (const line of [...runLines(last, account.typed), ...(await heldLine(account, cluster))])
-    account.say(line);
-  await using opened = await openAdopted(account, cluster);
-  const nodes = cluster.nodes.map(({ name, zone, volume, address }) => ({ name, zone, volume, address }));
-  const of = { cluster: cluster.name, nodes, strategy: 'replace-root-volume' } as const;
-  const seen = await observeUntilHealthy(opened.look, of);
-  for (const { node, answer: said } of seen.service.members) {
-    const instance = cluster.nodes.find(({ name }) => name === node)?.instance ?? '';
-    const how =
-      said.kind === 'silent'
-        ? `silent: ${said.because}`
-        : `${said.version}, ${said.leader === node ? 'leader' : said.healthy ? 'healthy' : 'not healthy'}`;
-    account.say(`${node}  ${instance}  ${how}`);
-  }
-  const leadership = leadershipLine(null, leadershipOf(seen.service));
-  const cautions = [...warningsOf(seen), ...(seen.service.cautions ?? [])];
-  for (const line of [leadership ?? [], cautions.map(cautionLine)].flat()) account.say(line);
-  answer({
-    run: last.pointer.record,
-    phase: last.progress.plan === null ? null : last.progress.phase,
-    cluster,
-    members: seen.service.members,
-  });
   return 0;
 }
 
@@ -232,22 +205,15 @@ async function roll(
     await resumeGroups(account, cluster);
     return idle(account, considered);
   }
-  const reminder = intent === 'upgrade' ? terraformLines(cluster) : [];
-  for (const line of [...printedPlan(considered.plan), ...reminder]) account.say(line);
+  await checkReplacement(account, cluster, considered.plan, 'run');
+  if (intent === 'upgrade') await requireSafeImage(account, { cluster, image: target.image });
+  for (const line of printedPlan(considered.plan)) account.say(line);
   const end = await startAdoptedRun(work, considered.plan, last);
   if (isDone(end)) {
     const { progress } = await currentRunAt(runRecordsOf(account, cluster));
     await pruneAdopted(account, cluster, knownRoots(progress));
   }
   return reportRunEnd(account, end, account.typed.other('rollback'));
-}
-
-/** What the owner said once, and what would end the cluster if it were not so any more. */
-function terraformLines({ terraform }: AdoptedCluster): readonly string[] {
-  if (terraform === 'none') return [];
-  return [
-    cautionLine(`Terraform manages the instances: without ${ignored} its next apply may replace them all`),
-  ];
 }
 
 function idle(

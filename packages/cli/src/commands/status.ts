@@ -2,8 +2,9 @@ import type { Progress } from '@moult/rolling-upgrade';
 import type { ClusterSession } from '../session/cluster-session.js';
 import type { ExitCode } from '../program/command-failed.js';
 import { describeRunEnd } from '../render/describe-run-end.js';
-import type { CommandHints } from '../render/command-hints.js';
-import { type RunSeen, runUnderWay } from '../rollout/current-run.js';
+import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
+import { recordsOf, type RunRecords, type RunSeen, runUnderWay } from '../rollout/current-run.js';
+import { hasLiveRunner } from '../rollout/live-runner.js';
 import { observeSituation } from '../rollout/observe-situation.js';
 import { recoveryCommand } from '../rollout/recovery-command.js';
 import { type OngoingRun, isOngoing, type Situation } from '../rollout/situation.js';
@@ -24,6 +25,7 @@ export async function status(session: ClusterSession, answer: (status: Status) =
   const { seen, situation } = await observeSituation(session);
   const { progress, pointer } = seen;
   for (const line of runLines(seen, session.typed)) session.say(line);
+  for (const line of await goneRunnerLines(recordsOf(session), seen, session.typed)) session.say(line);
   // Of a run that is to go on everything is said by now.
   const rest = isOngoing(situation) ? [] : situationLines(situation, session);
   for (const line of rest) session.say(line);
@@ -107,6 +109,21 @@ export function runLines(seen: RunSeen, typed: CommandHints): readonly string[] 
     return `  ${node}: ${stage}`;
   });
   return [`${what}; ${phase.kind}${runner === null ? '' : `, last runner ${runner.by}`}`, ...nodes];
+}
+
+/** If the journal says that the run is in progress but its runner is gone: that fact, and the command that continues the run. */
+export async function goneRunnerLines(
+  records: RunRecords,
+  seen: RunSeen,
+  typed: CommandHints,
+): Promise<readonly string[]> {
+  const { kind } = seen.progress.phase;
+  const isInProgress = runUnderWay(seen) !== null && (kind === 'running' || kind === 'aborting');
+  if (!isInProgress || (await hasLiveRunner(records))) return [];
+  return [
+    'the runner is gone: the run makes no progress until a command continues it',
+    `next: ${typed.other(kind === 'running' ? 'resume' : 'abort', reasonPlaceholder)}`,
+  ];
 }
 
 /** A run that stands still, as its own end said it. */

@@ -4,6 +4,7 @@ import type { Move } from '../plan/plan.js';
 import type { Effect, Result } from '../journal/effect.js';
 import type { Verdict } from '../journal/verdict.js';
 import { hasPassed, subjectOf } from '../journal/progress.js';
+import { isLeftToRollback } from './abort-root.js';
 import { halfConverted, nodeWithoutMachine } from './data-site.js';
 import { isSafePoint } from './safe-point.js';
 import {
@@ -120,7 +121,9 @@ function whileAborting(situation: Situation): readonly Active[] {
   );
   if (ending.every((step) => hasPassed(progress, closing, step.name))) return [];
   const left = unfinished(situation);
-  const begun = left.filter((move) => subjectOf(progress, move.node).stage !== 'before');
+  const begun = left
+    .filter((move) => subjectOf(progress, move.node).stage !== 'before')
+    .filter((move) => !isLeftToRollback(nodeSite(situation, move)));
   if (begun.length > 0 && stuckAt === null) {
     if (!hasPassed(progress, opening, 'set-guard')) return [clusterEnd(situation, opening)];
     // Those of a cluster that is being formed are healthy only together, and no other plan could add to half of one.

@@ -4,9 +4,9 @@ import { attemptOf, type StepState, subjectOf } from '../journal/progress.js';
 import { notYet, type Verdict } from '../journal/verdict.js';
 import { deadlinesOf } from '../model/settings.js';
 import { spanText } from '../model/time-text.js';
-import type { StepName } from '../model/step-name.js';
 import type { Active, BoundStep } from './active.js';
 import type { Decided, Decision, Watch } from './decision.js';
+import { isOverdue } from './deadline.js';
 import { replacementLives } from './gates/replacement.js';
 import { haltFor } from './halt-for.js';
 import { keyOf, nodeSite, ownerOf, type Situation } from './site.js';
@@ -115,12 +115,6 @@ function stay(
   const because = `${step.name} did not finish within ${spanText(deadlineMs)}`;
   const evidence = late === undefined ? open : [...open, late];
   return { kind: 'halt', halt: haltFor(situation, { subject, step: step.name, because, evidence }) };
-}
-
-/** Time counts from the recorded start of the step, and only while somebody is at work. */
-function isOverdue({ plan, progress, observation }: Situation, step: StepName, state: StepState): boolean {
-  const waitedMs = observation.at - Math.max(state.at, progress.attachedAt);
-  return waitedMs > deadlinesOf(plan.settings)[step];
 }
 
 /** Takes an earlier step again, or halts when that was done often enough. */

@@ -1,3 +1,4 @@
+import { abortToOldRoot, withoutSilences } from './abort-root.js';
 import { type Active, active, type StopWish } from './active.js';
 import type { Decided, Decision, Wait, Watch } from './decision.js';
 import { decideStep } from './decide-step.js';
@@ -17,6 +18,8 @@ export interface DecideInput extends Situation {
 export function decide(input: DecideInput): Decided {
   const { phase } = input.progress;
   if (phase.kind === 'finished' || phase.kind === 'halted') return stop(phase.kind);
+  const back = abortToOldRoot(input, input.watch);
+  if (back !== null) return back;
   const subjects = active(input, input.wish);
   if (subjects.length === 0) return { decision: atTheEnd(input), watch: {} };
   // An abort is in the journal: whoever stops it goes on with it later.
@@ -27,7 +30,7 @@ export function decide(input: DecideInput): Decided {
 
 /** Subjects are asked in turn; the first that can do something does, and only if none can, all wait. */
 function firstThatMoves(input: DecideInput, subjects: readonly Active[]): Decided {
-  let watch: Watch = input.watch;
+  let watch: Watch = withoutSilences(input.watch);
   const waits: Wait[] = [];
   const isAnyoneInHand = subjects.some(({ turn }) => turn === 'now');
   for (const subject of subjects) {

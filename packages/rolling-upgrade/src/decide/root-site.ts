@@ -28,8 +28,20 @@ export function rootGuest(here: NodeSite): Extract<GuestSeen['answer'], { kind: 
   return guest === null || root === null || guest.root !== root ? null : guest;
 }
 
+/** The cause, if the service has started without its data on the node's new root; otherwise null. */
+export function emptyStartOf(here: NodeSite): string | null {
+  const { root, stage } = subjectOf(here.progress, here.subject);
+  // An old root may hold such files from long before this run.
+  const isNewRoot = root?.course === 'forth' && root.now !== null;
+  // An earlier version of Moult may have proven the node regardless, and its member has served since.
+  return isNewRoot && stage === 'out' ? (rootGuest(here)?.emptyStart ?? null) : null;
+}
+
 /** Whether the node's own member serves: not another one, that came up empty under its name. */
-export function memberServes({ observation, plan, move, node }: NodeSite): boolean {
+export function memberServes(here: NodeSite): boolean {
+  const { observation, plan, move, node } = here;
+  // An empty etcd member has the same id as the real one.
+  if (rootGuest(here)?.volume.kind === 'unmounted') return false;
   const answer = answerOf(observation, node.name, plan.settings.freshMs);
   if (answer === null) return false;
   const was = move.was?.member;
@@ -42,9 +54,12 @@ export function rootsInHand({ plan, subjects }: Progress): Omit<RootsAsked, 'ins
   const open = inHand.map(([, subject]) => subject);
   const names = new Set(inHand.map(([name]) => name));
   const recorded = (plan?.roots ?? []).filter(({ node }) => names.has(node)).map(({ volume }) => volume);
+  const planned = (plan?.moves ?? []).flatMap(({ node, was }) =>
+    names.has(node) ? (was?.snapshot ?? []) : [],
+  );
   return {
     volumes: [...new Set([...open.flatMap(({ root }) => root?.replaced ?? []), ...recorded])],
-    snapshots: open.flatMap(({ root }) => root?.snapshot ?? []),
+    snapshots: [...open.flatMap(({ root }) => root?.snapshot ?? []), ...planned],
     tasks: open.map(taskOf).filter((task) => task !== null),
   };
 }

@@ -2,6 +2,7 @@ import { isHealthyVoter } from '../model/health.js';
 import { hasPassed } from '../journal/progress.js';
 import { halfConverted } from './data-site.js';
 import { othersWhole } from './gates/others-whole.js';
+import { emptyStartOf } from './root-site.js';
 import { movesOf, nodeSite, nodesOut, type Situation } from './site.js';
 
 /**
@@ -21,5 +22,6 @@ function waitsForOthers(situation: Situation, node: string): boolean {
   const move = movesOf(situation).find((one) => one.node === node);
   if (move === undefined || !hasPassed(progress, node, 'start-service')) return false;
   if (!isHealthyVoter(observation, node, plan.settings.freshMs)) return false;
-  return othersWhole(nodeSite(situation, move)).kind !== 'holds';
+  const here = nodeSite(situation, move);
+  return emptyStartOf(here) === null && othersWhole(here).kind !== 'holds';
 }

@@ -3,7 +3,9 @@ import { z } from 'zod';
 /** What a new root volume is made of. */
 export type RootSource =
   | { readonly kind: 'image'; readonly image: string }
-  | { readonly kind: 'snapshot'; readonly snapshot: string };
+  | { readonly kind: 'snapshot'; readonly snapshot: string }
+  /** An earlier root volume of the same instance, attached again. */
+  | { readonly kind: 'volume'; readonly volume: string };
 
 /**
  * A change to the world, as data. Every one is idempotent: doing it again, or finding it done, is the same. `root` names the root
@@ -136,6 +138,7 @@ export const effectSchema: z.ZodType<Effect> = z.discriminatedUnion('kind', [
     by: z.discriminatedUnion('kind', [
       z.strictObject({ kind: z.literal('image'), image: id }),
       z.strictObject({ kind: z.literal('snapshot'), snapshot: id }),
+      z.strictObject({ kind: z.literal('volume'), volume: id }),
     ]),
   }),
   z.strictObject({ kind: z.literal('remove-root'), volume: id }),

@@ -13,12 +13,13 @@ const legal: Readonly<Record<PhaseFact['kind'], readonly Phase['kind'][]>> = {
   finished: ['running', 'aborting'],
 };
 
-/** The phase after one of these facts. Deadlines begin anew: nobody was at work in between. */
+/** The phase after one of these facts. Only `resumed` restarts deadlines and attempt limits: the operator has fixed the cause. */
 export function nextPhase(progress: Progress, fact: PhaseFact, entry: Entry): Progress {
   const from = progress.phase;
   if (!legal[fact.kind].includes(from.kind)) throw new IllegalFact(entry, `the run is ${from.kind}`);
-  const subjects = fact.kind === 'resumed' ? forgiven(progress.subjects) : progress.subjects;
-  return { ...progress, subjects, phase: phaseAfter(from, fact, entry), attachedAt: entry.at };
+  const restarted =
+    fact.kind === 'resumed' ? { subjects: forgiven(progress.subjects), resumedAt: entry.at } : {};
+  return { ...progress, ...restarted, phase: phaseAfter(from, fact, entry), attachedAt: entry.at };
 }
 
 /** Whoever says to go on has mended the cause: what failed before it counts no more. */

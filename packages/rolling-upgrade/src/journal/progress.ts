@@ -49,8 +49,10 @@ export interface Progress {
   readonly phase: Phase;
   /** Who attached last; only that runner may go on. */
   readonly runner: { readonly by: string; readonly epoch: number } | null;
-  /** When somebody last began or went on with the run: a step's deadline does not run while nobody is at work. */
+  /** When a runner last attached, or the phase last changed. */
   readonly attachedAt: number;
+  /** When an operator last resumed the run, which restarts the deadlines. Absent: never. */
+  readonly resumedAt?: number;
   readonly subjects: Readonly<Record<Subject, SubjectProgress>>;
 }
 

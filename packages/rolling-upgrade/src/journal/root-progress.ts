@@ -15,6 +15,8 @@ export interface RootProgress {
   readonly now: string | null;
   /** The last root volume from which nothing answered. Absent: none. */
   readonly mute?: string;
+  /** Present once reattaching the old volume was tried. Later attempts use its snapshot. */
+  readonly triedVolume?: true;
   /** The root volumes that were replaced. They are kept until the node is proven. */
   readonly replaced: readonly string[];
 }
@@ -65,7 +67,12 @@ function intended(root: RootProgress | undefined, effect: Effect): RootProgress 
   };
   const { replaced } = root ?? begun;
   const goes = effect.kind === 'replace-root' && volume !== undefined && !replaced.includes(volume);
-  return { ...(root ?? begun), replaced: goes ? [...replaced, volume] : replaced };
+  return { ...(root ?? begun), ...tried(root, effect), replaced: goes ? [...replaced, volume] : replaced };
+}
+
+function tried(root: RootProgress | undefined, effect: Effect): Pick<RootProgress, 'triedVolume'> {
+  const isByVolume = effect.kind === 'replace-root' && effect.by.kind === 'volume';
+  return isByVolume && root?.course === 'back' ? { triedVolume: true } : {};
 }
 
 function textOf(value: string | number | undefined): string | null {

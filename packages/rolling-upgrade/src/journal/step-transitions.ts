@@ -59,7 +59,7 @@ export function stepReopened(progress: Progress, fact: FactOf<'step-reopened'>, 
   const names = Object.keys(subject.steps) as StepName[];
   const kept = names.slice(0, names.indexOf(fact.step)).map((name) => [name, subject.steps[name]]);
   const root = rootAfter(subject.root, fact, { effect: null, result: {} });
-  return withSubject(progress, fact.subject, {
+  return withSubject({ ...progress, phase: phaseAfterReopening(progress, fact.step) }, fact.subject, {
     stage: stageAfterReopening(subject, fact.step),
     steps: Object.fromEntries(kept) as SubjectProgress['steps'],
     attempts: { ...subject.attempts, ...attemptsAnew(subject, fact.step), [fact.step]: fact.attempt },
@@ -70,6 +70,11 @@ export function stepReopened(progress: Progress, fact: FactOf<'step-reopened'>, 
         : { [fact.step]: undone.effect, ...subject.first },
     ...(root === undefined ? {} : { root }),
   });
+}
+
+/** An abort after a halt normally leaves the halted node alone. Once that node returns to its old root, the abort waits for it. */
+function phaseAfterReopening({ phase }: Progress, step: StepName): Progress['phase'] {
+  return phase.kind === 'aborting' && step === 'replace-root' ? { ...phase, after: null } : phase;
 }
 
 /**

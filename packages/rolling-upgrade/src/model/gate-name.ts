@@ -22,6 +22,7 @@ export const gateNames = [
   'new-root-kept',
   'none-unused',
   'not-leader',
+  'no-empty-start',
   'one-instance',
   'others-whole',
   'quorum-without-node',

@@ -105,7 +105,24 @@ export interface GuestSeen {
          * Only for `replace-root-volume`: a mount that is missing gives an empty member under an old name.
          */
         readonly dataOn?: string;
+        /**
+         * Present if the service has written to its data directory on this root volume, even if the data volume was mounted over it
+         * since. The text names the cause and the fix. Only for `replace-root-volume`.
+         */
+        readonly emptyStart?: string;
+        /** Present if a reboot could start the service before its data volume is mounted. Only for `replace-root-volume`. */
+        readonly mountDependency?: 'missing';
+        /** Present while the service is down after an unexpected exit. `service` is still `running` if systemd will restart it. */
+        readonly crash?: ServiceCrash;
       };
+}
+
+/** An unexpected exit of the service. */
+export interface ServiceCrash {
+  /** `failed`: systemd has given up, or the service is in a restart loop. `restarting`: it may still recover. */
+  readonly kind: 'failed' | 'restarting';
+  /** The last lines of its log. */
+  readonly log: string;
 }
 
 /** The file systems of a machine that a member cannot do without. */

@@ -61,7 +61,10 @@ export async function act(ports: Ports, held: Held, what: What): Promise<Acted> 
   const refused = (progress: Progress, observation: Observation): AfterRefusal => {
     const situation = { plan, progress, observation };
     // The node is out, and its old root is still there: it does not stay out for want of a new one.
-    if (step === 'replace-root' && subjectOf(progress, subject).root?.course === 'forth')
+    // If the old volume itself is rejected, the next attempt uses its snapshot.
+    const { effect } = decision;
+    const isByVolume = effect.kind === 'replace-root' && effect.by.kind === 'volume';
+    if (step === 'replace-root' && (isByVolume || subjectOf(progress, subject).root?.course === 'forth'))
       return goBack(situation, subject, reopen(step, step, because));
     const evidence = [no(decision.effect.kind, because)];
     return { kind: 'halt', halt: haltFor(situation, { subject, step, because, evidence }) };

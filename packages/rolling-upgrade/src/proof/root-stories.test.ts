@@ -151,7 +151,7 @@ describe('a root volume is replaced', () => {
   test('an image that does not mount the data has it mounted before its service counts', async () => {
     const scenario = threeNodes();
     const plan = await scenario.mustPlan('upgrade', '2');
-    scenario.world.forgetful.add('ami-2');
+    scenario.world.waitsForMount.add('ami-2');
     expect(await scenario.runOnce(plan)).toMatchObject({ kind: 'finished' });
     expect(scenario.world.effects.get('mount-volume')).toBe(3);
     expect(wrongAfter({ scenario, plan })).toEqual([]);

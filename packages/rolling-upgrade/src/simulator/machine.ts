@@ -5,6 +5,8 @@ export interface Root {
   readonly id: string;
   readonly image: string;
   readonly files: readonly string[];
+  /** The service has run with its data directory on this volume. */
+  readonly startedEmpty?: true;
 }
 
 /** An instance as it really is. */

@@ -24,6 +24,8 @@ export class SimCloud {
   readonly snapshots: DiskSnapshot[] = [];
   /** Images whose own test fails. */
   readonly badImages: Set<string> = new Set<string>();
+  /** Images whose service is in a restart loop. */
+  readonly crashingImages: Set<string> = new Set<string>();
   /** Launches that will find no capacity. */
   shortOfCapacity = 0;
   /** Launches whose instance ends by itself right after it ran. */
@@ -209,11 +211,17 @@ export class SimCloud {
         kind: 'answered',
         imageTest: this.badImages.has(machine.image) ? 'failed' : 'passed',
         service: machine.service,
+        ...(this.crashes(machine) ? { crash: { kind: 'failed', log: 'no configuration file' } } : {}),
         volume: this.#mounted(machine),
         addresses: [...machine.addresses],
         ...dataAndRoot(machine),
       },
     };
+  }
+
+  /** Whether the machine's service is in a restart loop. */
+  crashes({ service, root }: Machine): boolean {
+    return service === 'running' && this.crashingImages.has(root?.image ?? '');
   }
 
   #mounted({ mounted }: Machine): GuestAnswer['volume'] {
@@ -266,6 +274,8 @@ export class SimCloud {
 }
 
 /** Where its service's data lies: on the root, while no other volume is mounted there. */
-function dataAndRoot({ root, mounted }: Machine): Pick<GuestAnswer, 'root' | 'dataOn'> {
-  return root === null ? {} : { root: root.id, dataOn: mounted ?? root.id };
+function dataAndRoot({ root, mounted }: Machine): Pick<GuestAnswer, 'root' | 'dataOn' | 'emptyStart'> {
+  if (root === null) return {};
+  const emptyStart = root.startedEmpty === true ? { emptyStart: 'the service started without its data' } : {};
+  return { root: root.id, dataOn: mounted ?? root.id, ...emptyStart };
 }

@@ -28,6 +28,8 @@ export class SimRoots {
   readonly ends: TaskEnd[] = [];
   /** Snapshots from now on that will fail. */
   badSnapshots = 0;
+  /** How long a snapshot stays pending (ms); null: as long as a boot takes. */
+  snapshotMs: number | null = null;
   /** Tasks begun, one for each token. */
   readonly tasks: Map<string, RootTaskSeen> = new Map<string, RootTaskSeen>();
   /** The image of each root that a task was begun for. */
@@ -76,7 +78,7 @@ export class SimRoots {
     this.#snapshots.set(id, taken);
     const state = this.badSnapshots > 0 ? 'error' : 'completed';
     this.badSnapshots = Math.max(0, this.badSnapshots - 1);
-    this.#later(this.#parts.profile.bootMs, () => (taken.row = { ...taken.row, state }));
+    this.#later(this.snapshotMs ?? this.#parts.profile.bootMs, () => (taken.row = { ...taken.row, state }));
     return done({ snapshot: id });
   }
 
@@ -86,7 +88,7 @@ export class SimRoots {
     const machine = this.#cloud.machines.get(effect.instance);
     if (machine?.state !== 'running') return { kind: 'again', because: 'IncorrectInstanceState' };
     const content = this.#contentOf(effect.by);
-    if (content === null) return { kind: 'refused', because: 'the snapshot is not completed' };
+    if (content === null) return { kind: 'refused', because: 'the source is not available' };
     const id = `task-${String(this.tasks.size + 1)}`;
     const end = this.ends.shift();
     this.madeOf.push(content.image);
@@ -123,7 +125,9 @@ export class SimRoots {
     if (end !== 'failed') {
       if (machine.root !== null) this.free.set(machine.root.id, machine.root);
       this.#made += 1;
-      machine.root = end === 'failed-detached' ? null : { id: `vol-root-${String(this.#made)}`, ...content };
+      const id = by.kind === 'volume' ? by.volume : `vol-root-${String(this.#made)}`;
+      machine.root = end === 'failed-detached' ? null : { id, ...content };
+      if (machine.root !== null) this.free.delete(id);
       // The image that the cloud shows changes by an image only.
       if (by.kind === 'image' && machine.root !== null) machine.image = by.image;
       this.#cloud.show(machine);
@@ -136,6 +140,7 @@ export class SimRoots {
 
   #contentOf(by: EffectOf<'replace-root'>['by']): RootSnapshot['content'] | null {
     if (by.kind === 'image') return { image: by.image, files: [] };
+    if (by.kind === 'volume') return this.free.get(by.volume) ?? null;
     const known = this.#snapshots.get(by.snapshot);
     return known?.row.state === 'completed' ? known.content : null;
   }

@@ -186,7 +186,7 @@ export class SimService {
 
   #servingMachine({ machine, node }: Member): Machine | null {
     if (machine?.state !== 'running' || machine.service !== 'running' || machine.lost) return null;
-    if (machine.booting) return null;
+    if (machine.booting || this.#cloud.crashes(machine)) return null;
     return machine.mounted === node.volume && machine.addresses.has(node.address) ? machine : null;
   }
 

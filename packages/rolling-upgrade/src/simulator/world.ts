@@ -28,6 +28,8 @@ export class World {
   readonly service: SimService;
   /** Images whose system does not mount the data volume: the service then comes up on an empty folder. */
   readonly forgetful: Set<string> = new Set<string>();
+  /** Images that neither mount the data volume nor start the service without it. */
+  readonly waitsForMount: Set<string> = new Set<string>();
   /** Whether a guest that stops its service confirms the clean unmount. */
   confirmsUnmount = true;
   readonly sampler: Sampler;
@@ -122,10 +124,13 @@ export class World {
   #comeUp(machine: Machine): void {
     if (machine.state !== 'running') return;
     machine.booting = false;
+    const { root } = machine;
+    if (root === null || this.waitsForMount.has(root.image)) return;
     const data = [...this.cloud.disks.values()].find(
       ({ attachment }) => attachment.kind === 'attached' && attachment.instance === machine.id,
     );
-    machine.mounted = this.forgetful.has(machine.root?.image ?? '') ? null : (data?.id ?? null);
+    machine.mounted = this.forgetful.has(root.image) ? null : (data?.id ?? null);
+    if (machine.mounted === null) machine.root = { ...root, startedEmpty: true };
     machine.service = 'running';
     machine.mode = 'rejoin';
     this.service.started(machine);
@@ -141,7 +146,7 @@ export class World {
   }
 
   #mount(effect: Extract<Effect, { kind: 'mount-volume' }>): Outcome {
-    const { volume, instance, node, cluster, format, root } = effect;
+    const { volume, instance, node, cluster, format } = effect;
     const machine = this.cloud.machines.get(instance);
     const disk = this.cloud.disks.get(volume);
     if (machine?.state !== 'running' || machine.lost || disk === undefined)
@@ -152,8 +157,6 @@ export class World {
       if (format === 'never') return { kind: 'refused', because: 'the volume has no filesystem' };
       this.cloud.initialise(disk, { cluster, node });
     }
-    // A service that came up beside its data is stopped before the data appears under it.
-    if (root !== undefined && machine.mounted !== volume) machine.service = 'stopped';
     machine.mounted = volume;
     return done();
   }

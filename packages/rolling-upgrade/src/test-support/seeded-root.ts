@@ -18,7 +18,7 @@ export async function seededRoot(seed: number): Promise<SeededResult> {
   for (const end of ['failed', 'failed-detached', 'mute'] as const)
     if (chance(0.2)) world.roots.ends.push(end);
   if (chance(0.2)) world.roots.badSnapshots = 1 + Math.floor(random() * 2);
-  if (chance(0.3)) world.forgetful.add('ami-2');
+  if (chance(0.3)) world.waitsForMount.add('ami-2');
   const noise = { throttle: chance(0.5) ? random() * 0.1 : 0, loseShare: chance(0.5) ? random() * 0.1 : 0 };
   const kill = (): Faults => {
     const touch = 1 + Math.floor(random() * 250);

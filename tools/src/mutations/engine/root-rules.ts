@@ -2,6 +2,7 @@ import type { Mutation } from '../mutation.js';
 
 const gates = 'decide/gates/root.ts';
 const steps = 'decide/steps/root.ts';
+const effects = 'decide/steps/replace-root-effect.ts';
 const tests = 'proof/root-rules.test.ts';
 const stories = 'proof/root-stories.test.ts';
 const plans = 'plan/root-volumes.test.ts';
@@ -73,7 +74,7 @@ export const rootRules: readonly Mutation[] = [
   },
   {
     rule: 'a root is replaced by one call, whatever is seen meanwhile',
-    file: steps,
+    file: effects,
     find: 'if (called !== null) return called;',
     put: '',
     test: [stories, 'and the node keeps instance, data volume, address and member'],
@@ -108,8 +109,8 @@ export const rootRules: readonly Mutation[] = [
   },
   {
     rule: 'going back uses the snapshot of the old root',
-    file: steps,
-    find: "back === null ? null : { kind: 'snapshot', snapshot: back }",
+    file: effects,
+    find: "snapshot === null ? null : { kind: 'snapshot', snapshot }",
     put: "{ kind: 'image', image: here.move.was?.image ?? '' }",
     test: [stories, 'a way back that fails, too'],
   },
@@ -130,8 +131,8 @@ export const rootRules: readonly Mutation[] = [
   {
     rule: 'it is the member that it was',
     file: steps,
-    find: 'servesFromItsData, sameMember]',
-    put: 'servesFromItsData]',
+    find: 'servesFromItsData, sameMember,',
+    put: 'servesFromItsData,',
     test: [tests, 'it must be the member that it was'],
   },
   {

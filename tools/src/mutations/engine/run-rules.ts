@@ -117,7 +117,7 @@ export const runRules: readonly Mutation[] = [
   {
     rule: 'a stop never waits for the health of a member that the run may not touch',
     file: 'decide/safe-point.ts',
-    find: "othersWhole(nodeSite(situation, move)).kind !== 'holds'",
+    find: "othersWhole(here).kind !== 'holds'",
     put: 'false',
     test: [waits, 'waits for another member that is gone'],
   },

@@ -140,8 +140,8 @@ export const takeDownRules: readonly Mutation[] = [
   },
   {
     rule: 'a deadline runs only from the recorded start',
-    file: 'decide/decide-step.ts',
-    find: 'Math.max(state.at, progress.attachedAt)',
+    file: 'decide/deadline.ts',
+    find: 'Math.max(state.at, progress.resumedAt ?? 0)',
     put: 'progress.attachedAt',
     test: [tests, 'runs from the recorded start'],
   },

@@ -1,33 +1,35 @@
+import { dataGuard } from './data-guard.js';
 import { preamble } from './preamble.js';
 
 /**
- * Mounts the data where it was, and so that a reboot does it too, by its place, UUID, type and options. Most images do so by themselves, and then
- * nothing is done. A service that came up beside its data, on an empty folder of the root, is stopped first. Nothing is ever formatted.
+ * Mounts the data volume by mount point, UUID, type and options, unless the image has. Either way the service depends on that mount from
+ * then on. A service that has started on an empty directory is stopped, and nothing is mounted over its files. Nothing is ever formatted.
  */
-export const mountData = `mount_data() {
+export const mountData: string = `${dataGuard}mount_data() {
 at=$1
 uuid=$2
 type=$3
 options=$4
-[ "$(data_on)" != "$volume" ] || return 0
+if [ "$(data_on)" = "$volume" ]; then
+  depend_on_mount "$at" "$uuid" "$type" "$options"
+  return
+fi
 is_stopped || refuse_leave
 timeout 8 systemctl stop "$unit.service" 2>/dev/null || :
 is_stopped || answer again "$unit is still $(state_of), and not on its data"
+! started_empty "$at" || answer again "$unit has started without its data, so $volume is not mounted over it"
 device=
 for one in "$link$(printf '%s' "$volume" | tr -d -)" "/dev/disk/by-uuid/$uuid"; do
   [ -z "$device" ] && [ "$(blkid -p -s UUID -o value "$one" 2>/dev/null)" = "$uuid" ] && device=$one
 done
 [ -n "$device" ] || device=$(blkid -U "$uuid" 2>/dev/null)
 [ -n "$device" ] || answer again "$volume with the file system $uuid has not appeared on the machine yet"
-if ! awk -v at="$at" '$1 !~ /^#/ && $2 == at { found = 1 } END { exit !found }' /etc/fstab; then
-  printf 'UUID=%s %s %s %s 0 2\\n' "$uuid" "$at" "$type" "$options" >>/etc/fstab
-  systemctl daemon-reload
-fi
+depend_on_mount "$at" "$uuid" "$type" "$options"
 mkdir -p "$at"
 said=$(timeout 6 mount -t "$type" -o "$options" "$device" "$at" 2>&1) || mountpoint -q "$at" || answer refused "$volume was not mounted at $at: $said"
 [ "$(data_on)" = "$volume" ] || answer refused "$data lies on $(data_on) after $volume was mounted at $at"
 }
-`;
+`.trimStart();
 
 /** Mounts the data, which becomes that of this machine's user. */
 export const mountScript: string = `${preamble}

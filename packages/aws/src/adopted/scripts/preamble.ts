@@ -6,7 +6,7 @@ export const preamble: string = `set -u
 unit=$1
 data=$2
 volume=$3
-text() { printf '%s' "$1" | tr -s '\\n\\t' '  ' | tr -d '\\000-\\037' | sed 's/[\\\\"]/\\\\&/g' | head -c 1500; }
+text() { printf '%s' "$1" | tr -s '\\n\\t' '  ' | tr -d '\\000-\\037' | head -c 1500 | sed 's/[\\\\"]/\\\\&/g'; }
 answer() { # kind, because
   if [ $# -gt 1 ]; then printf '{"kind":"%s","because":"%s"}\\n' "$1" "$(text "$2")"; else printf '{"kind":"%s"}\\n' "$1"; fi
   exit 0
@@ -28,7 +28,7 @@ refuse_leave() {
     *consul*leave*) answer refused "$unit.service stops Consul by consul leave, which takes the server out of its cluster: remove ExecStop from the unit" ;;
   esac
 }
-last_words() { journalctl -q -u "$unit.service" -n 5 -o cat --no-pager 2>/dev/null; }
+last_words() { journalctl -q -u "$unit.service" -n 8 -o cat --no-pager 2>/dev/null; }
 # The folder of the data, or as much of its path as there is: where nothing is mounted, the rest is missing.
 there() {
   at=$data

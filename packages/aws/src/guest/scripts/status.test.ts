@@ -49,6 +49,8 @@ function status(
 ): GuestStatus {
   const programs = {
     df: disks,
+    journalctl: 'echo panic',
+    jq: `printf '"%s"' "$(cat)"`,
     curl: metadataService(),
     ip: `echo "eth0@if7         UP             ${onInterface}"`,
     mountpoint: `[ -e ${folder}/data/identity ]`,
@@ -156,4 +158,15 @@ test('data that the service’s user may not read is told, because its number is
   });
   expect(status('', undefined, `${well}User=${userInfo().username}\n`).volume).toEqual(mounted);
   expect(status('', undefined, `${well}User=\n`).volume).toEqual(mounted);
+});
+
+test.each([
+  [1, 'restarting'],
+  [5, 'failed'],
+])('a service that systemd has restarted %i times is %s, and not stopped', (restarts, kind) => {
+  const units = well.replace('inactive', `activating\nSubState=auto-restart\nNRestarts=${String(restarts)}`);
+  expect(status('10.0.1.5/24', undefined, units)).toMatchObject({
+    service: 'running',
+    crash: { kind, log: 'panic ' },
+  });
 });

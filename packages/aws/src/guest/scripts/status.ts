@@ -14,7 +14,7 @@ service=$1
 data=${dataPath}
 ${metadata}
 unit=moult-boot-test
-of=test load= active= sub= changed=0 service_active= user=
+of=test load= active= sub= changed=0 service_active= service_sub= restarts=0 user=
 while IFS='=' read -r key value; do
   case $of.$key in
     *.) of=service ;;
@@ -23,10 +23,12 @@ while IFS='=' read -r key value; do
     test.SubState) sub=$value ;;
     test.StateChangeTimestampMonotonic) changed=$value ;;
     service.ActiveState) service_active=$value ;;
+    service.SubState) service_sub=$value ;;
+    service.NRestarts) restarts=$value ;;
     service.User) user=$value ;;
   esac
 done <<STATES
-$(systemctl show -p LoadState -p ActiveState -p SubState -p StateChangeTimestampMonotonic -p User $unit.service "$service.service")
+$(systemctl show -p LoadState -p ActiveState -p SubState -p StateChangeTimestampMonotonic -p NRestarts -p User $unit.service "$service.service")
 STATES
 # In microseconds since the boot, which /proc/uptime has in seconds.
 read -r uptime _ </proc/uptime
@@ -46,6 +48,15 @@ esac
 case $service_active in
   inactive | failed) running=stopped ;;
   *) running=running ;;
+esac
+crash=
+case $service_sub in
+  auto-restart*)
+    # The units restart after two seconds, so five restarts outlast a brief fault of AWS.
+    if [ "$restarts" -ge 5 ]; then kind=failed; else kind=restarting; fi
+    log=$(journalctl -q -u "$service.service" -n 8 -o cat --no-pager 2>/dev/null | tr '\\n' ' ' | tail -c 1000 | jq -Rs .)
+    crash=$(printf ',"crash":{"kind":"%s","log":%s}' $kind "$log")
+    ;;
 esac
 environment= cluster= node= mounted=no data_of=
 if mountpoint -q "$data"; then
@@ -103,6 +114,6 @@ volume='"kind":"unmounted"'
   printf '"kind":"mounted","environment":"%s","cluster":"%s","node":"%s"%s' \\
     "$(plain "$environment")" "$(plain "$cluster")" "$(plain "$node")" "$data_of"
 )
-printf '{"imageTest":"%s","service":"%s","volume":{%s},"addresses":[%s],"disks":{%s}}\\n' \\
-  $test $running "$volume" "$addresses" "$disks"
+printf '{"imageTest":"%s","service":"%s","volume":{%s},"addresses":[%s],"disks":{%s}%s}\\n' \\
+  $test $running "$volume" "$addresses" "$disks" "$crash"
 `.trimStart();

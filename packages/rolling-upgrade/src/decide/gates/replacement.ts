@@ -1,6 +1,7 @@
 import { byId } from '../../model/index-of.js';
 import { holds, no, notYet, reopen, type Verdict } from '../../journal/verdict.js';
 import { guestOf, type NodeSite } from '../site.js';
+import { serviceCrash } from './service-crash.js';
 
 /** The replacement runs, says the cloud. */
 export function replacementRunning({ observation, replacement }: NodeSite): Verdict {
@@ -73,6 +74,8 @@ export function identityMatches(here: NodeSite): Verdict {
 
 /** The service process runs on the replacement. */
 export function serviceRuns(here: NodeSite): Verdict {
+  const crashed = serviceCrash(here);
+  if (crashed !== null) return crashed;
   return guestOf(here)?.service === 'running'
     ? holds('service-runs', 'the service runs')
     : notYet('service-runs', 'the service does not run yet');

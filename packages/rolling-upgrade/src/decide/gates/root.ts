@@ -2,8 +2,17 @@ import { subjectOf } from '../../journal/progress.js';
 import type { Effect } from '../../journal/effect.js';
 import { holds, no, notYet, reopen, type Verdict } from '../../journal/verdict.js';
 import { answerOf } from '../../model/health.js';
-import { goesBack, memberServes, rootGuest, rootProgress, rootVolume, taskOf } from '../root-site.js';
+import {
+  emptyStartOf,
+  goesBack,
+  memberServes,
+  rootGuest,
+  rootProgress,
+  rootVolume,
+  taskOf,
+} from '../root-site.js';
 import { guestOf, type NodeSite } from '../site.js';
+import { serviceCrash } from './service-crash.js';
 import { volumeOf } from './volume.js';
 
 /**
@@ -100,7 +109,7 @@ export function rootAnswers(here: NodeSite): Verdict {
 
 /**
  * The new root is no good: back to the old one. Not when the node's member serves from it: it may have written with the new version,
- * and whether the old one reads that is for a plan to say. On the way back the old root is made once more of its snapshot.
+ * and whether the old one reads that is for a plan to say. On the way back the old root is restored from its snapshot.
  */
 export function backUnlessServing(here: NodeSite, says: string): Verdict {
   const on = 'new-root';
@@ -121,8 +130,35 @@ export function dataInPlace(here: NodeSite): Verdict {
 
 /** The service runs, on the planned volume. */
 export function servesFromItsData(here: NodeSite): Verdict {
+  const crashed = serviceCrash(here);
+  if (crashed !== null) return crashed;
   if (rootGuest(here)?.service !== 'running') return notYet('service-runs', 'the service does not run yet');
   return dataInPlace(here);
+}
+
+/**
+ * The service has never started without its data on the new root. If it has, the node returns to its old root, even if the member
+ * responds: it may have voted with an empty log, and the image would do the same on every other node.
+ */
+export function noEmptyStart(here: NodeSite): Verdict {
+  const on = 'no-empty-start';
+  const cause = emptyStartOf(here);
+  return cause === null ? holds(on, 'no start without data') : reopen(on, 'replace-root', cause);
+}
+
+/** The data is mounted, and on a new root the service depends on that mount at every later boot. An old root is left as it was. */
+export function dataMounted(here: NodeSite): Verdict {
+  const on = 'data-in-place';
+  const guest = rootGuest(here);
+  const mounted = dataInPlace(here);
+  if (!goesBack(here)) {
+    const isUnordered = mounted.kind === 'holds' && guest?.mountDependency === 'missing';
+    return isUnordered ? notYet(on, 'the service does not depend on the mount yet') : mounted;
+  }
+  // The mount script has stopped the service, and there is no other root to return to.
+  return guest?.emptyStart !== undefined && guest.service === 'stopped' && guest.volume.kind === 'unmounted'
+    ? no(on, `the service started without its data on the old root: mount ${here.node.volume} manually`)
+    : mounted;
 }
 
 /** It came back as the member that it was. An empty one under its name has another id, and never gets this one's. */

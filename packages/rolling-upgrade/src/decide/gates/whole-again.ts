@@ -6,6 +6,7 @@ import { unsafeFor } from '../../plan/unsafe-for.js';
 import { versionNow } from '../data-site.js';
 import { goesBack } from '../root-site.js';
 import { excused, expectedMembers, type NodeSite } from '../site.js';
+import { serviceCrash } from './service-crash.js';
 
 /** N voters again, on every member's list: the very members expected, none missing, none twice. */
 export function votersBack(here: NodeSite): Verdict {
@@ -40,6 +41,8 @@ export function toleranceRestored(here: NodeSite): Verdict {
   );
   const healthy = expected.length - away.length;
   if (away.length === 0) return holds(on, `${String(healthy)} of ${String(expected.length)} healthy`);
+  const crashed = serviceCrash(here);
+  if (crashed !== null) return crashed;
   // A member that its image makes unfit does not recover.
   const unfit = unsafeFor(plan.intent, observation).find(
     (one) => one.by === 'image' && away.includes(one.node),

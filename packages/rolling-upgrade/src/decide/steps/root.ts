@@ -1,14 +1,16 @@
-import type { Effect, RootSource } from '../../journal/effect.js';
+import type { Effect, Result } from '../../journal/effect.js';
 import { holds, type Verdict } from '../../journal/verdict.js';
+import { answerOf } from '../../model/health.js';
 import { fenced } from '../gates/fenced.js';
 import {
   backUnlessServing,
   calledFor,
   dataInPlace,
+  dataMounted,
   dataVolumeHere,
-  hasOldRoot,
   leftoverRoots,
   newRootKept,
+  noEmptyStart,
   rootAnswers,
   rootReplaceable,
   rootReplaced,
@@ -23,10 +25,11 @@ import {
   rootSnapshotTaken,
 } from '../gates/root-snapshots.js';
 import { volumeSurvives } from '../gates/volume.js';
-import { goesBack, rootGuest, rootProgress, rootVolume } from '../root-site.js';
+import { goesBack, memberServes, rootGuest, rootProgress, rootVolume } from '../root-site.js';
 import { type Gate, guestOf, type NodeSite, type Step } from '../site.js';
 import { wholeAgain } from './after.js';
 import { beforeTakeDown } from './move-state.js';
+import { needsSnapshot, replaceEffect } from './replace-root-effect.js';
 
 /** What must hold before any node goes down. What its instance would delete with itself matters only where an instance ends. */
 const borne = beforeTakeDown.filter((gate) => gate !== volumeSurvives);
@@ -85,15 +88,15 @@ export const testRoot: Step<NodeSite> = {
   name: 'test-replacement',
   before: [],
   act: () => null,
-  after: [rootAnswers],
+  after: [rootAnswers, noEmptyStart],
   late: (here) => backUnlessServing(here, `nothing answers from ${rootVolume(here) ?? 'no root'}`),
 };
 
-/** Finds the data mounted, or mounts it: an image without the mount would bring up an empty member. */
+/** Mounts the data unless the image has, and makes the service depend on that mount. */
 export const mountInPlace: Step<NodeSite> = {
   ...watched,
   name: 'mount-volume',
-  before: [dataVolumeHere],
+  before: [noEmptyStart, dataVolumeHere],
   act: (here) =>
     here.move.from === null
       ? null
@@ -106,7 +109,7 @@ export const mountInPlace: Step<NodeSite> = {
           format: 'never',
           ...rootNamed(here),
         },
-  after: [dataInPlace],
+  after: [dataMounted, noEmptyStart],
   late: (here) =>
     backUnlessServing(here, `${here.node.volume} is not mounted on ${rootVolume(here) ?? 'no root'}`),
 };
@@ -115,7 +118,7 @@ export const mountInPlace: Step<NodeSite> = {
 export const startInPlace: Step<NodeSite> = {
   ...watched,
   name: 'start-service',
-  before: [dataVolumeHere, dataInPlace],
+  before: [noEmptyStart, dataVolumeHere, dataInPlace],
   act: (here) =>
     here.move.from === null
       ? null
@@ -126,11 +129,12 @@ export const startInPlace: Step<NodeSite> = {
           mode: 'rejoin',
           ...rootNamed(here),
         },
-  after: [servesFromItsData],
+  after: [servesFromItsData, noEmptyStart],
+  finds: servedVersion,
 };
 
 /** What must be seen of a node with another root: the cluster whole as ever, and the very member that it was, on its own data. */
-const sameAgain: readonly Gate<NodeSite>[] = [...wholeAgain, servesFromItsData, sameMember];
+const sameAgain: readonly Gate<NodeSite>[] = [...wholeAgain, servesFromItsData, sameMember, noEmptyStart];
 
 /** Proves that the cluster is whole again: K passes in a row over the bake time. */
 export const proveSame: Step<NodeSite> = {
@@ -175,9 +179,12 @@ function standsStill(here: NodeSite): Verdict {
   return open ?? holds('fenced', `${here.move.from ?? 'its instance'} does not answer, and keeps its data`);
 }
 
-/** Forth: the service stands still, and data and old root are snapshotted. Back: the old root's snapshot is complete; what the new one did is lost. */
+/** Forth: the service stands still, and data and old root are snapshotted. Back: a snapshot that is restored must be complete. */
 function stateKept(here: NodeSite): Verdict {
-  if (goesBack(here)) return rootSnapshotComplete('snapshot-root')(here);
+  if (goesBack(here))
+    return needsSnapshot(here)
+      ? rootSnapshotComplete('snapshot-root')(here)
+      : holds('state-kept', 'no snapshot is needed');
   const called = calledFor(here);
   // The root has gone already: the same call once more only says which task it was.
   if (called !== null && called.volume !== rootVolume(here))
@@ -192,22 +199,10 @@ function snapshotEffect(here: NodeSite): Effect | null {
   return { kind: 'snapshot-root', volume, instance: here.move.from, plan: here.plan.hash };
 }
 
-function replaceEffect(here: NodeSite): Effect | null {
-  // What was asked for once stays so, whatever is seen of the root meanwhile: it is the same call.
-  const called = calledFor(here);
-  if (called !== null) return called;
-  const by = sourceOf(here);
-  if (here.move.from === null || by === null || hasOldRoot(here)) return null;
-  const volume = rootVolume(here);
-  return { kind: 'replace-root', instance: here.move.from, by, ...(volume === null ? {} : { volume }) };
-}
-
-function sourceOf(here: NodeSite): RootSource | null {
-  const { plan, move } = here;
-  const back = rootProgress(here)?.snapshot ?? null;
-  if (goesBack(here)) return back === null ? null : { kind: 'snapshot', snapshot: back };
-  const snapshot = move.was?.snapshot;
-  return snapshot === undefined ? { kind: 'image', image: plan.image.id } : { kind: 'snapshot', snapshot };
+/** Records the version of a member that already serves from its data, so that an abort does not downgrade it after a crash. */
+function servedVersion(here: NodeSite): Result {
+  const answer = answerOf(here.observation, here.node.name, here.plan.settings.freshMs);
+  return answer !== null && memberServes(here) ? { served: answer.version } : {};
 }
 
 function rootNamed(here: NodeSite): { readonly root?: string } {

@@ -1,0 +1,101 @@
+import { DescribeInstancesCommand } from '@aws-sdk/client-ec2';
+import { expectHalt, expectReason } from '@moult/laboratory';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { type Ended, OwnersCluster } from './owners-cluster.js';
+
+let owner: OwnersCluster;
+let images: Readonly<Record<'crashing' | 'unsafe', string>>;
+let firstRoots: readonly string[];
+
+const dropIns = '/etc/systemd/system/etcd.service.d';
+
+/** The unit restarts for ever, and etcd never runs. */
+const crashing = String.raw`printf '[Service]\nRestart=always\nRestartSec=2\nExecStart=\nExecStart=/usr/bin/etcd --no-such-flag\n' >${dropIns}/zz.conf`;
+
+/** No fstab line: etcd starts on the root volume, and user data mounts the data volume over it afterwards. */
+const unsafe = String.raw`sed -i /etcd-data/d /etc/fstab
+chown etcd /var/lib/etcd
+printf '[Service]\nEnvironment=ETCD_DATA_DIR=/var/lib/etcd/member-data\nEnvironmentFile=-/etc/default/etcd-node\n' >${dropIns}/data.conf`;
+
+beforeAll(async () => {
+  owner = await OwnersCluster.make('etcd', (line) => process.stdout.write(`${line}\n`));
+  images = {
+    crashing: await owner.derive(owner.images.v2, 'crashing', crashing),
+    unsafe: await owner.derive(owner.images.v2, 'mounted-late', unsafe),
+  };
+  await owner.onNodes('until etcdctl put kept yes; do sleep 1; done');
+  const adopt = ['adopt', 'kv', '--tag', 'Role=etcd', '--reached-at', 'private'];
+  const adopted = await owner.moult([...adopt, '--terraform', 'ignores-ami', '--yes']);
+  expect(adopted.code, adopted.said).toBe(0);
+  firstRoots = await roots();
+  // The released IAM policy allows no trial machine.
+  const operations = ['RunInstances', 'CreateSecurityGroup'];
+  owner.place.local?.faults.add({ kind: 'error', operations, code: 'UnauthorizedOperation' });
+});
+
+afterAll(async () => {
+  await owner[Symbol.asyncDispose]();
+});
+
+async function roots(): Promise<readonly string[]> {
+  const InstanceIds = Object.values(await owner.nodes()).map(({ instance }) => instance);
+  const { Reservations = [] } = await owner.place.clients.ec2Reads.send(
+    new DescribeInstancesCommand({ InstanceIds }),
+  );
+  return Reservations.flatMap(({ Instances = [] }) => Instances)
+    .flatMap(({ BlockDeviceMappings = [], RootDeviceName }) =>
+      BlockDeviceMappings.filter(({ DeviceName }) => DeviceName === RootDeviceName),
+    )
+    .map(({ Ebs }) => Ebs?.VolumeId ?? '')
+    .toSorted();
+}
+
+function upgrade(image: string, killAt?: RegExp): Promise<Ended> {
+  const command = ['cluster', 'upgrade', 'kv', '--image', image, '--service-version', '3.5.16'];
+  return owner.moult(command, (line, stop) => {
+    if (killAt?.test(line) === true) stop('SIGKILL');
+  });
+}
+
+async function expectOldRoots(): Promise<void> {
+  expect(await roots()).toEqual(firstRoots);
+  await owner.onNodes('[ "$(etcdctl get kept --print-value-only)" = yes ]');
+}
+
+/** Runs `rollback`, and returns the seconds until the member runs on its old root. */
+async function timeRollback(): Promise<number> {
+  const begun = Date.now();
+  let seconds = Infinity;
+  const end = await owner.moult(['cluster', 'rollback', 'kv'], (line) => {
+    if (/start-service +✓/.test(line)) seconds = (Date.now() - begun) / 1000;
+  });
+  expect(end.code, end.said).toBe(0);
+  const total = (Date.now() - begun) / 1000;
+  process.stdout.write(`rollback: member back after ${String(seconds)} s, done after ${String(total)} s\n`);
+  return seconds;
+}
+
+test('a unit in a restart loop halts the upgrade with its log, and rollback reattaches the old root', async () => {
+  const halted = await upgrade(images.crashing);
+  expectReason(halted, 'halted');
+  expect(halted.said).toMatch(/halted at .*etcd\.service: Main process exited/);
+  expect(await timeRollback()).toBeLessThan(120);
+  await expectOldRoots();
+});
+
+test('after kill -9 status reports that the runner is gone, and rollback needs no pause', async () => {
+  await upgrade(images.crashing, /replace-root +✓/);
+  const { said } = await owner.moult(['cluster', 'status', 'kv']);
+  expect(said).toContain('next: npx moult cluster resume kv');
+  expect(await timeRollback()).toBeLessThan(120);
+  await expectOldRoots();
+});
+
+// Safety rule: a member never keeps running after a start without its data.
+test('without a trial, an empty start while the runner is dead sends the node back', async () => {
+  await upgrade(images.unsafe, /replace-root +✓/);
+  const halted = await upgrade(images.unsafe);
+  expectHalt(halted, { step: 'retire-old', gate: 'new-root-kept', cause: 'check-failed' });
+  expect(halted.said).toContain('RequiresMountsFor=/var/lib/etcd');
+  await expectOldRoots();
+});

@@ -1,0 +1,44 @@
+/** The systemd drop-in that keeps the service from starting without its data volume. */
+const dropIn = '/etc/systemd/system/$unit.service.d/moult-data-volume.conf';
+
+/**
+ * Shell functions for the invariant that a member never starts without its data. They follow the preamble, and take the mount point.
+ *
+ * `started_empty MOUNT_POINT [SINCE]` succeeds if the service has written to its data directory on the root volume since this boot, or
+ * since the epoch second SINCE if that is earlier. Files are the evidence because they outlast the process, a mount over them and a
+ * reboot. Files of the image are older, and files of user data belong to another user.
+ */
+export const dataGuard: string = `started_empty() {
+  read -r uptime _ </proc/uptime
+  booted=$(systemctl show -p UserspaceTimestampMonotonic | sed 's/^[A-Za-z]*=//')
+  since=$(($(date +%s) - \${uptime%.*} + \${booted:-0} / 1000000 - 2))
+  [ "\${2:-$since}" -ge "$since" ] || since=$2
+  writer=$(property User)
+  [ -z "$writer" ] || writer=$(id -u "$writer" 2>/dev/null)
+  written="-type f -newermt @$since \${writer:+-uid $writer} -print -quit"
+  real=$(readlink -m "$data")
+  # A bind mount of the parent directory shows what a mount hides. The private namespace leaves nothing behind.
+  case $real/ in
+    "$1"/*)
+      found=$(unshare -m sh -c 'mount -n --make-rprivate / && mount -n --bind "$1" /tmp && { find "/tmp/$2" $3 || :; }' \\
+        sh "$(dirname "$1")" "$(basename "$1")\${real#"$1"}" "$written" 2>/dev/null) && { [ -n "$found" ]; return; }
+      ;;
+  esac
+  [ "$(data_on)" = root ] && [ -n "$(find "$real" $written 2>/dev/null)" ]
+}
+mounts_at_boot() {
+  awk -v at="$1" '$1 !~ /^#/ && ($2 == at || $2 == at "/") { found = 1 } END { exit !found }' /etc/fstab 2>/dev/null && return 0
+  # A unit below /run does not survive a reboot.
+  case $(property FragmentPath "$(systemd-escape -p --suffix=mount "$1")") in '' | /run/*) return 1 ;; esac
+}
+depends_on_mount() { [ -s "${dropIn}" ] && mounts_at_boot "$1"; }
+depend_on_mount() { # mount point, UUID, type, options
+  ! depends_on_mount "$1" || return 0
+  # The leading newline ends a last line that has none.
+  mounts_at_boot "$1" || printf '\\nUUID=%s %s %s %s 0 2\\n' "$2" "$1" "$3" "$4" >>/etc/fstab
+  mkdir -p "$(dirname "${dropIn}")"
+  printf '[Unit]\\nRequiresMountsFor=%s\\nConditionPathIsMountPoint=%s\\n' "$1" "$1" >"${dropIn}"
+  depends_on_mount "$1" || answer refused "cannot write /etc/fstab or ${dropIn}"
+  systemctl daemon-reload
+}
+`.trimStart();

@@ -1,0 +1,96 @@
+import { attemptOf, hasPassed, subjectOf } from '../journal/progress.js';
+import { notYet } from '../journal/verdict.js';
+import { answerOf, isHealthyVoter } from '../model/health.js';
+import type { Decided, Decision, Watch } from './decision.js';
+import { calledFor } from './gates/root.js';
+import { emptyStartOf, memberServes, rootGuest, rootProgress } from './root-site.js';
+import { type NodeSite, nodeSite, type Situation } from './site.js';
+import { advanceStreak } from './streak.js';
+
+/** A machine that does not respond this soon (ms) after the replacement may still be booting, with its member about to serve. */
+const bootMs = 60_000;
+
+/** A member that serves gets this long (ms) to become healthy before an abort stops waiting for it. */
+const joinMs = 30_000;
+
+/** The key under which the watch counts consecutive observations without a response from the member. No node has this name. */
+const silenceKey = '(silence)';
+
+/** Resets the count of {@link abortToOldRoot}, for a decision that it did not make. */
+export function withoutSilences(watch: Watch): Watch {
+  if (watch[silenceKey] === undefined) return watch;
+  return Object.fromEntries(Object.entries(watch).filter(([key]) => key !== silenceKey));
+}
+
+/**
+ * During an abort, sends the node that is out back to its old root, without waiting for any deadline. Null if there is no such node,
+ * or if its member has served from its data: only a rollback plan can check whether the old version reads that data.
+ */
+export function abortToOldRoot(situation: Situation, watch: Watch): Decided | null {
+  const here = nodeOnItsWay(situation);
+  if (here === null) return null;
+  const { subject, progress, observation, plan } = here;
+  const back: Decided = { decision: reopening(here), watch: {} };
+  // A task that may have been created has to end first: EC2 runs one at a time.
+  if (!hasPassed(progress, subject, 'replace-root')) return calledFor(here) === null ? back : null;
+  if (emptyStartOf(here) !== null) return back;
+  if (memberServes(here) || servedOtherVersion(here)) return null;
+  if (isKnownDown(here)) return back;
+  // One failed query does not show that a member is down.
+  const { settings } = plan;
+  const streak = advanceStreak(watch[silenceKey], true, { at: observation.at, settings });
+  if (streak === null) return null;
+  if (streak.last - streak.since >= 2 * settings.freshMs && !mayBeBooting(here)) return back;
+  const verdict = notYet('new-root', 'checking whether its member serves before it returns to its old root');
+  const waits = [{ subject, step: 'replace-root', for: [verdict] }] as const;
+  return { decision: { kind: 'wait', waits }, watch: { [silenceKey]: streak } };
+}
+
+/** Whether an abort ends without this node: it has served on its new root, and waiting will not prove it. A rollback plan takes over. */
+export function isLeftToRollback(here: NodeSite): boolean {
+  const { progress, subject, observation, plan } = here;
+  const { prove } = subjectOf(progress, subject).steps;
+  if (rootProgress(here)?.course !== 'forth' || prove?.kind !== 'started') return false;
+  const { freshMs } = plan.settings;
+  const isAsPlanned = answerOf(observation, subject, freshMs)?.version === plan.serviceVersion;
+  return (
+    observation.at - prove.at > joinMs && !(isAsPlanned && isHealthyVoter(observation, subject, freshMs))
+  );
+}
+
+/** The node that is out and has reached `replace-root`. One that was unhealthy before has no working root to return to. */
+function nodeOnItsWay(situation: Situation): NodeSite | null {
+  const { plan, progress } = situation;
+  if (progress.phase.kind !== 'aborting' || plan.strategy !== 'replace-root-volume') return null;
+  const move = plan.moves.find(({ node, place }) => {
+    const { stage, root, steps } = subjectOf(progress, node);
+    return stage === 'out' && place !== 'unhealthy' && root?.course === 'forth' && 'replace-root' in steps;
+  });
+  return move === undefined ? null : nodeSite(situation, move);
+}
+
+function reopening(here: NodeSite): Decision {
+  const { subject, progress } = here;
+  const attempt = attemptOf(subjectOf(progress, subject), 'replace-root') + 1;
+  const because = emptyStartOf(here) ?? 'the run is aborted';
+  return { kind: 'reopen', subject, step: 'replace-root', attempt, because };
+}
+
+function servedOtherVersion({ progress, subject, move }: NodeSite): boolean {
+  const start = subjectOf(progress, subject).steps['start-service'];
+  const served = start?.kind === 'passed' ? start.result['served'] : undefined;
+  return served !== undefined && served !== move.was?.version;
+}
+
+function isKnownDown(here: NodeSite): boolean {
+  const guest = rootGuest(here);
+  if (guest === null) return false;
+  return guest.service === 'stopped' || guest.crash !== undefined || guest.volume.kind === 'unmounted';
+}
+
+/** Matters only if the version changes: otherwise returning to the old root downgrades nothing. */
+function mayBeBooting(here: NodeSite): boolean {
+  const { progress, subject, observation, plan, move } = here;
+  const replacedAt = subjectOf(progress, subject).steps['replace-root']?.at ?? 0;
+  return move.was?.version !== plan.serviceVersion && observation.at - replacedAt < bootMs;
+}

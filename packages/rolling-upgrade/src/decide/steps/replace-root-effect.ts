@@ -1,0 +1,59 @@
+import type { Effect, RootSource } from '../../journal/effect.js';
+import { subjectOf } from '../../journal/progress.js';
+import { calledFor, hasOldRoot } from '../gates/root.js';
+import { goesBack, rootGuest, rootProgress, rootVolume } from '../root-site.js';
+import type { NodeSite } from '../site.js';
+
+/** How long (ms) a rollback tries to stop the service first. The replacement reboots the instance, which stops it in any case. */
+const stopMs = 30_000;
+
+/** The next call of the step `replace-root`; null if none is needed. */
+export function replaceEffect(here: NodeSite): Effect | null {
+  // An intended call is repeated unchanged, whatever is observed meanwhile.
+  const called = calledFor(here);
+  if (called !== null) return called;
+  const { from: instance } = here.move;
+  if (instance === null || hasOldRoot(here)) return null;
+  const volume = rootVolume(here);
+  if (volume !== null && stopsFirst(here))
+    return { kind: 'stop-service', instance, volume: here.node.volume, root: volume };
+  const by = goesBack(here) ? previousRoot(here) : plannedRoot(here);
+  return by === null ? null : { kind: 'replace-root', instance, by, ...(volume === null ? {} : { volume }) };
+}
+
+/** Whether the next call restores a snapshot, or cannot be made without one. */
+export function needsSnapshot(here: NodeSite): boolean {
+  const effect = replaceEffect(here);
+  return effect === null || (effect.kind === 'replace-root' && effect.by.kind === 'snapshot');
+}
+
+/** A service on a rejected root must not keep voting while the replacement is pending. */
+function stopsFirst(here: NodeSite): boolean {
+  if (!goesBack(here) || rootGuest(here)?.service !== 'running') return false;
+  const state = subjectOf(here.progress, here.subject).steps['replace-root'];
+  return state?.kind === 'started' || (state?.kind === 'intended' && here.observation.at - state.at < stopMs);
+}
+
+/** The old volume, which needs no completed snapshot. EC2 may reject it (if only the new root is encrypted), so it is tried once. */
+function previousRoot(here: NodeSite): RootSource | null {
+  const { old = null, snapshot = null, triedVolume } = rootProgress(here) ?? {};
+  if (old !== null && triedVolume !== true && isAvailable(here, old)) return { kind: 'volume', volume: old };
+  return snapshot === null ? null : { kind: 'snapshot', snapshot };
+}
+
+/** The plan's image, or the snapshot of a rollback plan. While that snapshot is incomplete, its volume still exists and is used. */
+function plannedRoot(here: NodeSite): RootSource {
+  const { plan, move, observation } = here;
+  const snapshot = move.was?.snapshot;
+  if (snapshot === undefined) return { kind: 'image', image: plan.image.id };
+  const state = observation.cloud.roots?.snapshots.find(({ id }) => id === snapshot)?.state;
+  const volume = plan.roots?.find((one) => one.snapshot === snapshot)?.volume;
+  return state !== 'completed' && volume !== undefined && isAvailable(here, volume)
+    ? { kind: 'volume', volume }
+    : { kind: 'snapshot', snapshot };
+}
+
+function isAvailable({ observation }: NodeSite, volume: string): boolean {
+  const seen = observation.cloud.roots?.volumes.find(({ id }) => id === volume);
+  return seen?.attachment.kind === 'free';
+}

@@ -1,0 +1,119 @@
+import type { DataInvariant } from '../mutation.js';
+
+const scripts = 'packages/aws/src/adopted/scripts';
+const engine = 'packages/rolling-upgrade/src';
+const guard = `${scripts}/data-guard.ts`;
+const mount = `${scripts}/mount.ts`;
+const scriptTest = `${scripts}/data-guard.test.ts`;
+const gates = `${engine}/decide/gates/root.ts`;
+const steps = `${engine}/decide/steps/root.ts`;
+const engineTest = `${engine}/proof/way-back.test.ts`;
+
+/** The invariant that an adopted member never starts without its data. */
+export const emptyStartInvariants: readonly DataInvariant[] = [
+  {
+    id: 'no-empty-start',
+    rules: [
+      {
+        rule: 'files below a mount are evidence',
+        file: guard,
+        find: '{ [ -n "$found" ]; return; }',
+        put: ':',
+        test: [scriptTest, 'also after the data volume was mounted over it'],
+      },
+      {
+        rule: 'files of an earlier boot are evidence',
+        file: guard,
+        find: '|| since=$2',
+        put: '',
+        test: [scriptTest, 'is reported after a reboot'],
+      },
+      {
+        rule: 'files of the image are no evidence',
+        file: guard,
+        find: '-newermt @$since',
+        put: '',
+        test: [scriptTest, 'is not inferred from files of the image'],
+      },
+      {
+        rule: 'the drop-in makes the mount a condition',
+        file: guard,
+        find: 'ConditionPathIsMountPoint=',
+        put: 'Description=',
+        test: [scriptTest, 'mounted the volume'],
+      },
+      {
+        rule: 'an empty start sends the node back',
+        file: gates,
+        find: 'cause === null ?',
+        put: 'true ?',
+        test: [engineTest, 'sends the node back although its member serves'],
+      },
+      {
+        rule: 'the service is stopped before the node goes back',
+        file: `${engine}/decide/steps/replace-root-effect.ts`,
+        find: 'volume !== null && stopsFirst(here)',
+        put: 'false',
+        test: [engineTest, 'is stopped first'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'the status reports an empty start',
+        file: `${scripts}/status.ts`,
+        find: 'if started_empty',
+        put: 'if false',
+        test: [scriptTest, 'also after the data volume was mounted over it'],
+      },
+      {
+        rule: 'nothing is mounted over an empty start',
+        file: mount,
+        find: '! started_empty "$at"',
+        put: 'true',
+        test: [scriptTest, 'is stopped, and never mounted over'],
+      },
+      {
+        rule: 'a mount by the image gets the dependency too',
+        file: mount,
+        find: 'then depend_on_mount',
+        put: 'then :',
+        test: [scriptTest, 'mounted the volume'],
+      },
+      {
+        rule: 'a missing dependency is added',
+        file: gates,
+        find: "guest?.mountDependency === 'missing'",
+        put: 'false',
+        test: [engineTest, 'is prevented at later boots'],
+      },
+      {
+        rule: 'test-replacement checks for an empty start',
+        file: steps,
+        find: 'rootAnswers, noEmptyStart]',
+        put: 'rootAnswers]',
+        test: [engineTest, 'sends the node back although its member serves'],
+      },
+      {
+        rule: 'mount-volume checks for an empty start',
+        file: steps,
+        find: 'dataMounted, noEmptyStart]',
+        put: 'dataMounted]',
+        test: [engineTest, 'sends the node back although its member serves'],
+      },
+      {
+        rule: 'start-service checks for an empty start',
+        file: steps,
+        find: 'servesFromItsData, noEmptyStart]',
+        put: 'servesFromItsData]',
+        test: [engineTest, 'sends the node back although its member serves'],
+      },
+      {
+        rule: 'prove checks for an empty start',
+        file: steps,
+        find: 'sameMember, noEmptyStart]',
+        put: 'sameMember]',
+        test: [engineTest, 'sends the node back although its member serves'],
+      },
+    ],
+  },
+];

@@ -33,7 +33,7 @@ const cluster: AdoptedCluster = {
 const image = { id: 'ami-2', name: 'kv-2', version: '2', status: 'released' } as const;
 
 /** An account whose instance and image fit each other, except for what is given. */
-function accountWith({ instance = {}, ami = {}, ...answers }: AwsAnswers = {}) {
+function accountWith({ instance = {}, ami = {}, ...answers }: Readonly<Record<string, object>> = {}) {
   const both = { UsageOperation: 'RunInstances', EnaSupport: true };
   const described = {
     ...both,

@@ -102,8 +102,8 @@ export const adoptionInvariants: readonly DataInvariant[] = [
       {
         rule: 'adopt runs the additional checks',
         file: cli.adopt,
-        find: '...(await furtherFindings(account, survey, request.state))',
-        put: '',
+        find: 'await furtherFindings(account, survey, request.state);',
+        put: '[];',
         test: [cli.adoptTest, 'instances of another adopted cluster'],
       },
     ],

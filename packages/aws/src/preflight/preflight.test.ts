@@ -50,7 +50,7 @@ function simulating(has: PolicyDocument, asked: unknown[] = []): IAMClient {
       );
       const context = Object.fromEntries(entries);
       return {
-        EvaluationResults: (input.ActionNames ?? []).map((action) => {
+        EvaluationResults: input.ActionNames.map((action) => {
           const isAllowed = (input.ResourceArns ?? ['*']).every((resource) =>
             allows(has, { action, resource, context }),
           );

@@ -11,6 +11,10 @@ export interface RunRecord {
   readonly by: string;
   /** ISO 8601. */
   readonly since: string;
+  /** The image that a rollback returns to. Absent if it is unknown, or if the cluster has had no other image. */
+  readonly from?: { readonly release: string; readonly imageId: string };
+  /** Set if this run changes no node's image. `from` is then carried over from the last run that did. */
+  readonly keepsImage?: true;
 }
 
 const recordSchema: z.ZodType<RunRecord> = z.object({
@@ -19,6 +23,8 @@ const recordSchema: z.ZodType<RunRecord> = z.object({
   release: z.string().min(1),
   by: z.string(),
   since: z.string(),
+  from: z.object({ release: z.string().min(1), imageId: z.string().min(1) }).exactOptional(),
+  keepsImage: z.literal(true).exactOptional(),
 });
 
 /** What stands there after a cluster was taken down: nothing, and yet something that a pointer read before is not. */

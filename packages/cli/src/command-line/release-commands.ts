@@ -44,7 +44,14 @@ const rolls: readonly ReleaseCommand[] = [
   {
     name: 'rollback',
     says: 'return the cluster to the image that it had before the last upgrade',
-    options: [new Option('--yes', 'do not ask for confirmation where writes would be lost'), noWrites],
+    options: [
+      new Option(
+        '--previous-release',
+        'go to the previous release, whichever image the last upgrade started from',
+      ),
+      new Option('--yes', 'do not ask for confirmation where writes would be lost'),
+      noWrites,
+    ],
   },
   {
     name: 'renew-certificates',

@@ -114,10 +114,14 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
   plan: onSession((session, typed: Json) => plan(session, readerOf(typed))),
   upgrade: lasting(onSession((session, typed: Rolling) => withReport(rolling(session, typed), upgrade))),
   rollback: lasting(
-    onSession((session, typed: Rolling & { yes: Flag }) => {
-      const next = session.typed.other('rollback', '--yes');
+    onSession((session, typed: Rolling & { yes: Flag; previousRelease: Flag }) => {
+      const to = typed.previousRelease === true ? 'previous-release' : 'previous-image';
+      const next = session.typed.other(
+        'rollback',
+        to === 'previous-release' ? '--previous-release --yes' : '--yes',
+      );
       const confirm = confirmer({ yes: typed.yes === true, next }, terminalOf(session.interrupts.first));
-      return withReport(rolling(session, typed), (there) => rollback(there, confirm));
+      return withReport(rolling(session, typed), (there) => rollback(there, confirm, to));
     }),
   ),
   'renew-certificates': lasting(

@@ -24,7 +24,7 @@ export async function resumeRun(
   made: (cluster: ClusterSummary) => void = () => undefined,
 ): Promise<ExitCode> {
   const { record, description } = run;
-  const session = sessionOf(typed, record.release);
+  const session = sessionOf(typed, record);
   session.say(`resuming ${record.intent} to ${record.release}, begun ${record.since}`);
   // From another address than before: SSH is opened to it, by the release that the stack is of already.
   const here = (await isLockedOut(session, description))
@@ -45,12 +45,13 @@ function whoTyped({ release, typed }: ClusterSession): Parameters<typeof recover
 }
 
 /** A run goes to a release: the one whose command was typed, or, in a rollback, the one before it. */
-function sessionOf(session: ClusterSession, release: string): ClusterSession {
+function sessionOf(session: ClusterSession, { intent, release }: Run['record']): ClusterSession {
   const { previous } = session.release;
-  return previous?.name === release ? sessionOfPrevious(session, previous) : session;
+  if (previous?.name === release) return sessionOfPrevious(session, previous);
+  return intent === 'rollback' ? sessionOfPrevious(session, session.release) : session;
 }
 
-/** The same session for the release before; an image that was named by its id belongs to the other one. */
+/** The session for the release that a rollback goes to. It ignores `--image-id`, which names the image that is being left. */
 export function sessionOfPrevious(session: ClusterSession, previous: InfraRelease): ClusterSession {
   const config: { -readonly [Key in keyof Config]: Config[Key] } = { ...session.config };
   delete config.imageId;

@@ -8,6 +8,7 @@ import { confirmWriteLoss, type Confirm } from '../rollout/confirm-write-loss.js
 import { startRollout } from '../rollout/run-rollout.js';
 import { planRollout, type PlannedRollout, type RolloutRequest } from '../rollout/plan-rollout.js';
 import type { RunSeen } from '../rollout/current-run.js';
+import type { RunOrigin } from '../rollout/run-origin.js';
 import { refuseHiddenRoll } from '../rollout/refuse-hidden-roll.js';
 import { refuseWeakerAccess } from '../rollout/refuse-weaker-access.js';
 import { restoreSecrets } from '../stack/ensure-secrets.js';
@@ -23,12 +24,14 @@ interface RolloutOrder {
   /** The last run, which the new one follows: if another begins meanwhile, this one does not. */
   readonly seen: RunSeen;
   readonly confirm?: Confirm | undefined;
+  /** Omit to take it from the running instances. */
+  readonly origin?: RunOrigin;
 }
 
 /** Terraform (guarded), then a new plan on a fresh look, carried out, then the proof that nothing is left to do. */
 export async function rollOut(
   session: ClusterSession,
-  { intent, has, seen, confirm }: RolloutOrder,
+  { intent, has, seen, confirm, origin }: RolloutOrder,
 ): Promise<ExitCode> {
   await checkAccount(session, has);
   const first = await preflightRollout(session, intent, has, seen);
@@ -41,7 +44,7 @@ export async function rollOut(
     for (const caution of planned.cautions) session.say(cautionLine(caution));
     return 0;
   }
-  const end = await startRollout(session, { ...request, plan: planned.plan, after: seen, confirm });
+  const end = await startRollout(session, { ...request, plan: planned.plan, after: seen, confirm, origin });
   return isDone(end) ? verifyConverged(session) : reportRunEnd(session, end, session.typed.other('rollback'));
 }
 

@@ -1,44 +1,113 @@
+import { findImage } from '@moult/aws';
+import type { ClusterDescription } from '@moult/cluster-stack';
 import { isLockedOut } from '../stack/choose-spec.js';
 import type { ClusterSession } from '../session/cluster-session.js';
-import type { ExitCode } from '../program/command-failed.js';
-import { askOnce, type Confirm } from '../rollout/confirm-write-loss.js';
+import { checkAccount } from '../preflight/check-account.js';
+import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import type { Reason } from '../program/reason.js';
+import { askOnce, type Confirm, confirmWriteLoss } from '../rollout/confirm-write-loss.js';
 import { resumeRollout } from '../rollout/run-rollout.js';
-import { currentRun, journalOf } from '../rollout/current-run.js';
+import { currentRun, journalOf, type RunSeen } from '../rollout/current-run.js';
+import { firstRelease } from '../rollout/next-action.js';
 import { decideAction } from '../rollout/observe-situation.js';
-import { refuseWeakerAccess } from '../rollout/refuse-weaker-access.js';
+import { type ReleaseImage, rollbackImage, type RunOrigin } from '../rollout/run-origin.js';
 import { applyStack } from './apply-stack.js';
 import { recordControl } from './control-run.js';
 import { sessionOfPrevious, resumeRun } from './resume-run.js';
 import { reportRunEnd } from '../render/describe-run-end.js';
-import { rollOut } from './roll-out.js';
+import { preflightRollout, rollOut } from './roll-out.js';
 
 /**
- * Goes back to the release before: a run that stands still is aborted first, Terraform's side is the previous release
- * applied the same way, and the roll is a new plan to its image, refused where the data cannot go back. `ask` is asked where it goes back
- * and writes are lost; unless given, that is refused.
+ * Returns the cluster to the image that its last run started from, in this release or the previous one. Without such a record, or with
+ * `to` set to `previous-release`, it goes to the previous release. A stopped run is aborted first, once the rollback is known to be possible.
+ * `ask` confirms a rollback that loses writes; without it such a rollback is refused.
  */
 export async function rollback(
   session: ClusterSession,
   ask: Confirm = () => Promise.resolve(false),
+  to: 'previous-image' | 'previous-release' = 'previous-image',
 ): Promise<ExitCode> {
   const confirm = askOnce(ask);
   await session.login();
   const { action, seen } = await decideAction(session, 'rollback');
   if (action.kind === 'resume') return resumeRun(session, { run: action.run, seen });
-  const { previous } = session.release;
-  if (previous === undefined) throw new Error('the first release has no previous release');
-  const back = sessionOfPrevious(session, previous);
-  // Before a run that stands still is aborted for it.
-  await refuseWeakerAccess(back);
-  if (action.kind === 'roll')
-    return rollOut(back, { intent: 'rollback', has: action.description, seen, confirm });
-  const { record, description } = action.run;
+  const has = action.kind === 'roll' ? action.description : action.run.description;
+  const image = to === 'previous-image' ? rollbackImage(seen, session.release.name, has) : undefined;
+  const { back, origin } = await rollbackTarget(session, has, image);
+  const order = { intent: 'rollback', has, confirm, origin } as const;
+  if (action.kind === 'roll') return rollOut(back, { ...order, seen });
+  const { record } = action.run;
+  // The checks need SSH access to the members.
+  const here = (await isLockedOut(session, has)) ? (await applyStack(session)).description : has;
+  await checkBeforeAbort(back, here, seen, confirm);
   if (action.wish === 'to-record')
     await recordControl(session, journalOf(session, record.run), { kind: 'abort', because: 'rollback' });
-  if (await isLockedOut(session, description)) await applyStack(session);
-  const end = await resumeRollout(session, description, await currentRun(session));
+  const end = await resumeRollout(session, here, await currentRun(session));
   if (end.kind !== 'finished') return reportRunEnd(session, end, session.typed.other('rollback'));
   const out = end.left.length === 0 ? '' : `; still out: ${end.left.join(', ')}`;
   session.say(`the ${record.intent} is aborted${out}`);
-  return rollOut(back, { intent: 'rollback', has: description, seen: await currentRun(session), confirm });
+  return rollOut(back, { ...order, has: here, seen: await currentRun(session) });
+}
+
+/** The session that applies the rollback, and what its run records. */
+async function rollbackTarget(
+  session: ClusterSession,
+  has: ClusterDescription,
+  image: ReleaseImage | undefined,
+): Promise<{ readonly back: ClusterSession; readonly origin: RunOrigin }> {
+  const { name, previous } = session.release;
+  if (image?.release === name) {
+    const back = await pinnedTo(sessionOfPrevious(session, session.release), has, image);
+    // It records its own target, so that a repeated `rollback` goes no further back.
+    if (back !== null) return { back, origin: { from: image } };
+    throw CommandFailed.of(
+      'image-not-found',
+      4,
+      `Cannot roll back: the previous image ${image.imageId} was removed or revoked. Build a working image, abort any stopped run, and upgrade.`,
+      session.typed.build?.(session.release.image),
+    );
+  }
+  if (previous === undefined) {
+    const { reason, exitCode, because } = firstRelease(name);
+    throw CommandFailed.of(reason, exitCode, because);
+  }
+  const back = sessionOfPrevious(session, previous);
+  // If the exact image is gone, the newest one of that release serves.
+  const exact = image?.release === previous.name ? await pinnedTo(back, has, image) : null;
+  return { back: exact ?? back, origin: {} };
+}
+
+/** The session with this image chosen. Null if the image is no longer usable. */
+async function pinnedTo(
+  session: ClusterSession,
+  has: ClusterDescription,
+  { imageId }: ReleaseImage,
+): Promise<ClusterSession | null> {
+  const { clients, release, config, typed } = session;
+  const newest = await findImage(clients.ec2Reads, release.image);
+  if (newest.kind === 'found' && newest.image.id === imageId)
+    return has.imageId === imageId ? session : { ...session, config: { ...config, imageId: 'by-name' } };
+  if ((await findImage(clients.ec2Reads, release.image, imageId)).kind === 'none') return null;
+  const unpin = typed.by(release.name, 'upgrade', '--image-id by-name');
+  session.say(`a rollback pins the cluster to ${imageId}; to return to the newest image later: ${unpin}`);
+  return { ...session, config: { ...config, imageId } };
+}
+
+/** Refusals that an abort can remove: it brings the current node back and restores the service's settings. */
+const curedByAbort: readonly Reason[] = ['unhealthy-beyond-tolerance', 'zone-lost', 'unsafe-setting'];
+
+/** Safety rule: a refused rollback leaves the stopped run as it is, so that it can still be resumed. */
+async function checkBeforeAbort(
+  back: ClusterSession,
+  has: ClusterDescription,
+  seen: RunSeen,
+  confirm: Confirm,
+): Promise<void> {
+  await checkAccount(back, has);
+  const planned = await preflightRollout(back, 'rollback', has, seen).catch((error: unknown) => {
+    const reasons = error instanceof CommandFailed ? error.reasons : [];
+    if (reasons.length > 0 && reasons.every((reason) => curedByAbort.includes(reason))) return null;
+    throw error;
+  });
+  if (planned?.kind === 'planned') await confirmWriteLoss(planned.plan, confirm);
 }

@@ -29,6 +29,12 @@ const left = (intent: RunRecord['intent']): Situation => ({
   ...run(intent),
   left: ['consul-2'],
 });
+const leftWithinRelease: Situation = {
+  kind: 'aborted-incomplete',
+  description,
+  record: { ...run('rollback').record, from: { release: 'infra-v2', imageId: 'ami-a' } },
+  left: ['consul-2'],
+};
 const going = (intent: RunRecord['intent'], release?: string): Situation => ({
   kind: 'under-way',
   ...run(intent, release),
@@ -56,6 +62,7 @@ const table: readonly (readonly [ActionCommand, Situation, Expected])[] = [
   ['create', left('create'), 'make'],
   ['create', left('upgrade'), [v2('rollback')]],
   ['create', left('rollback'), [v2('upgrade')]],
+  ['create', leftWithinRelease, [v2('rollback')]],
   ['rollback', left('create'), [v2('create')]],
   ['rollback', left('heal'), [v2('create')]],
   ['create', going('create'), 'resume'],
@@ -85,6 +92,7 @@ const table: readonly (readonly [ActionCommand, Situation, Expected])[] = [
   ['rollback', aborting, 'abort-and-roll'],
   ['rollback', halted('create'), [v2('create')]],
   ['rollback', going('rollback', 'infra-v1'), 'resume'],
+  ['rollback', going('rollback'), 'resume'],
   ['renew-certificates', nothing, [v2('create')]],
   ['renew-certificates', empty, [v2('create')]],
   ['renew-certificates', created('infra-v2'), 'roll'],

@@ -53,6 +53,8 @@ export interface CommandContext {
   readonly release: string;
   /** Name of the release before, if there is one. */
   readonly previous: string | undefined;
+  /** Whether the last run records an image for a rollback to return to. */
+  readonly hasRollbackImage?: boolean;
   readonly environment: string;
   /** `s3://bucket/key` of Terraform's state. */
   readonly state: string;
@@ -141,19 +143,12 @@ function renewCertificates(
 
 function rollback(situation: Known, who: CommandContext): Actions['rollback'] | RefusedAction {
   const { previous, release, environment, typed } = who;
-  if (previous === undefined) {
-    return refused(
-      'first-release',
-      `${release} is the first release: there is nothing before it.`,
-      undefined,
-      1,
-    );
-  }
+  if (previous === undefined && who.hasRollbackImage !== true) return firstRelease(release);
   if (isBare(situation)) {
     return refused(
       'no-cluster',
       `There is no cluster in ${environment} to roll back.`,
-      typed.by(previous, 'create'),
+      typed.by(previous ?? release, 'create'),
     );
   }
   if (isOngoing(situation)) return rollbackDuring(situation, who);
@@ -162,9 +157,19 @@ function rollback(situation: Known, who: CommandContext): Actions['rollback'] | 
   return { kind: 'roll', description: situation.description };
 }
 
+/** The refusal of a rollback that has nowhere to go. */
+export function firstRelease(release: string): RefusedAction {
+  return refused(
+    'first-release',
+    `${release} is the first release: there is nothing before it.`,
+    undefined,
+    1,
+  );
+}
+
 function rollbackDuring(situation: OngoingRun, who: CommandContext): Actions['rollback'] | RefusedAction {
   const { record, kind } = situation;
-  if (record.intent === 'rollback' && record.release === who.previous) {
+  if (record.intent === 'rollback' && [who.previous, who.release].includes(record.release)) {
     return { kind: 'resume', run: situation };
   }
   const isOurs = record.release === who.release && record.intent !== 'create';

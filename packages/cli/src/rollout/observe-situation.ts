@@ -9,6 +9,7 @@ import {
 import { currentRun, type RunSeen } from './current-run.js';
 import { CommandFailed } from '../program/command-failed.js';
 import { type ActionCommand, nextAction, type Actions } from './next-action.js';
+import { rollbackImage } from './run-origin.js';
 import { type Situation, situationOf } from './situation.js';
 
 /** What was read at one moment, and the situation it shows. */
@@ -38,9 +39,11 @@ export async function decideAction<Kind extends ActionCommand>(
   const around = await observeSituation(session);
   const { release, config, typed } = session;
   const { bucket, key } = stateLocation(session);
+  const stack = around.state?.description ?? null;
   const action = nextAction(command, around.situation, {
     release: release.name,
     previous: release.previous?.name,
+    hasRollbackImage: stack !== null && rollbackImage(around.seen, release.name, stack) !== undefined,
     environment: config.environment,
     state: `s3://${bucket}/${key}`,
     typed,

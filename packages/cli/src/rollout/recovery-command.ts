@@ -8,11 +8,12 @@ import type { CommandHints } from '../render/command-hints.js';
  * services take a step to another version only while every member is healthy.
  */
 export function recoveryCommand(
-  { intent, release }: Pick<RunRecord, 'intent' | 'release'>,
+  { intent, release, from }: Pick<RunRecord, 'from' | 'intent' | 'release'>,
   who: { readonly release: string; readonly typed: CommandHints },
 ): string {
   if (intent === 'create' || intent === 'heal') return who.typed.by(release, 'create');
-  if (intent !== 'rollback') return who.typed.by(release, 'rollback');
+  // A rollback within one release records its own target, so running it again continues it.
+  if (intent !== 'rollback' || from !== undefined) return who.typed.by(release, 'rollback');
   // A rollback goes to the release before, and is typed with the one it leaves.
   return who.release === release ? who.typed.by(release, 'upgrade') : who.typed.other('rollback');
 }

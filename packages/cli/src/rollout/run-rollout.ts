@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import type { RunRecord } from '@moult/aws';
+import { clusterInstances, type RunRecord, tagKeys, tagOf } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import {
   type Journal,
@@ -10,7 +10,7 @@ import {
   type ServiceRules,
   type ServiceSeen,
 } from '@moult/rolling-upgrade';
-import type { ClusterSession } from '../session/cluster-session.js';
+import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 import { printedPlan } from '../render/plan-lines.js';
 import { linesFor, nothingShown, type Shown } from '../render/run-lines.js';
 import type { Service, TrialMember } from '../service/service.js';
@@ -27,6 +27,7 @@ import {
 } from './current-run.js';
 import { reportKeptSnapshots } from './kept-snapshots.js';
 import { openRun } from './open-run.js';
+import { type RunOrigin, runOrigin } from './run-origin.js';
 import { withWriteProbe } from './write-probe.js';
 
 /** Begins a run with a plan, says what happens, and ends as the engine ends. */
@@ -37,13 +38,30 @@ export async function startRollout(
     readonly after: RunSeen;
     /** Who is asked before writes are lost. */
     readonly confirm?: Confirm | undefined;
+    /** Omit to take it from the running instances. */
+    readonly origin?: RunOrigin | undefined;
   },
 ): Promise<RunEnd> {
   await confirmWriteLoss(wanted.plan, wanted.confirm);
   const { plan, after, intent, description } = wanted;
   for (const line of printedPlan(plan)) session.say(line);
-  const next = newRun(session, recordsOf(session), { intent, release: session.release.name, after });
+  const origin = wanted.origin ?? (intent === 'create' ? {} : await observeOrigin(session, plan, after));
+  const next = newRun(session, recordsOf(session), {
+    intent,
+    release: session.release.name,
+    after,
+    ...origin,
+  });
   return executeRollout(session, description, { ...next, begins: plan, plan });
+}
+
+async function observeOrigin(session: ClusterSession, plan: Plan, last: RunSeen): Promise<RunOrigin> {
+  const instances = await clusterInstances(session.clients.ec2Reads, clusterId(session));
+  const running = instances.map(({ image, tags }) => ({
+    imageId: image,
+    release: tagOf(tags, tagKeys.release) ?? plan.release,
+  }));
+  return runOrigin(plan, running, last);
 }
 
 /** Goes on with the run that is under way, by the plan in its journal. */
@@ -60,13 +78,12 @@ export function newRun(
   { holder, now, typed }: Pick<ClusterSession, 'holder' | 'now' | 'typed'>,
   records: RunRecords,
   {
-    intent,
-    release,
     after,
-  }: Pick<RunRecord, 'intent' | 'release'> & { readonly after: Pick<RunSeen, 'pointer'> },
+    ...record
+  }: Omit<RunRecord, 'by' | 'run' | 'since'> & { readonly after: Pick<RunSeen, 'pointer'> },
 ): { readonly run: string; readonly journal: Journal } {
   const run = runName(now(), randomBytes(2).toString('hex'));
-  const next = { run, intent, release, by: holder, since: now().toISOString() };
+  const next = { run, ...record, by: holder, since: now().toISOString() };
   const status = typed.other('status');
   return { run, journal: pointedJournalAt(records, { next, after: after.pointer, status }) };
 }

@@ -78,6 +78,7 @@ export function assemble(settings: Settings, parts: Parts): Context {
     clock,
     latency,
     pause: (span) => clock.delay(draw(delays, span), work.signal),
+    addressRandom: settings.addresses === 'anywhere' ? seeded(settings.seed) : undefined,
     newPublicIp: () => freePublicIp(store),
   };
 }

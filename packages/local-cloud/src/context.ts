@@ -9,6 +9,7 @@ import type { BackgroundWork } from './model/background.js';
 import type { Clock } from './model/clock.js';
 import type { ClientTokens } from './model/idempotency.js';
 import type { LatencyProfile, Span } from './model/latency.js';
+import type { Random } from './model/random.js';
 import type { Store } from './model/store.js';
 import type { ParamNode } from './protocol/query.js';
 
@@ -50,6 +51,8 @@ export interface Context {
   readonly latency: LatencyProfile;
   /** Waits for a step of the latency profile; ends early when the cloud goes down. */
   pause(span: Span): Promise<void>;
+  /** Draws where in a subnet a new private address is taken. Absent: the lowest free one. */
+  readonly addressRandom?: Random | undefined;
   /** A public address nobody has yet. */
   newPublicIp(): string;
 }

@@ -13,6 +13,8 @@ export interface InstanceFacts {
   readonly macAddress: string;
   readonly vpcId: string;
   readonly vpcCidr: string;
+  /** Further CIDR blocks of the VPC. */
+  readonly secondaryCidrs?: readonly string[] | undefined;
   readonly subnetId: string;
   readonly subnetCidr: string;
   readonly networkInterfaceId: string;

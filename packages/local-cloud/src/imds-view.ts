@@ -38,6 +38,7 @@ function factsOf(context: Context, instance: Instance): InstanceFacts {
     macAddress: network.macAddress,
     vpcId: placement.vpcId,
     vpcCidr: placement.vpcCidr,
+    secondaryCidrs: placement.secondaryCidrs,
     subnetId: placement.subnetId,
     subnetCidr: placement.subnetCidr,
     networkInterfaceId: network.id,

@@ -29,6 +29,8 @@ export interface StartOptions {
   readonly staleReads?: 'off' | { readonly maxMs: number };
   /** How long a snapshot stays pending, in milliseconds. Default: the profile's. */
   readonly snapshotMs?: number;
+  /** Which free address of a subnet a new interface gets. `anywhere` is drawn from the seed; EC2 may pick any. Default `lowest`. */
+  readonly addresses?: 'lowest' | 'anywhere';
   /** Default `us-east-1`. */
   readonly region?: string;
   /** Loopback port of the endpoint. Default: a free one. */
@@ -69,6 +71,7 @@ export interface Settings {
   readonly latency: LatencyName;
   readonly seed: number;
   readonly snapshotMs?: number | undefined;
+  readonly addresses?: 'lowest' | 'anywhere' | undefined;
   readonly staleReads: 'off' | 'profile' | { readonly maxMs: number };
   readonly region: string;
   readonly port: number;
@@ -87,6 +90,7 @@ const schema = z.object({
   latency: z.enum(['fast', 'ec2']).default('fast'),
   seed: z.int().min(0).max(0xffffffff).optional(),
   snapshotMs: z.number().min(0).max(86_400_000).optional(),
+  addresses: z.enum(['lowest', 'anywhere']).optional(),
   staleReads: z.union([z.literal('off'), z.object({ maxMs: z.number().min(0).max(300_000) })]).optional(),
   region: z
     .string()

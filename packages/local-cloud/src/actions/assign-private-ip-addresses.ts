@@ -41,10 +41,14 @@ export const assignPrivateIpAddresses: Action = defineAction({
     const addresses =
       named.length > 0
         ? checkNamed({ id, subnetCidr, named, held, free, reassign: params.AllowReassignment ?? false })
-        : freeAddresses({ cidr: subnetCidr, reserved, taken }, (address) => held.has(address), {
-            needed: count,
-            wanted: count,
-          });
+        : freeAddresses(
+            { cidr: subnetCidr, reserved, taken, random: context.addressRandom },
+            (address) => held.has(address),
+            {
+              needed: count,
+              wanted: count,
+            },
+          );
     await assign(context, { id, vpcId, addresses, free: free.filter((one) => one.id !== id) });
     return {
       networkInterfaceId: id,

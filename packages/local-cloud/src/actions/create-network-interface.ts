@@ -73,7 +73,7 @@ async function chooseAddresses(
   }
   if (named.length > 0) return {};
   const wanted = 1 + more;
-  const space = { cidr: placement.subnetCidr, reserved, taken };
+  const space = { cidr: placement.subnetCidr, reserved, taken, random: context.addressRandom };
   const free = freeAddresses(space, (address) => held.has(address), { needed: wanted, wanted });
   const listed = free.flatMap((address, at) => [
     [`PrivateIpAddresses.${at + 1}.PrivateIpAddress`, address] as const,

@@ -139,7 +139,6 @@ export const refusedActions: ReadonlySet<string> = new Set([
   'AllocateHosts',
   'AssignIpv6Addresses',
   'AssociateAddress',
-  'AssociateVpcCidrBlock',
   'AttachClassicLinkVpc',
   'AttachNetworkInterface',
   'BundleInstance',

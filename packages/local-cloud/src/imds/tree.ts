@@ -69,7 +69,7 @@ function networkInterface(facts: InstanceFacts): Directory {
     'subnet-ipv4-cidr-block': facts.subnetCidr,
     'vpc-id': facts.vpcId,
     'vpc-ipv4-cidr-block': facts.vpcCidr,
-    'vpc-ipv4-cidr-blocks': facts.vpcCidr,
+    'vpc-ipv4-cidr-blocks': [facts.vpcCidr, ...(facts.secondaryCidrs ?? [])].join('\n'),
   });
 }
 

@@ -1,12 +1,13 @@
 import type { Context } from '../context.js';
 import type { Subnet } from '../directory.js';
 import { isOffered, requireOffered } from '../faults/offerings.js';
-import type { AddressSpace } from '../model/addresses.js';
+import { type AddressSpace, inCidr } from '../model/addresses.js';
 import type { Image } from '../model/image.js';
 import type { GroupRef, ProfileRef } from '../model/instance.js';
 import { instanceTypes, type InstanceType } from '../model/instance-types.js';
 import { ApiError, unsupported } from '../protocol/error.js';
 import { HostConflict } from '../machines/port.js';
+import { createSerial } from '../machines/serial.js';
 import { networkRequest, type NetworkRequest } from './network.js';
 import type { LaunchRequest } from './request.js';
 
@@ -42,7 +43,7 @@ export async function gatherLaunch(context: Context, request: LaunchRequest): Pr
   if (!isOffered(context.faults, offering)) {
     requireOffered(context.faults, offering, await context.networks.zones());
   }
-  const { vpcId, vpcCidr, subnetId, subnetCidr } = subnet.placement;
+  const { vpcId, subnetId, subnetCidr } = subnet.placement;
   const [groups, key, profile, reserved, taken] = await Promise.all([
     context.networks.groups(vpcId, { ids: network.groupIds, names: network.groupNames }),
     request.KeyName === undefined ? undefined : context.launches.keyPair(request.KeyName),
@@ -50,14 +51,14 @@ export async function gatherLaunch(context: Context, request: LaunchRequest): Pr
     context.networks.reservations(subnetId),
     context.networks.interfaceAddresses(subnetId),
   ]);
-  await bringUpNetwork(context, vpcId, vpcCidr);
+  await bringUpBlock(context, subnet.placement);
   return {
     request,
     image,
     type,
     network,
     subnet,
-    space: { cidr: subnetCidr, reserved, taken },
+    space: { cidr: subnetCidr, reserved, taken, random: context.addressRandom },
     groups,
     key,
     profile,
@@ -72,6 +73,33 @@ export async function bringUpNetwork(context: Context, vpcId: string, cidr: stri
     if (cause instanceof HostConflict) throw new ApiError('InvalidVpc.Range', cause.message);
     throw cause;
   }
+}
+
+/** Parallel launches must not move a bridge twice. */
+const inTurn = createSerial();
+
+/**
+ * The container engine gives a bridge one CIDR block. In a VPC with several, the bridge therefore moves to the block of the subnet that
+ * is launched into, which is possible only while no instance is in another block.
+ */
+async function bringUpBlock(context: Context, placement: Subnet['placement']): Promise<void> {
+  const { vpcId, vpcCidr, secondaryCidrs = [] } = placement;
+  if (secondaryCidrs.length === 0) return bringUpNetwork(context, vpcId, vpcCidr);
+  const blockOf = ({ subnetCidr }: Subnet['placement']): string =>
+    secondaryCidrs.find((cidr) => inCidr(subnetCidr.replace(/\/\d+$/, ''), cidr)) ?? vpcCidr;
+  const block = blockOf(placement);
+  return inTurn(async () => {
+    const living = context.store.instances
+      .all()
+      .filter((one) => one.placement.vpcId === vpcId && one.state !== 'terminated');
+    if (living.some((one) => blockOf(one.placement) !== block))
+      throw unsupported('instances in more than one CIDR block of a VPC');
+    await bringUpNetwork(context, vpcId, block).catch(async (error: unknown) => {
+      if (living.length > 0 || !(error instanceof ApiError)) throw error;
+      await context.host.networks.remove(vpcId);
+      await bringUpNetwork(context, vpcId, block);
+    });
+  });
 }
 
 /** What instances are told: base64, 16 KiB of it at most when decoded. */

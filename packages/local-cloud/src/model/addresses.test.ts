@@ -40,3 +40,13 @@ test('every address handed out is inside the subnet and outside every reservatio
     { seed: 1 },
   );
 });
+
+test('with a random start any usable address can come first, and the search wraps around', () => {
+  const from = (draw: number): string[] =>
+    freeAddresses({ cidr: '10.0.1.0/28', reserved: [], taken: [], random: () => draw }, () => false, {
+      needed: 2,
+      wanted: 2,
+    });
+  expect(from(0.5)).toEqual(['10.0.1.9', '10.0.1.10']);
+  expect(from(0.99)).toEqual(['10.0.1.14', '10.0.1.4']);
+});

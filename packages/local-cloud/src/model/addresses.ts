@@ -1,6 +1,7 @@
 import ipaddr from 'ipaddr.js';
 import { ApiError, invalidValue } from '../protocol/error.js';
 import type { Instance } from './instance.js';
+import type { Random } from './random.js';
 
 /** A subnet as far as addresses matter. */
 export interface AddressSpace {
@@ -9,6 +10,8 @@ export interface AddressSpace {
   readonly reserved: readonly string[];
   /** Addresses taken by interfaces that are not instances'. */
   readonly taken: readonly string[];
+  /** Draws where in the subnet the search for free addresses starts. Omit to start at the lowest address. */
+  readonly random?: Random | undefined;
 }
 
 /** The first four addresses and the last one of a subnet belong to AWS: https://docs.aws.amazon.com/vpc/latest/userguide/subnet-sizing.html */
@@ -51,7 +54,7 @@ export function checkInSubnet(address: string, cidr: string): void {
   }
 }
 
-/** The lowest free addresses of a subnet, outside every reservation: as many as wanted, at least as many as needed. */
+/** Free addresses of a subnet, outside every reservation: as many as wanted, at least as many as needed. */
 export function freeAddresses(
   space: AddressSpace,
   isHeld: (address: string) => boolean,
@@ -60,8 +63,10 @@ export function freeAddresses(
   const { first, size } = range(space.cidr);
   const taken = new Set(space.taken);
   const free: string[] = [];
-  for (let offset = awsFirst; offset < size - 1 && free.length < count.wanted; offset += 1) {
-    const address = fromNumber(first + offset);
+  const usable = size - awsFirst - 1;
+  const start = Math.floor((space.random?.() ?? 0) * usable);
+  for (let step = 0; step < usable && free.length < count.wanted; step += 1) {
+    const address = fromNumber(first + awsFirst + ((start + step) % usable));
     if (taken.has(address) || isHeld(address)) continue;
     if (space.reserved.some((cidr) => inCidr(address, cidr))) continue;
     free.push(address);

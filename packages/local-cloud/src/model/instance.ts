@@ -57,6 +57,8 @@ export interface ProfileRef {
 export interface Placement {
   readonly vpcId: string;
   readonly vpcCidr: string;
+  /** Further CIDR blocks of the VPC at the time of the launch. */
+  readonly secondaryCidrs?: readonly string[];
   readonly subnetId: string;
   readonly subnetCidr: string;
   readonly zone: string;

@@ -1,7 +1,7 @@
 /** Draws from [0, 1); the same seed gives the same sequence. */
 export type Random = () => number;
 
-/** Mulberry32, a 32-bit generator small enough to read; used for delays only, never for secrets. */
+/** Mulberry32, a 32-bit generator small enough to read; used for delays and addresses, never for secrets. */
 export function seeded(seed: number): Random {
   let state = seed >>> 0;
   return () => {

@@ -66,10 +66,16 @@ async function firstSubnet(plane: ControlPlane, params: Record<string, string>):
 async function toSubnet(plane: ControlPlane, subnet: ParsedXml): Promise<Subnet> {
   const vpcId = leaf(subnet, 'vpcId');
   const [vpc] = members(await plane.ec2('DescribeVpcs', { 'VpcId.1': vpcId }), 'vpcSet');
+  const vpcCidr = leaf(vpc, 'cidrBlock');
+  const secondaryCidrs = members(vpc ?? {}, 'cidrBlockAssociationSet')
+    .filter((one) => leaf(one, 'cidrBlockState', 'state') === 'associated')
+    .map((one) => leaf(one, 'cidrBlock'))
+    .filter((cidr) => cidr !== vpcCidr);
   return {
     placement: {
       vpcId,
-      vpcCidr: leaf(vpc, 'cidrBlock'),
+      vpcCidr,
+      ...(secondaryCidrs.length === 0 ? {} : { secondaryCidrs }),
       subnetId: leaf(subnet, 'subnetId'),
       subnetCidr: leaf(subnet, 'cidrBlock'),
       zone: leaf(subnet, 'availabilityZone'),

@@ -27,6 +27,7 @@ export class AddressHolders extends Construct {
         zone,
         new NetworkInterface(this, zone, {
           subnetId,
+          ...primaryAddress(network.holderAddresses?.[zone]),
           description: `service addresses of ${name}`,
           securityGroups: [securityGroupId],
           tags: { Name: `${name}-addresses` },
@@ -44,4 +45,9 @@ export class AddressHolders extends Construct {
       });
     }
   }
+}
+
+/** The provider makes the first of `private_ips` the primary address. Later changes to that list are ignored. */
+function primaryAddress(address: string | undefined): { readonly privateIps?: string[] } {
+  return address === undefined ? {} : { privateIps: [address] };
 }

@@ -38,6 +38,17 @@ describe('a cluster in a VPC of others', () => {
     ]);
   });
 
+  test('creates an address holder with its chosen primary address, and ignores that setting afterwards', async () => {
+    const { network } = guest;
+    if (network === undefined) throw new Error('it is a guest');
+    const holderAddresses = { 'eu-central-1a': '100.64.0.29' };
+    const { resources } = await synthesise({ ...guest, network: { ...network, holderAddresses } });
+    expect(Object.values(resources['aws_network_interface'] ?? {})[0]).toMatchObject({
+      private_ips: ['100.64.0.29'],
+      lifecycle: { ignore_changes: expect.arrayContaining(['private_ips']) as unknown },
+    });
+  });
+
   test('reserves addresses in the subnets only when it is asked to', async () => {
     const { network } = guest;
     if (network === undefined) throw new Error('it is a guest');

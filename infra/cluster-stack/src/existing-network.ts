@@ -13,6 +13,11 @@ export interface ExistingNetwork {
   readonly subnets: Readonly<Record<string, string>>;
   /** Service address by node; each was free in the subnet of its node. */
   readonly serviceAddresses: Readonly<Record<string, string>>;
+  /**
+   * By zone, the primary address of the interface that holds the service addresses. It counts only when that interface is created. Without
+   * it EC2 picks any free address, which may be a service address.
+   */
+  readonly holderAddresses?: Readonly<Record<string, string>>;
   /** Whether every machine gets a public address, whatever its subnet gives. */
   readonly publicAddresses: Choice;
   /** Whether the service addresses are reserved in the subnets, which changes those. */
@@ -37,6 +42,7 @@ export const networkSchema: z.ZodType<ExistingNetwork> = z.strictObject({
   blocks,
   subnets: z.record(z.string(), z.string().startsWith('subnet-')),
   serviceAddresses: z.record(z.string(), z.ipv4()),
+  holderAddresses: z.record(z.string(), z.ipv4()).exactOptional(),
   publicAddresses: choice,
   reservedAddresses: choice,
 });

@@ -24,6 +24,8 @@ export type ImageFound =
       readonly architecture?: string;
       /** `/dev/xvda`, `/dev/sda1`; absent where EC2 does not tell it. */
       readonly rootDevice?: string;
+      /** Set if the image routes its service address to every CIDR block of the VPC. */
+      readonly routesAllBlocks?: true;
     }
   | { readonly kind: 'none'; readonly because: string };
 
@@ -74,6 +76,7 @@ function listed(raw: unknown, { name, version }: Pick<Image, 'name' | 'version'>
     versions: sourceVersions(tagOf(Tags, tagKeys.sources) ?? ''),
     ...(Architecture === undefined ? {} : { architecture: Architecture }),
     ...(RootDeviceName === undefined ? {} : { rootDevice: RootDeviceName }),
+    ...(tagOf(Tags, tagKeys.vpcBlocks) === 'all' ? { routesAllBlocks: true } : {}),
   };
   return [{ found, since: tagOf(Tags, tagKeys.found) ?? created }];
 }

@@ -25,6 +25,7 @@ export const tagKeys = {
   status: 'moult:status',
   /** On an image: what it was made of, `consul=debian:1.8.7:SHA256`, with commas in between. */
   sources: 'moult:sources',
+  vpcBlocks: 'moult:vpc-blocks',
   /** On an image, ISO 8601: when a build found it again and had it count as new. */
   found: 'moult:found',
   /** On an instance: the volume its image is to mount, by id. */

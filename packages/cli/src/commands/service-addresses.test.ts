@@ -6,6 +6,7 @@ import type { AwsAnswers } from '../testing/aws-clients.js';
 import { fakeTerraform } from '../testing/fake-terraform.js';
 import { clusterTags, recordedSession, stateKey, terraformState } from '../testing/recorded-session.js';
 import { description } from '../testing/test-session.js';
+import { chooseSpec } from '../stack/choose-spec.js';
 import { applyStack } from './apply-stack.js';
 import { resumeRun } from './resume-run.js';
 
@@ -107,3 +108,31 @@ test('a run is not resumed if a foreign interface has a service address', async 
     addressInUse,
   );
 });
+
+test('each address holder is created with a primary address that is no service address', async () => {
+  const { specs } = await createWithKeptVolume({});
+  expect(specs[0]?.network).toMatchObject({
+    serviceAddresses: { 'consul-1': '10.7.0.254', 'consul-2': '10.7.1.254', 'consul-3': '10.7.2.254' },
+    holderAddresses: { 'us-east-1a': '10.7.0.253', 'us-east-1b': '10.7.1.253', 'us-east-1c': '10.7.2.253' },
+  });
+});
+
+test.each([
+  ['10.7.0.0/16', [], false],
+  ['10.8.0.0/16', [], true],
+  ['10.8.0.0/16', [{ Key: 'moult:vpc-blocks', Value: 'all' }], false],
+])(
+  'with the primary block %s and the image tags %j, a warning about secondary blocks is %s',
+  async (CidrBlock, tags, warns) => {
+    const Tags = [...clusterTags({ status: 'tested', sources: 'consul=debian:1.8.7:x' }), ...tags];
+    const CidrBlockAssociationSet = [{ CidrBlock: description.cidr }];
+    const { session } = recordedSession({
+      ...existingVpc,
+      DescribeVpcsCommand: { Vpcs: [{ VpcId: description.vpcId, CidrBlock, CidrBlockAssociationSet }] },
+      DescribeImagesCommand: { Images: [{ ImageId: description.imageId, CreationDate: '2026', Tags }] },
+    });
+    const config = { ...session.config, subnets, publicAddresses: 'yes' } as const;
+    const { cautions } = await chooseSpec({ ...session, config }, null);
+    expect(cautions.some((line) => line.includes('primary CIDR block'))).toBe(warns);
+  },
+);

@@ -37,8 +37,8 @@ export interface ChosenAddresses {
 const awsFirst = 4;
 
 /**
- * Chooses service addresses in subnets of others: those that nodes had before, else free ones. From the end of a subnet, because people and
- * EC2 begin at its start. Pure.
+ * Chooses service addresses in subnets of others: those that nodes had before, else free ones. From the end of a subnet, because people
+ * assign fixed addresses from its start. Pure.
  */
 export function chooseAddresses(wish: AddressRequest): ChosenAddresses {
   const { nodes, subnets, uses } = wish;
@@ -54,6 +54,23 @@ export function chooseAddresses(wish: AddressRequest): ChosenAddresses {
     if (free !== undefined) addresses[name] = free;
   }
   return { addresses, taken };
+}
+
+/**
+ * Chooses a free address in each subnet, by zone, for the interface that holds the service addresses. A full subnet gets none. Pure.
+ *
+ * Safety rule: left to itself, EC2 may give that interface a service address as its primary one, which cannot be moved to a machine.
+ */
+export function chooseHolderAddresses(
+  subnets: readonly (SubnetSpace & Pick<SubnetFound, 'zone'>)[],
+  used: readonly string[],
+): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    subnets.flatMap((subnet) => {
+      const free = lastFree(subnet, new Set(used));
+      return free === undefined ? [] : [[subnet.zone, free]];
+    }),
+  );
 }
 
 /** The addresses that nodes had in their subnets, and those of them that data needs and somebody else has. */

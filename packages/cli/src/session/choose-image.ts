@@ -1,7 +1,9 @@
 import { findImage } from '@moult/aws';
+import type { ExistingNetwork } from '@moult/cluster-stack';
 import type { Image } from '@moult/rolling-upgrade';
 import { CommandFailed } from '../program/command-failed.js';
 import type { ClusterSession } from './cluster-session.js';
+import { overlap } from './free-block.js';
 
 /** The image to roll out, and the version of the service in it. */
 export interface ChosenImage {
@@ -13,6 +15,8 @@ export interface ChosenImage {
   readonly architecture?: string;
   /** Name of its root device, where EC2 tells it. */
   readonly rootDevice?: string;
+  /** Set if the image routes its service address to every CIDR block of the VPC. */
+  readonly routesAllBlocks?: true;
 }
 
 /**
@@ -30,13 +34,14 @@ export async function chooseImage(
   const serviceVersion = found.versions[release.service.name];
   const convertsFrom = found.versions[`${release.service.name}-before`];
   if (serviceVersion !== undefined) {
-    const { image, architecture, rootDevice } = found;
+    const { image, architecture, rootDevice, routesAllBlocks } = found;
     return {
       image,
       serviceVersion,
       ...(convertsFrom === undefined ? {} : { convertsFrom }),
       ...(architecture === undefined ? {} : { architecture }),
       ...(rootDevice === undefined ? {} : { rootDevice }),
+      ...(routesAllBlocks === undefined ? {} : { routesAllBlocks }),
     };
   }
   throw CommandFailed.of(
@@ -44,4 +49,19 @@ export async function chooseImage(
     4,
     `Image ${found.image.id} does not say which version of ${release.service.name} it holds: build it with @moult/image-builder.`,
   );
+}
+
+/** Warns if nodes are in a secondary CIDR block of the VPC and the image may route only to the primary one. Pure. */
+export function secondaryBlockCautions(
+  { image, routesAllBlocks }: ChosenImage,
+  network: Pick<ExistingNetwork, 'blocks' | 'serviceAddresses'> | undefined,
+): readonly string[] {
+  const [primary] = network?.blocks ?? [];
+  if (network === undefined || primary === undefined || routesAllBlocks === true) return [];
+  if (Object.values(network.serviceAddresses).every((address) => overlap(primary, `${address}/32`)))
+    return [];
+  return [
+    `Nodes are outside the VPC's primary CIDR block ${primary}, and image ${image.id} is not tagged as supporting that. ` +
+      'Members of etcd and PostgreSQL would reject each other: build the image again.',
+  ];
 }

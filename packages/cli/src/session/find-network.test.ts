@@ -40,6 +40,7 @@ test('three subnets are a network, in which nothing is public or reserved unless
     blocks: ['10.0.0.0/16'],
     subnets: { 'us-east-1a': ids[0], 'us-east-1b': ids[1], 'us-east-1c': ids[2] },
     serviceAddresses: { 'consul-1': '10.0.0.254', 'consul-2': '10.0.1.254', 'consul-3': '10.0.2.254' },
+    holderAddresses: { 'us-east-1a': '10.0.0.253', 'us-east-1b': '10.0.1.253', 'us-east-1c': '10.0.2.253' },
     publicAddresses: 'no',
     reservedAddresses: 'no',
   });

@@ -9,7 +9,7 @@ import {
 import { type ClusterDescription, type ExistingNetwork, planAddresses } from '@moult/cluster-stack';
 import { sources } from '../config/sources.js';
 import { CommandFailed } from '../program/command-failed.js';
-import { chooseAddresses, type NodePlacements } from './choose-addresses.js';
+import { chooseAddresses, chooseHolderAddresses, type NodePlacements } from './choose-addresses.js';
 import { type ClusterSession, clusterId } from './cluster-session.js';
 import { networkOf } from './resolve-network.js';
 
@@ -77,6 +77,10 @@ async function newNetwork(
     blocks,
     subnets: Object.fromEntries(subnets.map(({ zone, id }) => [zone, id])),
     serviceAddresses: chosen.addresses,
+    holderAddresses: chooseHolderAddresses(spaces, [
+      ...uses.map(({ address }) => address),
+      ...Object.values(chosen.addresses),
+    ]),
     publicAddresses: config.publicAddresses ?? 'no',
     reservedAddresses: config.reserveAddresses ?? 'no',
   };

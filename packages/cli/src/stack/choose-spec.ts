@@ -5,7 +5,7 @@ import type { Config } from '../config/config.js';
 import { sources, typedIn } from '../config/sources.js';
 import { CommandFailed } from '../program/command-failed.js';
 import { readSecretsNote, userDataOf } from './secrets-note.js';
-import { chooseImage, type ChosenImage } from '../session/choose-image.js';
+import { chooseImage, type ChosenImage, secondaryBlockCautions } from '../session/choose-image.js';
 import { choosePlacement, type KnownPlacement } from '../session/choose-placement.js';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 import { type InstanceTypeRequest, zonesForType } from '../session/instance-type.js';
@@ -81,7 +81,14 @@ export async function chooseSpec(
     choices: { strategy, operatorFrom: operator.from, imageFrom: settled.imageId === null ? 'name' : 'id' },
   };
   refuseMalformed(spec);
-  return { spec, image, strategy, changes, cautions, isSshBlocked: isClosedTo(operator.cidr, existing) };
+  return {
+    spec,
+    image,
+    strategy,
+    changes,
+    cautions: [...cautions, ...secondaryBlockCautions(image, place.network)],
+    isSshBlocked: isClosedTo(operator.cidr, existing),
+  };
 }
 
 /** Subnets of others are where they are; else the zones of the cluster, null while it has none. */

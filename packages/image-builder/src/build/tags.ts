@@ -9,6 +9,8 @@ export const tagKeys = {
   status: 'moult:status',
   sources: 'moult:sources',
   base: 'moult:base',
+  /** `all` on an image that routes its service address to every CIDR block of the VPC. Older images know only the primary block. */
+  vpcBlocks: 'moult:vpc-blocks',
   /** ISO 8601: on an image that a build found unchanged after others of its name and version were built. It counts as new from then on. */
   found: 'moult:found',
   /** On everything temporary, and on an image until it is published. */

@@ -86,6 +86,10 @@ export async function capture(
 
 function imageTags({ loaded, digest, base, sources }: BuildRun): Tag[] {
   const { name, version } = loaded.definition;
+  // No boot test can show this, because it needs a VPC with several blocks. The metadata key that lists them stands for it.
+  const readsAllBlocks = [...loaded.contents.values()].some((bytes) =>
+    bytes.includes('vpc-ipv4-cidr-blocks'),
+  );
   return tags({
     Name: `${name} ${version}`,
     [tagKeys.image]: name,
@@ -94,5 +98,6 @@ function imageTags({ loaded, digest, base, sources }: BuildRun): Tag[] {
     [tagKeys.status]: 'candidate',
     [tagKeys.base]: base.imageId,
     [tagKeys.sources]: sourcesTag(loaded.definition, sources),
+    ...(readsAllBlocks ? { [tagKeys.vpcBlocks]: 'all' } : {}),
   });
 }

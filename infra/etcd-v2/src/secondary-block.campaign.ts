@@ -1,0 +1,84 @@
+import {
+  AssociateVpcCidrBlockCommand,
+  CreateSubnetCommand,
+  CreateVpcCommand,
+  CreateVpcEndpointCommand,
+  DescribeNetworkInterfacesCommand,
+  RunInstancesCommand,
+} from '@aws-sdk/client-ec2';
+import { etcdService } from '@moult/cli';
+import { Laboratory, scripts, takeBlock } from '@moult/laboratory';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+
+const { v2 } = scripts.etcd;
+
+let lab: Laboratory;
+let primary: string;
+let secondary: string;
+let VpcId: string | undefined;
+const subnets: string[] = [];
+
+async function createSubnet(CidrBlock: string, zone: string): Promise<string> {
+  const command = new CreateSubnetCommand({
+    VpcId,
+    CidrBlock,
+    AvailabilityZone: `${lab.cloud.region}${zone}`,
+  });
+  return (await lab.clients.ec2.send(command)).Subnet?.SubnetId ?? '';
+}
+
+beforeAll(async () => {
+  // With cached images, this seed gives the first interface without a chosen address the last address of its subnet.
+  lab = await Laboratory.open(etcdService, 4, [], { addresses: 'anywhere' });
+  const { ec2 } = lab.clients;
+  primary = `10.${String(await takeBlock(64, 26))}`;
+  secondary = `10.${String(await takeBlock(64, 26))}`;
+  VpcId = (await ec2.send(new CreateVpcCommand({ CidrBlock: `${primary}.0.0/16` }))).Vpc?.VpcId;
+  await ec2.send(new AssociateVpcCidrBlockCommand({ VpcId, CidrBlock: `${secondary}.0.0/16` }));
+  for (const [at, zone] of ['a', 'b', 'c'].entries())
+    subnets.push(await createSubnet(`${secondary}.${String(at + 1)}.0/28`, zone));
+  for (const service of ['ssm', 'ec2']) {
+    const ServiceName = `com.amazonaws.${lab.cloud.region}.${service}`;
+    await ec2.send(
+      new CreateVpcEndpointCommand({
+        VpcId,
+        ServiceName,
+        VpcEndpointType: 'Interface',
+        PrivateDnsEnabled: true,
+      }),
+    );
+  }
+}, 900_000);
+
+afterAll(() => lab[Symbol.asyncDispose]());
+
+test('etcd forms in small subnets of a secondary CIDR block, wherever EC2 picks addresses', async () => {
+  // The host of the local cloud has the first address of the block that the machines are in.
+  const env = { MOULT_OPERATOR_CIDR: `${secondary}.0.1/32` };
+  const end = await lab.type([v2, 'create', '--subnets', subnets.join(',')], { env });
+  expect(end.code, end.said).toBe(0);
+  expect(end.said).not.toContain('primary CIDR block');
+  const { network } = await lab.describe();
+  const command = new DescribeNetworkInterfacesCommand({
+    NetworkInterfaceIds: Object.values(network?.holders ?? {}),
+  });
+  const { NetworkInterfaces = [] } = await lab.clients.ec2.send(command);
+  expect(NetworkInterfaces.map(({ PrivateIpAddress }) => PrivateIpAddress).sort()).toEqual(
+    ['1', '2', '3'].map((subnet) => `${secondary}.${subnet}.13`),
+  );
+  // The stack of an existing cluster names no holder addresses, and must plan no change for that.
+  await lab.expectConverged(env);
+}, 600_000);
+
+test('the local cloud refuses instances in two CIDR blocks of one VPC', async () => {
+  const SubnetId = await createSubnet(`${primary}.1.0/28`, 'a');
+  const { imageId: ImageId } = await lab.describe();
+  const launch = new RunInstancesCommand({
+    ImageId,
+    SubnetId,
+    InstanceType: 't3.small',
+    MinCount: 1,
+    MaxCount: 1,
+  });
+  await expect(lab.clients.ec2.send(launch)).rejects.toThrow('more than one CIDR block');
+});

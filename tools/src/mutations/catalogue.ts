@@ -4,6 +4,7 @@ import { emptyStartInvariants } from './data/empty-start.js';
 import { leaseInvariants } from './data/leases.js';
 import { postgresInvariants } from './data/postgres.js';
 import { removalInvariants } from './data/removal.js';
+import { rollbackInvariants } from './data/rollback.js';
 import { secretInvariants } from './data/secrets.js';
 import { terraformInvariants } from './data/terraform.js';
 import { volumeInvariants } from './data/volumes.js';
@@ -37,6 +38,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...leaseInvariants,
   ...secretInvariants,
   ...addressInvariants,
+  ...rollbackInvariants,
   ...adoptionInvariants,
   ...postgresInvariants,
   ...emptyStartInvariants,

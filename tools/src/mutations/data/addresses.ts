@@ -21,6 +21,13 @@ export const addressInvariants: readonly DataInvariant[] = [
         test: [cli.chooseAddressesTest, 'an address that data needs'],
       },
       {
+        rule: 'an address holder does not get a service address as its primary one',
+        file: cli.findNetwork,
+        find: '...Object.values(chosen.addresses),',
+        put: '',
+        test: [cli.serviceAddressesTest, 'each address holder is created'],
+      },
+      {
         rule: 'a new VPC gets the block of the kept data',
         file: cli.choosePlacement,
         find: '?? known ??',

@@ -80,5 +80,5 @@ test('the local cloud refuses instances in two CIDR blocks of one VPC', async ()
     MinCount: 1,
     MaxCount: 1,
   });
-  await expect(lab.clients.ec2.send(launch)).rejects.toThrow('more than one CIDR block');
+  await expect(lab.clients.ec2.send(launch)).rejects.toMatchObject({ name: 'UnsupportedOperation' });
 });

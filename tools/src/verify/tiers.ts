@@ -35,6 +35,7 @@ export const withoutMachines: readonly string[] = [
   'packages/aws/src/calls/',
   'packages/aws/src/network/',
   'packages/aws/src/ssh/',
+  'packages/cli/src/commands/policy.',
   'packages/cli/src/terraform/deadlines.',
   'packages/cli/src/terraform/logged-process.',
   'packages/member-probe/',

@@ -7,6 +7,7 @@ import { type AwsAnswers, awsClients, named } from '../testing/aws-clients.js';
 import { checkReplacement } from './check-replacement.js';
 import type { AdoptedCluster } from './cluster/record.js';
 import { upgradeAdopted } from './commands.js';
+import { storedVerdict } from './image-verdicts.js';
 import type { SeenAdopted } from './open-adopted.js';
 import { imageFor, planAdoptedRollout } from './plan-adopted-rollout.js';
 
@@ -260,4 +261,14 @@ test('a refused rollback names the snapshots of the data from the last upgrade',
   await expect(planAdoptedRollout(account, cluster, what)).rejects.toMatchObject(
     failure('no-way-back', 'from the upgrade: kv-1 snap-data.'),
   );
+});
+
+// Safety rule: no member is stopped for an image that would start it without its data.
+test('an upgrade to an image that is known to be unsafe is refused before it begins', async () => {
+  const account = accountWith(dryRun(named('DryRunOperation', '')));
+  await (await storedVerdict(account, cluster, 'ami-2')).write({ kind: 'unsafe', because: 'it started' });
+  const work = { account, cluster, opened: openedWith('3.5.16'), writes: 'left' } as const;
+  await expect(upgradeAdopted(work, { image: 'ami-2' })).rejects.toMatchObject({
+    reasons: ['image-starts-without-data'],
+  });
 });

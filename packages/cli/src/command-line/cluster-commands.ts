@@ -53,7 +53,10 @@ const commands: readonly {
   {
     name: 'check-image',
     says: "try an image on a separate machine, with a copy of a node's data and without access to members",
-    options: [image],
+    options: [
+      image,
+      new Option('--snapshot <id>', 'use this snapshot of a data volume instead of taking one'),
+    ],
   },
   {
     name: 'plan',
@@ -92,7 +95,10 @@ const commands: readonly {
     name: 'policy',
     says: 'print the IAM policy with the least rights for upgrades',
     options: [
-      new Option('--check-image', 'include the rights that check-image needs'),
+      new Option(
+        '--check-image',
+        'include the permissions for the trial machines of upgrade and check-image',
+      ),
       new Option('--part <number>', 'print one part of a policy that is too large for IAM'),
     ],
   },

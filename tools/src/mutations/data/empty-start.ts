@@ -5,6 +5,7 @@ const engine = 'packages/rolling-upgrade/src';
 const guard = `${scripts}/data-guard.ts`;
 const mount = `${scripts}/mount.ts`;
 const scriptTest = `${scripts}/data-guard.test.ts`;
+const adopted = 'packages/cli/src/adopted';
 const gates = `${engine}/decide/gates/root.ts`;
 const steps = `${engine}/decide/steps/root.ts`;
 const engineTest = `${engine}/proof/way-back.test.ts`;
@@ -14,6 +15,27 @@ export const emptyStartInvariants: readonly DataInvariant[] = [
   {
     id: 'no-empty-start',
     rules: [
+      {
+        rule: 'a service that starts in the trial is unsafe',
+        file: `${scripts}/trial.ts`,
+        find: '! has_started || answer unsafe "$unit is enabled',
+        put: 'true || answer unsafe "$unit is enabled',
+        test: [`${scripts}/trial.test.ts`, 'is unsafe'],
+      },
+      {
+        rule: 'an unsafe image is refused',
+        file: `${adopted}/require-safe-image.ts`,
+        find: "if (kind === 'unsafe')",
+        put: 'if (false)',
+        test: [`${adopted}/require-safe-image.test.ts`, 'refuses an image that is known to be unsafe'],
+      },
+      {
+        rule: 'a verdict is void once the user data changes',
+        file: `${adopted}/image-verdicts.ts`,
+        find: 'stored?.userData === userData',
+        put: 'stored !== undefined',
+        test: [`${adopted}/require-safe-image.test.ts`, 'only for its image and its user data'],
+      },
       {
         rule: 'files below a mount are evidence',
         file: guard,
@@ -58,6 +80,13 @@ export const emptyStartInvariants: readonly DataInvariant[] = [
       },
     ],
     callSites: [
+      {
+        rule: 'upgrade requires a safe image',
+        file: `${adopted}/commands.ts`,
+        find: 'await requireSafeImage(',
+        put: 'await ((..._) => undefined)(',
+        test: [`${adopted}/upgrade-checks.test.ts`, 'known to be unsafe is refused before it begins'],
+      },
       {
         rule: 'the status reports an empty start',
         file: `${scripts}/status.ts`,

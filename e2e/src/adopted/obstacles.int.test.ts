@@ -8,6 +8,7 @@ import {
   ModifyVolumeCommand,
   RegisterImageCommand,
 } from '@aws-sdk/client-ec2';
+import { DeleteObjectCommand, ListBucketsCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import type { Reason } from '@moult/cli';
 import { expectReason, expectReasons } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -139,7 +140,49 @@ test('data volumes that Terraform does not have as resources of their own', asyn
   expect(said).toContain('to = aws_volume_attachment.');
 });
 
+test('a drop-in that was written after the first boot', async () => {
+  const dropIn = '/etc/systemd/system/etcd.service.d/limits.conf';
+  const write = `mkdir -p $(dirname ${dropIn}) && printf '[Service]\\nLimitNOFILE=40000\\n' >${dropIn}`;
+  await owner.onNodes(`${write} && systemctl daemon-reload`, ['etcd-a']);
+  const ended = await owner.moult(adopt);
+  await owner.onNodes(`rm ${dropIn} && systemctl daemon-reload`, ['etcd-a']);
+  refused(ended, 'files-missing', `${dropIn} (etcd-a)`);
+});
+
 test('it is adopted once all of that is mended', async () => done(await owner.moult(adopt)));
+
+test('a later command uses the saved route, and says so when it reaches no machine', async () => {
+  const { s3 } = owner.place.clients;
+  const { Buckets = [] } = await s3.send(new ListBucketsCommand({}));
+  const Bucket = Buckets.find(({ Name }) => Name?.startsWith('moult-state'))?.Name;
+  const route = { Bucket, Key: 'moult/_adopted/kv/route.json' };
+  // No SSH server listens on this port of the test's own machine.
+  const { 'etcd-a': { address } = { address: '' } } = await owner.nodes();
+  const via = `admin@${address}:2222`;
+  await s3.send(new PutObjectCommand({ ...route, Body: JSON.stringify({ version: 1, via }) }));
+  const ended = await owner.moult(plan(owner.images.v2));
+  await s3.send(new DeleteObjectCommand(route));
+  refused(ended, 'ssh-failed', via);
+});
+
+test('an identity that may not replace root volumes gets a plan, and stops no member', async () => {
+  const operations = ['CreateReplaceRootVolumeTask'];
+  owner.place.local?.faults.add({
+    kind: 'error',
+    name: 'read-only',
+    operations,
+    code: 'UnauthorizedOperation',
+  });
+  const planned = await owner.moult(plan(owner.images.v2));
+  const upgraded = await owner.moult(
+    plan(owner.images.v2).map((word) => (word === 'plan' ? 'upgrade' : word)),
+  );
+  owner.place.local?.faults.remove('read-only');
+  expect(planned.code, planned.said).toBe(2);
+  expect(planned.said).toContain('UnauthorizedOperation');
+  expect(planned.said).not.toContain('ignore_changes');
+  refused(upgraded, 'account-not-ready');
+});
 
 test('an image for another processor, and one whose root volume is too small', async () => {
   refused(await owner.moult(plan(await likeV2('own-arm', { arch: 'arm64' }))), 'image-incompatible', 'arm64');
@@ -200,6 +243,7 @@ test('data on root volumes, which is moved to volumes of its own; then the nodes
   const move = ['--yes-missing-files', '--move-data', '--terraform-state', state];
   const moved = await owner.moult([...adopt, ...move]);
   done(moved);
+  expect(moved.said).not.toMatch(/before-move|data-volume\.conf/);
   await importVolumes(moved);
   // From now on a new root volume has to mount them.
   const mounts = await userData('user-data-moved.sh');

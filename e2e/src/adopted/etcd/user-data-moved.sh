@@ -10,6 +10,6 @@ ETCD_INITIAL_CLUSTER=${join(",", [for node, at in addresses : "${node}=http://${
 SETTINGS
 mkdir -p /srv/etcd /etc/systemd/system/etcd.service.d
 grep -q ' /srv/etcd ' /etc/fstab || echo 'LABEL=moult-data /srv/etcd ext4 defaults,nofail,x-systemd.device-timeout=20s 0 2' >>/etc/fstab
-printf '[Unit]\nRequiresMountsFor=/srv/etcd\n' >/etc/systemd/system/etcd.service.d/moved.conf
+printf '[Unit]\nRequiresMountsFor=/srv/etcd\nConditionPathIsMountPoint=/srv/etcd\n' >/etc/systemd/system/etcd.service.d/moved.conf
 systemctl daemon-reload
 systemctl start --no-block etcd

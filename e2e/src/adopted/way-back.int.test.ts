@@ -10,7 +10,7 @@ let firstRoots: readonly string[];
 const dropIns = '/etc/systemd/system/etcd.service.d';
 
 /** The unit restarts for ever, and etcd never runs. */
-const crashing = String.raw`printf '[Service]\nRestart=always\nRestartSec=2\nExecStart=\nExecStart=/usr/bin/etcd --no-such-flag\n' >${dropIns}/zz.conf`;
+const crashing = String.raw`printf '[Service]\nRestart=always\nRestartSec=2\nExecStart=\nExecStart=/usr/bin/etcd --config-file /etc/missing.yml\n' >${dropIns}/zz.conf`;
 
 /** No fstab line: etcd starts on the root volume, and user data mounts the data volume over it afterwards. */
 const unsafe = String.raw`sed -i /etcd-data/d /etc/fstab
@@ -78,7 +78,7 @@ async function timeRollback(): Promise<number> {
 test('a unit in a restart loop halts the upgrade with its log, and rollback reattaches the old root', async () => {
   const halted = await upgrade(images.crashing);
   expectReason(halted, 'halted');
-  expect(halted.said).toMatch(/halted at .*etcd\.service: Main process exited/);
+  expect(halted.said).toMatch(/halted at .*missing\.yml/);
   expect(await timeRollback()).toBeLessThan(120);
   await expectOldRoots();
 });

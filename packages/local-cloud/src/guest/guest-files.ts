@@ -20,6 +20,11 @@ export function guestFiles(): GuestFile[] {
   ];
 }
 
+/** The scripts and units that stand in for cloud-init's stages. They are the same in every base. */
+export function bootStageFiles(): GuestFile[] {
+  return guestFiles().filter(({ path }) => path.startsWith('/usr/lib/local-cloud/') || path in units);
+}
+
 /** Where the guest leaves word that its next exit is a reboot. */
 export const rebootMark = '/var/lib/local-cloud/reboot';
 

@@ -1,6 +1,6 @@
 import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { GuestFile } from '../guest/guest-files.js';
+import { bootStageFiles, type GuestFile } from '../guest/guest-files.js';
 import { firstBootFolder } from './boot-script.js';
 import { hostAptFiles } from './host-apt.js';
 
@@ -14,7 +14,9 @@ export async function leaveForFirstBoot(
 ): Promise<void> {
   // What a root before this one was to get, and did not boot to get it.
   await endFirstBoot(bootDir);
-  for (const { path, content, mode } of [...(keepsMachineId ? [] : [blankId]), ...(await hostAptFiles())]) {
+  // An image from the store of an earlier version has that version's boot stages, which understand less user data.
+  const files = [...(keepsMachineId ? [] : [blankId]), ...bootStageFiles(), ...(await hostAptFiles())];
+  for (const { path, content, mode } of files) {
     const file = join(bootDir, firstBootFolder, path);
     await mkdir(dirname(file), { recursive: true });
     await writeFile(file, content);

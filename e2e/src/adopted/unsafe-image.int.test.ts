@@ -53,6 +53,22 @@ test('an image with the service enabled and no fstab line is refused before any 
   expect(callsOf('RunInstances')).toBe(launches);
 });
 
+test('check-image accepts a unit that holds up the boot because it has no quorum', async () => {
+  const notify = `sed -i 's/^Type=exec/Type=notify\\nTimeoutStartSec=0/' ${dropIn}
+echo ETCD_DATA_DIR=/var/lib/etcd/member-data >/etc/default/etcd-node`;
+  const image = await owner.derive(owner.images.v2, 'etcd-notify', notify);
+  const checked = await owner.moult(['cluster', 'check-image', 'kv', '--image', image]);
+  expect(checked.code, checked.said).toBe(0);
+});
+
+test('check-image refuses a unit in a restart loop, and quotes its log', async () => {
+  const looping = `printf 'EnvironmentFile=/etc/missing.env\\nRestart=always\\nRestartSec=3\\n' >>${dropIn}`;
+  const image = await owner.derive(owner.images.v2, 'etcd-looping', looping);
+  const checked = await owner.moult(['cluster', 'check-image', 'kv', '--image', image]);
+  expectReason(checked, 'image-check-failed');
+  expect(checked.said).toContain('Failed to load environment files');
+});
+
 /** Fails unless etcd has only ever restarted from existing data on this root volume. */
 const neverEmpty = `
 timeout 120 sh -c 'until etcdctl endpoint health; do sleep 1; done'

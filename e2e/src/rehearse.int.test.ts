@@ -71,7 +71,7 @@ test('the verdict is green and every check held, each on evidence, but for speed
     phrases.checkMembership,
     // Without the older Consul only the operating system changes, and this check has nothing to show.
     ...(report.nodes.some(({ version }) => version?.before !== version?.after)
-      ? ['members went to the new version one by one, and none went back']
+      ? [phrases.checkVersionOrder]
       : []),
     phrases.checkNoForcedDetach,
     phrases.checkHostMeasured,
@@ -116,7 +116,7 @@ test("Consul's version changes if the older one can be obtained, and else the ou
   const hasConda = spawnSync('micromamba', ['--version']).status === 0;
   const isChanged = versionOf(from ?? to) !== versionOf(to);
   if (hasConda) expect(isChanged, printed).toBe(true);
-  expect(printed.includes('only the operating system changes')).toBe(!isChanged);
+  expect(printed.includes(phrases.onlySystemChanges)).toBe(!isChanged);
 });
 
 test('the output is short', () => {

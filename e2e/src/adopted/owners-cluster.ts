@@ -112,7 +112,10 @@ export class OwnersCluster implements AsyncDisposable {
       tests: [{ script: 'test.sh' }],
     };
     const folder = await mkdtemp(join(this.#folder, 'image-'));
-    await writeFile(join(folder, 'image.ts'), `export const image = ${JSON.stringify(definition)};\n`);
+    await writeFile(
+      join(folder, 'image.ts'),
+      `const image = ${JSON.stringify(definition)};\nexport { image };\n`,
+    );
     await writeFile(join(folder, 'provision.sh'), `set -eu\n${script}\n`);
     await writeFile(join(folder, 'test.sh'), 'test -e /etc/fstab\n');
     return baked(this.place, folder, () => undefined);

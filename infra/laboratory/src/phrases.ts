@@ -99,6 +99,11 @@ export const phraseSources = {
   checkClientsActive: ['clients were at work until the run had ended', 'e2e/src/checks/clients-active.ts'],
   checkMembersSampled: ['every member was asked all the time', 'e2e/src/checks/clients-active.ts'],
   checkOneAtATime: ['no node was taken down while another was out', 'e2e/src/checks/one-at-a-time.ts'],
+  checkVersionOrder: [
+    'members went to the new version one by one, and none went back',
+    'e2e/src/checks/versions.ts',
+  ],
+  onlySystemChanges: ['only the operating system changes', 'e2e/src/rehearse/both-images.ts'],
   checkMembership: ['no member left or joined the cluster', 'e2e/src/checks/configuration.ts'],
   checkNoForcedDetach: ['no volume was detached by force', 'e2e/src/checks/detach.ts'],
   checkHostMeasured: ['waiting for this host was measured', 'e2e/src/checks/host.ts'],

@@ -70,7 +70,7 @@ test('the verdict is green and every check held, each on evidence, but for speed
     phrases.checkOneAtATime,
     phrases.checkMembership,
     // Without the older Consul only the operating system changes, and this check has nothing to show.
-    ...(report.nodes.some(({ version }) => version?.before !== version?.after)
+    ...(report.nodes.some(({ version }) => version.before !== version.after)
       ? [phrases.checkVersionOrder]
       : []),
     phrases.checkNoForcedDetach,

@@ -101,7 +101,7 @@ export async function rehearse(
     show.phase('start the cloud');
     const say = (line: string): void => show.say(line);
     place = await actions.openCloud({ ...request, staleReadsMs, say });
-    if (place.local !== null) show.detail(`local cloud ${place.local.cloudId}, seed ${request.seed}`);
+    showPlace(parts, place);
     show.phase('find or bake the images');
     // What a bake makes goes with the cloud, or is removed from the account when the place is disposed of.
     left = leftoversOf([]);
@@ -109,7 +109,6 @@ export async function rehearse(
     left = { kind: 'not-looked', because: 'no environment was created' };
     const session = { ...sessionOptionsOf(parts, place, watch), release: images.startRelease };
     environment = await actions.openThrowaway(session, lifeMs, place.account?.environment);
-    if (place.account !== null) show.summarize(`temporary environment ${place.account.environment}`);
 
     // Act.
     const evidence = await actions.runScenario(
@@ -135,6 +134,11 @@ export async function rehearse(
     if (place !== null) left = mergeLeftovers([left, await closeCloud(parts, place, actions)]);
   }
   return await result(left).catch((error: unknown) => ({ kind: 'failed', error, left }));
+}
+
+function showPlace({ show, request }: RehearsalParts, { local, account }: RehearsalCloud): void {
+  if (local !== null) show.detail(`local cloud ${local.cloudId}, seed ${request.seed}`);
+  if (account !== null) show.summarize(`temporary environment ${account.environment}`);
 }
 
 function isGreen(ending: Ending): boolean {

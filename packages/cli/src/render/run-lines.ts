@@ -99,24 +99,8 @@ function ofStep(shown: Shown, stamp: string, { at, fact }: { at: number; fact: S
   switch (fact.kind) {
     case 'step-started':
       return { lines: [], shown: { ...shown, started: { ...shown.started, [key(fact)]: at } } };
-    case 'step-passed': {
-      const hasWaited = shown.waiting[key(fact)] !== undefined;
-      if (shown.forms === 'yes' && idleInFormation.has(fact.step) && !hasWaited)
-        return { lines: [], shown: without(shown, fact) };
-      const took = secondsText(at - (shown.started[key(fact)] ?? at));
-      const says = fact.says === '' ? '' : `  ${fact.says}`;
-      return {
-        lines: [
-          line(
-            stamp,
-            fact.subject,
-            fact.step,
-            isSkipped(shown, fact) ? `skipped${says}` : `✓ ${took}${says}`,
-          ),
-        ],
-        shown: without(shown, fact),
-      };
-    }
+    case 'step-passed':
+      return { lines: passedLines(shown, stamp, { at, fact }), shown: without(shown, fact) };
     case 'step-reopened': {
       const said = `again (attempt ${String(fact.attempt)}): ${fact.because}`;
       return { lines: [line(stamp, fact.subject, fact.step, said)], shown: without(shown, fact) };
@@ -126,6 +110,19 @@ function ofStep(shown: Shown, stamp: string, { at, fact }: { at: number; fact: S
     case 'effect-done':
       return { lines: [], shown };
   }
+}
+
+function passedLines(
+  shown: Shown,
+  stamp: string,
+  { at, fact }: { at: number; fact: Extract<Fact, { kind: 'step-passed' }> },
+): readonly string[] {
+  const hasWaited = shown.waiting[key(fact)] !== undefined;
+  if (shown.forms === 'yes' && idleInFormation.has(fact.step) && !hasWaited) return [];
+  const outcome = isSkipped(shown, fact)
+    ? 'skipped'
+    : `✓ ${secondsText(at - (shown.started[key(fact)] ?? at))}`;
+  return [line(stamp, fact.subject, fact.step, fact.says === '' ? outcome : `${outcome}  ${fact.says}`)];
 }
 
 function isSkipped({ acted }: Shown, fact: StepFact): boolean {

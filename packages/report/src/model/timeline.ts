@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { instant, stretch, type Stretch } from './instants.js';
 
 /** What a node goes through, in the order of a swap; `cluster` is what belongs to no node. */
-export const phases = [
+const phases = [
   'boot',
   'test',
   'prepare',

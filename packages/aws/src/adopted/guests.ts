@@ -9,6 +9,10 @@ import type { AdoptedNode } from './site.js';
 /** Getting in is a matter of a second on a machine that runs; "again" is cheap otherwise. */
 const openMs = 4_000;
 
+function mountArguments({ mount }: AdoptedNode): readonly string[] {
+  return [mount.at, mount.uuid, mount.type, mount.options];
+}
+
 /** The insides of machines whose images know nothing of Moult, over SSH. Every failure is an outcome; nothing is thrown. */
 export class AdoptedGuests implements Guests {
   readonly #parts: Omit<AdoptedObserverOptions, 'ec2Reads'>;
@@ -18,19 +22,13 @@ export class AdoptedGuests implements Guests {
   }
 
   stopService({ instance, root }: EffectOf<'stop-service'>, call: Call): Promise<Outcome> {
-    return this.#act({ instance, root, script: stopScript }, call);
+    return this.#act({ instance, root, script: stopScript, more: mountArguments }, call);
   }
 
   mount({ instance, root, format }: EffectOf<'mount-volume'>, call: Call): Promise<Outcome> {
     if (format !== 'never')
       return Promise.resolve({ kind: 'refused', because: 'Nothing of an adopted cluster is formatted.' });
-    const more = ({ mount }: AdoptedNode): readonly string[] => [
-      mount.at,
-      mount.uuid,
-      mount.type,
-      mount.options,
-    ];
-    return this.#act({ instance, root, script: mountScript, more }, call);
+    return this.#act({ instance, root, script: mountScript, more: mountArguments }, call);
   }
 
   startService({ instance, root, mode }: EffectOf<'start-service'>, call: Call): Promise<Outcome> {

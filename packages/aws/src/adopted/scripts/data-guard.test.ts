@@ -93,6 +93,15 @@ describe('on systemd 219', () => {
   });
 });
 
+test('the old root gets the dependency before its service stops, because a rollback boots it again', () => {
+  setUnit({ ActiveState: 'active' });
+  writeFileSync(at('mounted'), '');
+  run(stopScript, 'uuid-1', 'xfs', 'nofail');
+  expect(read('etc/fstab')).toContain(`UUID=uuid-1 ${at('data')} xfs nofail`);
+  expect(read(dropIn)).toContain(`ConditionPathIsMountPoint=${at('data')}`);
+  expect(read('calls')).toBe('daemon-reload\nstop\n');
+});
+
 describe('an empty start', () => {
   test('is reported, also after the data volume was mounted over it', () => {
     writeOnRoot(30);

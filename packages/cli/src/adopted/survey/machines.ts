@@ -184,7 +184,7 @@ function notAtBoot({ at, uuid, type, fstab, unit }: ServerSurvey['mount']): read
     {
       kind: 'warning',
       says: `nothing mounts ${at} after a reboot.`,
-      next: `Add it to /etc/fstab, in the new image too: UUID=${uuid} ${at} ${type} defaults,nofail 0 2`,
+      next: `Add UUID=${uuid} ${at} ${type} defaults,nofail 0 2 to /etc/fstab, and RequiresMountsFor=${at} to the unit. An upgrade adds both.`,
     },
   ];
 }

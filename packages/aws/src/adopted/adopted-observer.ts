@@ -50,6 +50,7 @@ const statusSchema = z.object({
   given: z.enum(['yes', 'no']),
   disks: z.object({ root: disk.exactOptional(), data: disk.exactOptional() }).catch({}),
   startedEmpty: z.literal(true).exactOptional(),
+  dataWritten: z.enum(['yes', 'no']).exactOptional(),
   mountDependency: z.literal('missing').exactOptional(),
   crash: crashSchema.exactOptional(),
 });

@@ -22,7 +22,7 @@ import { checkReplacement } from './check-replacement.js';
 import { resumeGroups } from './suspended-groups.js';
 import { rulesFor } from './cluster/members.js';
 import { hasLiveRunner } from '../rollout/live-runner.js';
-import { refuseDowngrade } from './refuse-downgrade.js';
+import { refuseDowngrade, writtenVersions } from './refuse-downgrade.js';
 import { refuseStranded } from './refuse-stranded.js';
 import { leaveSnapshots, pruneAdopted } from './old-snapshots.js';
 import { openAdopted } from './open-adopted.js';
@@ -106,9 +106,7 @@ export async function rollbackAdopted(work: AdoptedSession): Promise<ExitCode> {
       throw underWayError(account, last, account.typed.other('pause', reasonPlaceholder));
     if (kind !== 'aborting') {
       await refuseStranded(work, last);
-      const to = target.serviceVersion;
-      const seen = await work.opened.look.driver.look(cluster.nodes.map(({ name }) => name));
-      refuseDowngrade(rulesFor(cluster.service, seen, to), seen, { to, subjects: last.progress.subjects });
+      await requireWayBack(work, last, target.serviceVersion);
       await recordControl(account, journalAt(records, record.run), { kind: 'abort', because: 'rollback' });
     }
     const end = await resumeAdoptedRun(work, await currentRunAt(records));
@@ -116,7 +114,24 @@ export async function rollbackAdopted(work: AdoptedSession): Promise<ExitCode> {
     account.say(`the ${record.intent} is aborted`);
     last = await currentRunAt(records);
   }
+  await requireWayBack(work, last, target.serviceVersion);
   return roll(work, 'rollback', { target, last });
+}
+
+async function requireWayBack(
+  { cluster, opened }: AdoptedSession,
+  { progress }: RunSeen,
+  to: string,
+): Promise<void> {
+  const isOver = progress.phase.kind === 'finished';
+  const written = await writtenVersions(opened.look, progress);
+  if (isOver && written.size === 0) return;
+  const seen = await opened.look.driver.look(cluster.nodes.map(({ name }) => name));
+  // After the run, the rollback plan checks the members that respond.
+  if (isOver && !seen.members.some(({ node, answer }) => answer.kind === 'silent' && written.has(node)))
+    return;
+  const more = isOver ? [] : ['The upgrade is not aborted.'];
+  refuseDowngrade(rulesFor(cluster.service, seen, to), seen, { to, written }, more);
 }
 
 /** Records a wish; `resume` and `abort` are carried out here, unless a runner is at work. */

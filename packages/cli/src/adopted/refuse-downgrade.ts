@@ -1,26 +1,57 @@
-import { describeRefusal, type Progress, type ServiceRules, type ServiceSeen } from '@moult/rolling-upgrade';
+import {
+  describeRefusal,
+  gather,
+  type LookPorts,
+  type Progress,
+  type ServiceRules,
+  type ServiceSeen,
+} from '@moult/rolling-upgrade';
 import { CommandFailed } from '../program/command-failed.js';
 
 /**
- * Applies the service's downgrade rules before a rollback aborts the upgrade. A member that does not respond counts with the version
- * that the journal saw it serve, or else with the old one.
- * @throws {CommandFailed} (4) if the old version cannot read the data.
+ * The nodes that an upgrade left out on a new root, with the version that may have written to their data. A member can serve and crash
+ * between two observations, so its machine is asked too.
+ */
+export async function writtenVersions(
+  look: LookPorts,
+  { plan, subjects }: Pick<Progress, 'plan' | 'subjects'>,
+): Promise<ReadonlyMap<string, string>> {
+  const out = Object.entries(subjects).filter(
+    ([, { stage, root }]) => stage === 'out' && root?.course === 'forth' && root.now !== null,
+  );
+  if (plan === null || out.length === 0) return new Map();
+  const { guests } = await gather(look, plan, new Set(out.map(([node]) => node)));
+  const versions = new Map<string, string>();
+  for (const [node, { steps }] of out) {
+    const from = plan.moves.find((move) => move.node === node)?.from;
+    const guest = guests.find(({ instance }) => instance === from)?.answer;
+    if (guest?.kind === 'answered' && guest.dataWritten === 'yes') versions.set(node, plan.serviceVersion);
+    const start = steps['start-service'];
+    if (start?.kind === 'passed' && 'served' in start.result)
+      versions.set(node, String(start.result['served']));
+  }
+  return versions;
+}
+
+/**
+ * Applies the service's downgrade rules to members that do not respond too, which a plan cannot do. Such a member counts with its
+ * version in `written`, or else with the old one.
+ * @throws {CommandFailed} (4) if the old version cannot read the data, with `more` as its last lines.
  */
 export function refuseDowngrade(
   rules: Pick<ServiceRules, 'wayBack'>,
   { members, facts }: Pick<ServiceSeen, 'facts' | 'members'>,
-  { to, subjects }: { readonly to: string; readonly subjects: Progress['subjects'] },
+  { to, written }: { readonly to: string; readonly written: ReadonlyMap<string, string> },
+  more: readonly string[],
 ): void {
-  const versions = members.map(({ node, answer }) => {
-    if (answer.kind === 'answered') return answer.version;
-    const start = subjects[node]?.steps['start-service'];
-    return start?.kind === 'passed' ? String(start.result['served'] ?? to) : to;
-  });
+  const versions = members.map(({ node, answer }) =>
+    answer.kind === 'answered' ? answer.version : (written.get(node) ?? to),
+  );
   const spread = versions.includes(to) ? 'mixed' : 'upgraded';
   for (const from of versions.filter((version) => version !== to)) {
     const ruling = rules.wayBack({ from, to, spread, ...(facts === undefined ? {} : { facts }) });
     if (ruling.kind === 'allowed') continue;
     const refusal = { kind: 'no-way-back', from, to, because: ruling.because } as const;
-    throw CommandFailed.of(refusal.kind, 4, [describeRefusal(refusal), 'The upgrade is not aborted.']);
+    throw CommandFailed.of(refusal.kind, 4, [describeRefusal(refusal), ...more]);
   }
 }

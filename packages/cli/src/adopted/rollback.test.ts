@@ -14,6 +14,14 @@ const alive = holderName('operator', new Date(0));
 // No process has an id above the kernel's limit of 2^22.
 const killed = alive.replace(`-${String(process.pid)}-`, '-4194305-');
 
+function consulSession(nodes: readonly object[], look: object): AdoptedSession {
+  return {
+    account: { ...adoptedAccount(), clients: recordedSession({}).session.clients },
+    cluster: { name: 'kv', service: 'consul', nodes },
+    opened: { look },
+  } as unknown as AdoptedSession;
+}
+
 /** An upgrade of Consul whose journal says `running`, and whose members report a version that cannot be downgraded. */
 async function runningUpgrade(holder: string | null) {
   const scenario = new Scenario({ seed: 1, nodes: 3, strategy: 'replace-root-volume' });
@@ -22,11 +30,7 @@ async function runningUpgrade(holder: string | null) {
   const plan = await scenario.mustPlan('upgrade', '2');
   scenario.world.service.versions.set('ami-1', '1.8.7');
   const { service } = await scenario.observe();
-  const work = {
-    account: { ...adoptedAccount(), clients: recordedSession({}).session.clients },
-    cluster: { name: 'kv', service: 'consul', nodes: plan.nodes },
-    opened: { look: { driver: { look: () => Promise.resolve(service) } } },
-  } as unknown as AdoptedSession;
+  const work = consulSession(plan.nodes, { driver: { look: () => Promise.resolve(service) } });
   const records = runRecordsOf(work.account, work.cluster);
   const after = await currentRunAt(records);
   const { journal } = newRun(work.account, records, { intent: 'upgrade', release: '2', after });
@@ -51,6 +55,24 @@ test.each([null, killed])(
     expect((await currentRunAt(records)).progress.phase).toEqual({ kind: 'running' });
   },
 );
+
+test('after an abort, rollback refuses to downgrade a member that wrote and then crashed', async () => {
+  const scenario = new Scenario({ seed: 2, nodes: 3, strategy: 'replace-root-volume' });
+  const { world, rules } = scenario;
+  rules.wayBack = () => ({ kind: 'refused', because: 'no downgrades' });
+  const plan = await scenario.mustPlan('upgrade', '2');
+  world.service.sickImages.add('ami-2');
+  await scenario.runOnce(plan);
+  world.cloud.crashingImages.add('ami-2');
+  await scenario.ask('abort', 'the image is bad');
+  await scenario.runOnce(null);
+  const work = consulSession(plan.nodes, scenario.hands().ports);
+  const records = runRecordsOf(work.account, work.cluster);
+  const after = await currentRunAt(records);
+  const { journal } = newRun(work.account, records, { intent: 'upgrade', release: '2', after });
+  for (const entry of await world.journal.read(0)) await journal.append(entry);
+  await expect(rollbackAdopted(work)).rejects.toMatchObject({ reasons: ['no-way-back'] });
+});
 
 test('status says that a killed runner is gone, and names the next command', async () => {
   const { status } = await runningUpgrade(killed);

@@ -2,8 +2,16 @@ import { attemptOf, hasPassed, subjectOf } from '../journal/progress.js';
 import { notYet } from '../journal/verdict.js';
 import { answerOf, isHealthyVoter } from '../model/health.js';
 import type { Decided, Decision, Watch } from './decision.js';
-import { calledFor } from './gates/root.js';
-import { emptyStartOf, memberServes, rootGuest, rootProgress } from './root-site.js';
+import { downgradeRefusal } from './downgrade.js';
+import { calledFor, noEmptyStart } from './gates/root.js';
+import {
+  emptyStartOf,
+  mayServeUnseen,
+  memberServes,
+  reachesOthers,
+  rootGuest,
+  rootProgress,
+} from './root-site.js';
 import { type NodeSite, nodeSite, type Situation } from './site.js';
 import { advanceStreak } from './streak.js';
 
@@ -24,23 +32,28 @@ export function withoutSilences(watch: Watch): Watch {
 
 /**
  * During an abort, sends the node that is out back to its old root, without waiting for any deadline. Null if there is no such node,
- * or if its member has served from its data: only a rollback plan can check whether the old version reads that data.
+ * if its member serves, or if the old version may not read what the new one has written.
  */
 export function abortToOldRoot(situation: Situation, watch: Watch): Decided | null {
   const here = nodeOnItsWay(situation);
   if (here === null) return null;
-  const { subject, progress, observation, plan } = here;
+  const { subject, progress } = here;
   const back: Decided = { decision: reopening(here), watch: {} };
   // A task that may have been created has to end first: EC2 runs one at a time.
   if (!hasPassed(progress, subject, 'replace-root')) return calledFor(here) === null ? back : null;
-  if (emptyStartOf(here) !== null) return back;
-  if (memberServes(here) || servedOtherVersion(here)) return null;
-  if (isKnownDown(here)) return back;
-  // One failed query does not show that a member is down.
+  if (emptyStartOf(here) !== null) return noEmptyStart(here).kind === 'reopen' ? back : null;
+  if (memberServes(here) || downgradeRefusal(here) !== null) return null;
+  return isKnownDown(here) ? back : backAfterSilence(here, watch);
+}
+
+/** One failed query does not show that a member is down. */
+function backAfterSilence(here: NodeSite, watch: Watch): Decided | null {
+  const { subject, observation, plan } = here;
   const { settings } = plan;
-  const streak = advanceStreak(watch[silenceKey], true, { at: observation.at, settings });
+  const streak = advanceStreak(watch[silenceKey], countsAsSilence(here), { at: observation.at, settings });
   if (streak === null) return null;
-  if (streak.last - streak.since >= 2 * settings.freshMs && !mayBeBooting(here)) return back;
+  if (streak.last - streak.since >= 2 * settings.freshMs && !mayBeBooting(here))
+    return { decision: reopening(here), watch: {} };
   const verdict = notYet('new-root', 'checking whether its member serves before it returns to its old root');
   const waits = [{ subject, step: 'replace-root', for: [verdict] }] as const;
   return { decision: { kind: 'wait', waits }, watch: { [silenceKey]: streak } };
@@ -76,10 +89,11 @@ function reopening(here: NodeSite): Decision {
   return { kind: 'reopen', subject, step: 'replace-root', attempt, because };
 }
 
-function servedOtherVersion({ progress, subject, move }: NodeSite): boolean {
-  const start = subjectOf(progress, subject).steps['start-service'];
-  const served = start?.kind === 'passed' ? start.result['served'] : undefined;
-  return served !== undefined && served !== move.was?.version;
+/** A failed query shows nothing if the runner can query no member, or if the machine reports the new version at work. */
+function countsAsSilence(here: NodeSite): boolean {
+  const { plan, move } = here;
+  if (move.was?.version !== plan.serviceVersion && mayServeUnseen(here)) return false;
+  return reachesOthers(here);
 }
 
 function isKnownDown(here: NodeSite): boolean {

@@ -1,9 +1,9 @@
-import type { StepState } from '../journal/progress.js';
+import type { Progress, StepState } from '../journal/progress.js';
 import { deadlinesOf } from '../model/settings.js';
 import type { StepName } from '../model/step-name.js';
 import type { Situation } from './site.js';
 
-/** A runner that finds a deadline expired gets this long (ms) to connect, repeat a call and observe its result. */
+/** A runner that finds a deadline expired gets this long (ms) to connect and observe. */
 const graceMs = 60_000;
 
 /** These steps take hours and advance only while a runner drives them, so each runner gets the whole deadline. */
@@ -14,7 +14,7 @@ const drivenSteps: ReadonlySet<StepName> = new Set<StepName>([
   'restore-data',
 ]);
 
-/** Whether a step's deadline has expired. It runs from the step's recorded start or the last `resume`; attaching does not restart it. */
+/** Whether a step's deadline has expired. It runs from the step's recorded start, its call or the last `resume`, whichever is latest. */
 export function isOverdue(
   { plan, progress, observation }: Situation,
   step: StepName,
@@ -22,9 +22,15 @@ export function isOverdue(
 ): boolean {
   const { settings } = plan;
   const deadlineMs = deadlinesOf(settings)[step];
-  const waitedMs = observation.at - Math.max(state.at, progress.resumedAt ?? 0);
+  const waitedMs = observation.at - Math.max(state.at, calledAt(state, progress), progress.resumedAt ?? 0);
   // The bake time starts again with each runner.
   const neededMs = graceMs + (step === 'prove' ? settings.canaryBakeMs : 0);
   const leastMs = drivenSteps.has(step) ? deadlineMs : Math.min(deadlineMs, neededMs);
   return waitedMs > deadlineMs && observation.at - progress.attachedAt > leastMs;
+}
+
+/** When the step's call was answered; for an unanswered call, when the runner that repeats it attached. 0 if the step only waits. */
+function calledAt(state: StepState, { attachedAt }: Progress): number {
+  if (state.kind === 'intended') return Math.max(state.answeredAt ?? 0, attachedAt);
+  return state.kind === 'acted' ? (state.answeredAt ?? 0) : 0;
 }

@@ -31,6 +31,8 @@ export type Decision =
       readonly step: StepName;
       readonly attempt: number;
       readonly because: string;
+      /** The cloud rejected the kept root volume of a rollback plan: the step is retried with its snapshot. */
+      readonly retry?: 'by-snapshot';
     }
   | { readonly kind: 'wait'; readonly waits: readonly Wait[] }
   | { readonly kind: 'halt'; readonly halt: Halt }

@@ -48,6 +48,21 @@ export function memberServes(here: NodeSite): boolean {
   return was === undefined || answer.member === was;
 }
 
+/** Whether the member may be serving although it does not respond: its service is up, and has written to the data volume. */
+export function mayServeUnseen(here: NodeSite): boolean {
+  const guest = rootGuest(here);
+  if (guest?.service !== 'running' || guest.crash !== undefined) return false;
+  const isSilent = answerOf(here.observation, here.subject, here.plan.settings.freshMs) === null;
+  return isSilent && guest.volume.kind === 'mounted' && guest.dataWritten !== 'no';
+}
+
+/** Whether another member responds. If none does, this node's silence may be a fault of the runner's own connection. */
+export function reachesOthers({ plan, observation, subject }: NodeSite): boolean {
+  const others = plan.nodes.filter(({ name }) => name !== subject);
+  const responds = others.some(({ name }) => answerOf(observation, name, plan.settings.freshMs) !== null);
+  return responds || others.length === 0;
+}
+
 /** The root volumes, snapshots and tasks of the nodes whose replacement is not finished: what a look has to ask for. */
 export function rootsInHand({ plan, subjects }: Progress): Omit<RootsAsked, 'instances'> {
   const inHand = Object.entries(subjects).filter(([, { steps }]) => steps['retire-old']?.kind !== 'passed');

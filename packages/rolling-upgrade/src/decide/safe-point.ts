@@ -2,7 +2,7 @@ import { isHealthyVoter } from '../model/health.js';
 import { hasPassed } from '../journal/progress.js';
 import { halfConverted } from './data-site.js';
 import { othersWhole } from './gates/others-whole.js';
-import { emptyStartOf } from './root-site.js';
+import { noEmptyStart } from './gates/root.js';
 import { movesOf, nodeSite, nodesOut, type Situation } from './site.js';
 
 /**
@@ -23,5 +23,5 @@ function waitsForOthers(situation: Situation, node: string): boolean {
   if (move === undefined || !hasPassed(progress, node, 'start-service')) return false;
   if (!isHealthyVoter(observation, node, plan.settings.freshMs)) return false;
   const here = nodeSite(situation, move);
-  return emptyStartOf(here) === null && othersWhole(here).kind !== 'holds';
+  return noEmptyStart(here).kind !== 'reopen' && othersWhole(here).kind !== 'holds';
 }

@@ -6,6 +6,7 @@ import { hasPassed, type Progress, subjectOf } from '../journal/progress.js';
 import type { Effect, Result } from '../journal/effect.js';
 import type { Verdict } from '../journal/verdict.js';
 import type { Move, Plan } from '../plan/plan.js';
+import type { ServiceRules } from '../plan/service-rules.js';
 
 /** Everything a decision may rest on. */
 export interface Situation {
@@ -17,6 +18,8 @@ export interface Situation {
    * says nothing of what came of them.
    */
   readonly called?: ReadonlySet<string>;
+  /** The service's downgrade rules. Absent: no node returns to its old root after another version has written to its data. */
+  readonly rules?: Pick<ServiceRules, 'wayBack'>;
 }
 
 /** Names a step of a subject among all others. */

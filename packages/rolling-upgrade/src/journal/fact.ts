@@ -18,7 +18,13 @@ export type Fact =
   | ({ readonly kind: 'effect-done'; readonly attempt: number; readonly result: Result } & At)
   /** `result`: what was seen on passing that later steps and later runs need. */
   | ({ readonly kind: 'step-passed'; readonly says: string; readonly result?: Result } & At)
-  | ({ readonly kind: 'step-reopened'; readonly attempt: number; readonly because: string } & At)
+  /** `retry`: `replace-root` is taken again with the plan's snapshot, and the node does not turn back. */
+  | ({
+      readonly kind: 'step-reopened';
+      readonly attempt: number;
+      readonly because: string;
+      readonly retry?: 'by-snapshot';
+    } & At)
   | { readonly kind: 'halted'; readonly halt: Halt }
   | { readonly kind: 'paused'; readonly because: string }
   | { readonly kind: 'resumed'; readonly because: string }
@@ -50,7 +56,13 @@ const factSchema: z.ZodType<Fact> = z.discriminatedUnion('kind', [
     says: z.string(),
     result: resultSchema.exactOptional(),
   }),
-  z.strictObject({ kind: z.literal('step-reopened'), ...at, attempt, because }),
+  z.strictObject({
+    kind: z.literal('step-reopened'),
+    ...at,
+    attempt,
+    because,
+    retry: z.literal('by-snapshot').exactOptional(),
+  }),
   z.strictObject({ kind: z.literal('halted'), halt: haltSchema }),
   z.strictObject({ kind: z.literal('paused'), because }),
   z.strictObject({ kind: z.literal('resumed'), because }),

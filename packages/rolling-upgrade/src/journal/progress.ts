@@ -10,6 +10,8 @@ export type StepState =
   | {
       readonly kind: 'intended' | 'acted';
       readonly at: number;
+      /** When the step's last call was answered. Absent: none was. */
+      readonly answeredAt?: number;
       readonly effect: Effect;
       readonly result: Result;
     }

@@ -17,6 +17,8 @@ export interface RootProgress {
   readonly mute?: string;
   /** Present once reattaching the old volume was tried. Later attempts use its snapshot. */
   readonly triedVolume?: true;
+  /** Present once the cloud has rejected the kept volume that a rollback plan returns to. */
+  readonly plannedVolumeRejected?: true;
   /** The root volumes that were replaced. They are kept until the node is proven. */
   readonly replaced: readonly string[];
 }
@@ -39,7 +41,14 @@ export function rootAfter(
     return { ...root, snapshot: textOf(result['snapshot']) };
   if (fact.kind === 'step-passed' && fact.step === 'replace-root')
     return { ...root, now: textOf(result['root']) };
-  if (fact.kind !== 'step-reopened') return root;
+  return fact.kind === 'step-reopened' ? reopened(root, fact) : root;
+}
+
+function reopened(
+  root: RootProgress,
+  fact: Extract<Fact, { kind: 'step-reopened' }>,
+): RootProgress | undefined {
+  if (fact.retry === 'by-snapshot') return { ...root, plannedVolumeRejected: true };
   if (fact.step === 'replace-root') return backwards(root, fact.because);
   return fact.step === 'save-snapshot' && root.course === 'anew' ? undefined : root;
 }

@@ -25,7 +25,7 @@ export function effectIntended(progress: Progress, fact: FactOf<'effect-intended
   const before = stateOf(progress, fact);
   if (before === undefined || before.kind === 'passed') throw illegal(entry, fact, 'is not under way');
   sameAttempt(progress, fact, entry);
-  return put(progress, fact, { kind: 'intended', at: before.at, effect: fact.effect, result: {} });
+  return put(progress, fact, { ...before, kind: 'intended', effect: fact.effect, result: {} });
 }
 
 /** The effect's answer is known. */
@@ -33,7 +33,7 @@ export function effectDone(progress: Progress, fact: FactOf<'effect-done'>, entr
   const before = stateOf(progress, fact);
   if (before?.kind !== 'intended') throw illegal(entry, fact, 'had no effect under way');
   sameAttempt(progress, fact, entry);
-  return put(progress, fact, { ...before, kind: 'acted', result: fact.result });
+  return put(progress, fact, { ...before, kind: 'acted', answeredAt: entry.at, result: fact.result });
 }
 
 /** Everything the step was for has been seen. */

@@ -110,6 +110,8 @@ export interface GuestSeen {
          * since. The text names the cause and the fix. Only for `replace-root-volume`.
          */
         readonly emptyStart?: string;
+        /** Whether a file on the data volume was modified since this root volume was attached. Absent: unknown. Only for `replace-root-volume`. */
+        readonly dataWritten?: 'yes' | 'no';
         /** Present if a reboot could start the service before its data volume is mounted. Only for `replace-root-volume`. */
         readonly mountDependency?: 'missing';
         /** Present while the service is down after an unexpected exit. `service` is still `running` if systemd will restart it. */

@@ -64,8 +64,11 @@ export async function act(ports: Ports, held: Held, what: What): Promise<Acted> 
     // If the old volume itself is rejected, the next attempt uses its snapshot.
     const { effect } = decision;
     const isByVolume = effect.kind === 'replace-root' && effect.by.kind === 'volume';
-    if (step === 'replace-root' && (isByVolume || subjectOf(progress, subject).root?.course === 'forth'))
-      return goBack(situation, subject, reopen(step, step, because));
+    const isForth = subjectOf(progress, subject).root?.course === 'forth';
+    if (step === 'replace-root' && (isByVolume || isForth)) {
+      const next = goBack(situation, subject, reopen(step, step, because));
+      return next.kind === 'reopen' && isByVolume && isForth ? { ...next, retry: 'by-snapshot' } : next;
+    }
     const evidence = [no(decision.effect.kind, because)];
     return { kind: 'halt', halt: haltFor(situation, { subject, step, because, evidence }) };
   };

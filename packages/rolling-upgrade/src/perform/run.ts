@@ -138,7 +138,7 @@ class Run {
       const { progress } = this.#recorder;
       const wish = this.#request.stop.wish();
       if (wish === 'now') return { kind: 'interrupted', at: 'now' };
-      const situation = { plan, progress, observation, called };
+      const situation = { plan, progress, observation, called, rules: this.#ports.driver.rules };
       const { decision, watch } = decide({ ...situation, watch: this.#watch, wish });
       this.#watch = watch;
       if (decision.kind === 'stop') return this.#stopped(decision.because);
@@ -281,10 +281,8 @@ function factOf(decision: Exclude<Decision, { kind: 'wait' | 'act' | 'stop' }>):
       return { kind: 'step-started', subject: decision.subject, step: decision.step };
     case 'pass':
       return { ...decision, kind: 'step-passed' };
-    case 'reopen': {
-      const { subject, step, attempt, because } = decision;
-      return { kind: 'step-reopened', subject, step, attempt, because };
-    }
+    case 'reopen':
+      return { ...decision, kind: 'step-reopened' };
     case 'halt':
       return { kind: 'halted', halt: decision.halt };
     case 'finish':

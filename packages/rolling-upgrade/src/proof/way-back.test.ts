@@ -166,21 +166,15 @@ describe('an abort', () => {
     expect(rootOf(scenario)).toBe('vol-root-1');
   });
 
-  test('does not downgrade a member that crashed after it served', async () => {
-    const scenario = threeNodes();
-    await stopAt(scenario, 'prove');
-    scenario.world.cloud.crashingImages.add('ami-2');
-    await timed(scenario, 'abort');
-    expect(rootOf(scenario)).toBe('vol-root-1');
-  });
-
   test('does not take one failed query for a member that is down', async () => {
     const { plan, progress, observation } = await atStep('start-service', { strategy });
     const seen = structuredClone(observation) as Writable<Observation>;
     seen.at += 120_000;
+    for (const member of seen.service.members) member.at = seen.at;
+    silence(seen, 'kv-1');
     const aborting = { ...progress, phase: { kind: 'aborting', because: 'no', after: null } } as const;
     const input = { plan, progress: aborting, observation: seen, watch: {}, wish: 'none' } as const;
-    expect(decide(input).decision.kind).toBe('wait');
+    expect(decide(input).decision).toMatchObject({ kind: 'wait', waits: [{ step: 'replace-root' }] });
   });
 });
 

@@ -31,6 +31,8 @@ export interface Machine {
   lost: boolean;
   /** Between two systems: nothing in it answers. */
   booting: boolean;
+  /** Its member has written to the data volume since the root was attached. */
+  wroteData?: boolean;
 }
 
 /** A data volume as it really is, with what the service wrote on it. */

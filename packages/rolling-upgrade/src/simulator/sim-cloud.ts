@@ -274,8 +274,14 @@ export class SimCloud {
 }
 
 /** Where its service's data lies: on the root, while no other volume is mounted there. */
-function dataAndRoot({ root, mounted }: Machine): Pick<GuestAnswer, 'root' | 'dataOn' | 'emptyStart'> {
+function dataAndRoot({ root, mounted, wroteData }: Machine): Partial<GuestAnswer> {
   if (root === null) return {};
   const emptyStart = root.startedEmpty === true ? { emptyStart: 'the service started without its data' } : {};
-  return { root: root.id, dataOn: mounted ?? root.id, ...emptyStart };
+  const dataWritten = wroteData === true ? 'yes' : 'no';
+  return {
+    root: root.id,
+    dataOn: mounted ?? root.id,
+    ...emptyStart,
+    ...(mounted === null ? {} : { dataWritten }),
+  };
 }

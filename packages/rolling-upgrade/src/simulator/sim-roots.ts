@@ -125,6 +125,7 @@ export class SimRoots {
     if (end !== 'failed') {
       if (machine.root !== null) this.free.set(machine.root.id, machine.root);
       this.#made += 1;
+      machine.wroteData = false;
       const id = by.kind === 'volume' ? by.volume : `vol-root-${String(this.#made)}`;
       machine.root = end === 'failed-detached' ? null : { id, ...content };
       if (machine.root !== null) this.free.delete(id);

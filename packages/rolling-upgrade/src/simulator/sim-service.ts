@@ -197,6 +197,7 @@ export class SimService {
       const machine = this.#servingMachine(member);
       if (machine === null) continue;
       member.lastUp = now;
+      machine.wroteData = true;
       if (machine.mode === 'form') ready += 1;
     }
     if (this.voters.length === 0 && ready === this.formsWith) this.#form();

@@ -53,7 +53,8 @@ export async function atStep(step: StepName, setup: Partial<Setup> = {}): Promis
       const seen = structuredClone(observation) as Writable<Observation>;
       const changed = structuredClone(plan) as Writable<Plan>;
       change(seen, changed);
-      return decide({ plan: changed, progress, observation: seen, watch, wish: 'none' }).decision;
+      const { rules } = scenario;
+      return decide({ plan: changed, progress, observation: seen, rules, watch, wish: 'none' }).decision;
     },
   };
 }

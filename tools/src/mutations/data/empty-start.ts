@@ -46,7 +46,7 @@ export const emptyStartInvariants: readonly DataInvariant[] = [
       {
         rule: 'files of an earlier boot are evidence',
         file: guard,
-        find: '|| since=$2',
+        find: '|| since=$1',
         put: '',
         test: [scriptTest, 'is reported after a reboot'],
       },
@@ -67,8 +67,8 @@ export const emptyStartInvariants: readonly DataInvariant[] = [
       {
         rule: 'an empty start sends the node back',
         file: gates,
-        find: 'cause === null ?',
-        put: 'true ?',
+        find: 'if (cause === null) return holds',
+        put: 'if (true) return holds',
         test: [engineTest, 'sends the node back although its member serves'],
       },
       {
@@ -93,6 +93,20 @@ export const emptyStartInvariants: readonly DataInvariant[] = [
         find: 'if started_empty',
         put: 'if false',
         test: [scriptTest, 'also after the data volume was mounted over it'],
+      },
+      {
+        rule: 'the status reports writes to the data volume',
+        file: `${scripts}/status.ts`,
+        find: 'if data_written "$5"',
+        put: 'if false',
+        test: [scriptTest, 'writes to the data volume count'],
+      },
+      {
+        rule: 'a rollback after an abort checks the writes of a crashed member',
+        file: `${adopted}/commands.ts`,
+        find: 'await requireWayBack(work, last, target.serviceVersion); return roll',
+        put: 'return roll',
+        test: [`${adopted}/rollback.test.ts`, 'wrote and then crashed'],
       },
       {
         rule: 'nothing is mounted over an empty start',

@@ -3,6 +3,7 @@ import type { Mutation } from '../mutation.js';
 const abort = 'decide/abort-root.ts';
 const deadline = 'decide/deadline.ts';
 const effects = 'decide/steps/replace-root-effect.ts';
+const limits = 'proof/way-back-limits.test.ts';
 const tests = 'proof/way-back.test.ts';
 
 /** The rules for a service that fails on a new image, and for the return to the old root volume. */
@@ -45,16 +46,16 @@ export const wayBackRules: readonly Mutation[] = [
   {
     rule: 'an abort does not downgrade a member that serves',
     file: abort,
-    find: 'memberServes(here) || servedOtherVersion(here)',
+    find: 'memberServes(here) || downgradeRefusal(here) !== null',
     put: 'false',
     test: [tests, 'does not downgrade a member that serves'],
   },
   {
     rule: 'an abort does not downgrade a member that has served',
     file: abort,
-    find: '|| servedOtherVersion(here)',
+    find: '|| downgradeRefusal(here) !== null',
     put: '',
-    test: [tests, 'crashed after it served'],
+    test: [limits, 'is not downgraded against the rules'],
   },
   {
     rule: 'one failed query does not send a node back',
@@ -104,5 +105,124 @@ export const wayBackRules: readonly Mutation[] = [
     find: '&& observation.at - progress.attachedAt > leastMs',
     put: '',
     test: [tests, 'that expired without a runner'],
+  },
+  {
+    rule: 'writes that no runner saw count against a downgrade',
+    file: 'decide/downgrade.ts',
+    find: "guest.dataWritten !== 'no'",
+    put: 'false',
+    test: [limits, 'is not downgraded against the rules'],
+  },
+  {
+    rule: 'a new root that has not written is left at once',
+    file: 'decide/downgrade.ts',
+    find: "guest.dataWritten !== 'no'",
+    put: 'true',
+    test: [limits, 'a unit that never started'],
+  },
+  {
+    rule: 'a version that was seen serving counts against a downgrade',
+    file: 'decide/downgrade.ts',
+    find: 'served !== undefined',
+    put: 'false',
+    test: [limits, 'after its machine fails'],
+  },
+  {
+    rule: 'a downgrade is judged by the versions that members report',
+    file: 'decide/downgrade.ts',
+    find: "isMixed ? 'mixed' : 'upgraded'",
+    put: "'mixed'",
+    test: [limits, 'if no member is known to run'],
+  },
+  {
+    rule: 'a run applies the downgrade rules of its service',
+    file: 'perform/run.ts',
+    find: ', rules: this.#ports.driver.rules',
+    put: '',
+    test: [limits, 'if the rules allow it'],
+  },
+  {
+    rule: 'a failed image test does not override the downgrade rules',
+    file: 'decide/gates/root.ts',
+    find: 'goesBack(here) ? null : downgradeRefusal(here)',
+    put: 'null',
+    test: [limits, 'by a failed image test'],
+  },
+  {
+    rule: 'an empty start does not override the downgrade rules',
+    file: 'decide/gates/root.ts',
+    find: 'if (refusal !== null) return no(',
+    put: 'if (false) return no(',
+    test: [limits, 'if the rules forbid the downgrade'],
+  },
+  {
+    rule: 'an abort after an empty start obeys the same limits',
+    file: 'decide/abort-root.ts',
+    find: "noEmptyStart(here).kind === 'reopen'",
+    put: 'true',
+    test: [limits, 'if the rules forbid the downgrade'],
+  },
+  {
+    rule: 'an empty start stops no voter while another node is out',
+    file: 'decide/gates/root.ts',
+    find: "spared.kind === 'holds'",
+    put: 'true',
+    test: [limits, 'fails before the decision'],
+  },
+  {
+    rule: 'the quorum is checked again before a voter is sent back',
+    file: 'decide/steps/root.ts',
+    find: 'dataVolumeHere, quorumKept,',
+    put: 'dataVolumeHere,',
+    test: [limits, 'fails after the decision'],
+  },
+  {
+    rule: 'silence does not count while the new version is at work',
+    file: 'decide/abort-root.ts',
+    find: '&& mayServeUnseen(here)',
+    put: '&& false',
+    test: [limits, 'reports the new version at work'],
+  },
+  {
+    rule: 'silence counts only while another member responds',
+    file: abort,
+    find: 'return reachesOthers(here);',
+    put: 'return true;',
+    test: [limits, 'if no other member responds'],
+  },
+  {
+    rule: 'a deadline sends no node back while no member responds',
+    file: 'decide/gates/root.ts',
+    find: '!reachesOthers(here)',
+    put: 'false',
+    test: [limits, 'if no other member responds'],
+  },
+  {
+    rule: 'a deadline runs from the answer to the call',
+    file: 'decide/deadline.ts',
+    find: "state.kind === 'acted' ?",
+    put: 'false ?',
+    test: [limits, 'the whole deadline from its answer'],
+  },
+  {
+    rule: 'an unanswered call gets the whole deadline',
+    file: 'decide/deadline.ts',
+    find: 'Math.max(state.answeredAt ?? 0, attachedAt)',
+    put: '0',
+    test: [limits, 'repeated for the whole deadline'],
+  },
+  {
+    rule: 'a rollback plan falls back to the snapshot',
+    file: 'perform/act.ts',
+    find: '&& isByVolume && isForth',
+    put: '&& false',
+    test: [limits, 'rejects the kept volume'],
+  },
+  {
+    rule: 'that fallback waits for a pending snapshot',
+    file: 'decide/steps/replace-root-effect.ts',
+    find: "plannedSnapshotState(here) === 'pending'",
+    put: 'false',
+    test: [limits, 'rejects the kept volume'],
   },
 ];

@@ -137,6 +137,18 @@ describe('an empty start', () => {
   });
 });
 
+test('writes to the data volume count from the attachment of the root, and a change of owner does not', () => {
+  const now = Math.floor(Date.now() / 1000);
+  writeFileSync(at('data/wal'), 'entries');
+  // Like chown, this sets the change time to now.
+  utimesSync(at('data/wal'), now - 600, now - 600);
+  expect(status(String(now - 700))).not.toHaveProperty('dataWritten');
+  writeFileSync(at('mounted'), '');
+  expect(status(String(now - 700))).toMatchObject({ dataWritten: 'yes' });
+  expect(status(String(now - 500))).toMatchObject({ dataWritten: 'no' });
+  expect(status()).not.toHaveProperty('dataWritten');
+});
+
 describe('the service depends on the mount at later boots', () => {
   test.each(['Moult', 'user data'])('if %s mounted the volume', (who) => {
     if (who === 'user data') writeFileSync(at('mounted'), '');

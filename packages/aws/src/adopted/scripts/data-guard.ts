@@ -7,12 +7,23 @@ const dropIn = '/etc/systemd/system/$unit.service.d/moult-data-volume.conf';
  * `started_empty MOUNT_POINT [SINCE]` succeeds if the service has written to its data directory on the root volume since this boot, or
  * since the epoch second SINCE if that is earlier. Files are the evidence because they outlast the process, a mount over them and a
  * reboot. Files of the image are older, and files of user data belong to another user.
+ *
+ * `data_written SINCE` succeeds if any file in the data directory was modified in the same period, or if the search fails. `chown` does not
+ * change modification times.
  */
-export const dataGuard: string = `started_empty() {
+export const dataGuard: string = `root_since() {
   read -r uptime _ </proc/uptime
   booted=$(systemctl show -p UserspaceTimestampMonotonic | sed 's/^[A-Za-z]*=//')
   since=$(($(date +%s) - \${uptime%.*} + \${booted:-0} / 1000000 - 2))
-  [ "\${2:-$since}" -ge "$since" ] || since=$2
+  [ "\${1:-$since}" -ge "$since" ] || since=$1
+}
+data_written() {
+  root_since "$1"
+  found=$(find "$(readlink -m "$data")" -type f -newermt "@$since" -print -quit 2>/dev/null) || return 0
+  [ -n "$found" ]
+}
+started_empty() {
+  root_since "\${2:-}"
   writer=$(property User)
   [ -z "$writer" ] || writer=$(id -u "$writer" 2>/dev/null)
   written="-type f -newermt @$since \${writer:+-uid $writer} -print -quit"

@@ -16,6 +16,9 @@ given=yes
 if [ "$on" = "$volume" ] && ! is_steady && ! is_given; then given=no; fi
 more=
 if started_empty "$4" "\${5:-}"; then more=',"startedEmpty":true'; fi
+if [ "$on" = "$volume" ] && [ -n "\${5:-}" ]; then
+  if data_written "$5"; then more=$more',"dataWritten":"yes"'; else more=$more',"dataWritten":"no"'; fi
+fi
 depends_on_mount "$4" || more=$more',"mountDependency":"missing"'
 crash=
 case $(property SubState) in

@@ -2,16 +2,20 @@ import { subjectOf } from '../../journal/progress.js';
 import type { Effect } from '../../journal/effect.js';
 import { holds, no, notYet, reopen, type Verdict } from '../../journal/verdict.js';
 import { answerOf } from '../../model/health.js';
+import { downgradeRefusal } from '../downgrade.js';
 import {
   emptyStartOf,
   goesBack,
+  mayServeUnseen,
   memberServes,
+  reachesOthers,
   rootGuest,
   rootProgress,
   rootVolume,
   taskOf,
 } from '../root-site.js';
 import { guestOf, type NodeSite } from '../site.js';
+import { othersWhole } from './others-whole.js';
 import { serviceCrash } from './service-crash.js';
 import { volumeOf } from './volume.js';
 
@@ -114,7 +118,11 @@ export function rootAnswers(here: NodeSite): Verdict {
 export function backUnlessServing(here: NodeSite, says: string): Verdict {
   const on = 'new-root';
   const { observation, plan, node } = here;
-  if (!memberServes(here)) return reopen(on, 'replace-root', says);
+  if (!memberServes(here)) {
+    if (!reachesOthers(here)) return notYet(on, `${says}, and no other member responds`);
+    const refusal = goesBack(here) ? null : downgradeRefusal(here);
+    return refusal === null ? reopen(on, 'replace-root', says) : no(on, `${says}, and ${refusal}`);
+  }
   if (goesBack(here)) return notYet(on, `${says}, and its member serves`);
   const version = answerOf(observation, node.name, plan.settings.freshMs)?.version ?? '';
   return no(on, `${says}, and its member serves with version ${version}`);
@@ -138,12 +146,24 @@ export function servesFromItsData(here: NodeSite): Verdict {
 
 /**
  * The service has never started without its data on the new root. If it has, the node returns to its old root, even if the member
- * responds: it may have voted with an empty log, and the image would do the same on every other node.
+ * responds: it may have voted with an empty log, and the image would do the same on every other node. Once its data is mounted, the
+ * downgrade rules and the quorum come first.
  */
 export function noEmptyStart(here: NodeSite): Verdict {
   const on = 'no-empty-start';
   const cause = emptyStartOf(here);
-  return cause === null ? holds(on, 'no start without data') : reopen(on, 'replace-root', cause);
+  if (cause === null) return holds(on, 'no start without data');
+  const refusal = rootGuest(here)?.volume.kind === 'mounted' ? downgradeRefusal(here) : null;
+  if (refusal !== null) return no(on, `${cause}. The node keeps its new root, because ${refusal}`);
+  const spared = voterSpared(here);
+  return spared.kind === 'holds' ? reopen(on, 'replace-root', cause) : notYet(on, `${cause}. ${spared.says}`);
+}
+
+/** A member that serves from its data is not stopped for a return to its old root while another node is out. */
+export function voterSpared(here: NodeSite): Verdict {
+  return memberServes(here) || mayServeUnseen(here)
+    ? othersWhole(here)
+    : holds('others-whole', 'no voter is stopped');
 }
 
 /** The data is mounted, and on a new root the service depends on that mount at every later boot. An old root is left as it was. */

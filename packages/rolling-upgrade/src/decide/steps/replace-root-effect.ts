@@ -1,5 +1,6 @@
 import type { Effect, RootSource } from '../../journal/effect.js';
 import { subjectOf } from '../../journal/progress.js';
+import { holds, notYet, type Verdict } from '../../journal/verdict.js';
 import { calledFor, hasOldRoot } from '../gates/root.js';
 import { goesBack, rootGuest, rootProgress, rootVolume } from '../root-site.js';
 import type { NodeSite } from '../site.js';
@@ -27,6 +28,17 @@ export function needsSnapshot(here: NodeSite): boolean {
   return effect === null || (effect.kind === 'replace-root' && effect.by.kind === 'snapshot');
 }
 
+/** After the cloud has rejected the kept volume, a rollback plan waits for that volume's snapshot. */
+export function fallbackReady(here: NodeSite): Verdict {
+  const isNeeded = !goesBack(here) && rootProgress(here)?.plannedVolumeRejected === true;
+  return isNeeded && plannedSnapshotState(here) === 'pending'
+    ? notYet(
+        'state-kept',
+        `the old root volume was rejected, and ${here.move.was?.snapshot ?? ''} is pending`,
+      )
+    : holds('state-kept', 'no snapshot is awaited');
+}
+
 /** A service on a rejected root must not keep voting while the replacement is pending. */
 function stopsFirst(here: NodeSite): boolean {
   if (!goesBack(here) || rootGuest(here)?.service !== 'running') return false;
@@ -41,16 +53,20 @@ function previousRoot(here: NodeSite): RootSource | null {
   return snapshot === null ? null : { kind: 'snapshot', snapshot };
 }
 
-/** The plan's image, or the snapshot of a rollback plan. While that snapshot is incomplete, its volume still exists and is used. */
+/** The plan's image, or the snapshot of a rollback plan. While that snapshot is incomplete, its volume still exists and is tried first. */
 function plannedRoot(here: NodeSite): RootSource {
-  const { plan, move, observation } = here;
+  const { plan, move } = here;
   const snapshot = move.was?.snapshot;
   if (snapshot === undefined) return { kind: 'image', image: plan.image.id };
-  const state = observation.cloud.roots?.snapshots.find(({ id }) => id === snapshot)?.state;
+  if (rootProgress(here)?.plannedVolumeRejected === true) return { kind: 'snapshot', snapshot };
   const volume = plan.roots?.find((one) => one.snapshot === snapshot)?.volume;
-  return state !== 'completed' && volume !== undefined && isAvailable(here, volume)
+  return plannedSnapshotState(here) !== 'completed' && volume !== undefined && isAvailable(here, volume)
     ? { kind: 'volume', volume }
     : { kind: 'snapshot', snapshot };
+}
+
+function plannedSnapshotState({ observation, move }: NodeSite): string | undefined {
+  return observation.cloud.roots?.snapshots.find(({ id }) => id === move.was?.snapshot)?.state;
 }
 
 function isAvailable({ observation }: NodeSite, volume: string): boolean {

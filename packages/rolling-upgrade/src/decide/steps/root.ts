@@ -17,6 +17,7 @@ import {
   sameMember,
   servesFromItsData,
   serviceStopped,
+  voterSpared,
 } from '../gates/root.js';
 import {
   dataSnapshotTaken,
@@ -29,7 +30,7 @@ import { goesBack, memberServes, rootGuest, rootProgress, rootVolume } from '../
 import { type Gate, guestOf, type NodeSite, type Step } from '../site.js';
 import { wholeAgain } from './after.js';
 import { beforeTakeDown } from './move-state.js';
-import { needsSnapshot, replaceEffect } from './replace-root-effect.js';
+import { fallbackReady, needsSnapshot, replaceEffect } from './replace-root-effect.js';
 
 /** What must hold before any node goes down. What its instance would delete with itself matters only where an instance ends. */
 const borne = beforeTakeDown.filter((gate) => gate !== volumeSurvives);
@@ -75,7 +76,7 @@ export const snapshotRoot: Step<NodeSite> = {
 export const replaceRoot: Step<NodeSite> = {
   ...watched,
   name: 'replace-root',
-  before: [stateKept, dataVolumeHere],
+  before: [stateKept, dataVolumeHere, quorumKept, fallbackReady],
   act: replaceEffect,
   after: [rootReplaced],
   finds: (here) => ({ root: rootVolume(here) ?? '' }),
@@ -191,6 +192,12 @@ function stateKept(here: NodeSite): Verdict {
     return holds('state-kept', 'the old root is out');
   const verdicts = [serviceStopped, dataSnapshotTaken, rootSnapshotTaken].map((gate) => gate(here));
   return verdicts.find(({ kind }) => kind !== 'holds') ?? holds('state-kept', 'data and old root are kept');
+}
+
+/** Another node may have failed since the return was decided. A replacement that may have been called is repeated regardless. */
+function quorumKept(here: NodeSite): Verdict {
+  const isAboutToStop = goesBack(here) && calledFor(here) === null;
+  return isAboutToStop ? voterSpared(here) : holds('others-whole', 'no voter is stopped');
 }
 
 function snapshotEffect(here: NodeSite): Effect | null {

@@ -11,12 +11,13 @@ async function pinnedAfterLogin(
   server: TestServer,
   old: { readonly key: TestServer['hostKey']; readonly snapshotTags: Readonly<Record<string, string>> },
   console: string,
+  imageOf = 'i-2',
 ) {
   const { ec2 } = scriptedEc2({
     DescribeInstances: [instanceAnswer()],
     DescribeVolumes: ['<volumeSet><item><snapshotId>snap-1</snapshotId></item></volumeSet>'],
     DescribeSnapshots: [
-      `<snapshotSet><item><volumeId>vol-old</volumeId>${tagSet(old.snapshotTags)}</item></snapshotSet>`,
+      `<snapshotSet><item><volumeId>vol-old</volumeId><description>Created by CreateImage(${imageOf}) for ami-1</description>${tagSet(old.snapshotTags)}</item></snapshotSet>`,
     ],
     GetConsoleOutput: [`<output>${Buffer.from(console).toString('base64')}</output>`],
   });
@@ -38,6 +39,19 @@ test('a root restored from Moult’s snapshot of the same instance keeps its hos
   await using server = await startServer(() => undefined);
   const old = { key: server.hostKey, snapshotTags: { 'moult:instance': 'i-1' } };
   expect(await pinnedAfterLogin(server, old, '')).toEqual([server.hostKey]);
+});
+
+test('a root made from an image of the same instance may have the old keys or new ones', async () => {
+  await using server = await startServer(() => undefined);
+  const { type, blob } = server.hostKey;
+  expect(await pinnedAfterLogin(server, { key: server.hostKey, snapshotTags: {} }, '', 'i-1')).toEqual([
+    server.hostKey,
+  ]);
+  const key = { type, blob: Buffer.from(blob, 'base64').fill(7, 19).toString('base64') };
+  const console = `-----BEGIN SSH HOST KEY KEYS-----\n${type} ${blob}\n-----END SSH HOST KEY KEYS-----\n`;
+  expect(await pinnedAfterLogin(server, { key, snapshotTags: {} }, console, 'i-1')).toContainEqual(
+    server.hostKey,
+  );
 });
 
 test.each([

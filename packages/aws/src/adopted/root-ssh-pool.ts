@@ -1,6 +1,7 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
 import { z } from 'zod';
 import { DescribeSnapshotsCommand, DescribeVolumesCommand } from '@aws-sdk/client-ec2';
+import { readHostKeys } from '../console/read-host-keys.js';
 import { describeInstance } from '../ec2/instance.js';
 import { tagKeys, tagOf } from '../ec2/tags.js';
 import { SshPool, type SshPoolOptions } from '../guest/ssh-pool.js';
@@ -78,11 +79,10 @@ async function rootOf(ec2: EC2Client, instance: string): Promise<string> {
 }
 
 const volumesSchema = z.array(z.object({ SnapshotId: z.string().optional() }));
-const snapshotsSchema = z.array(z.object({ VolumeId: z.string() }));
 
 /**
- * The pinned keys of a root volume. A root restored from Moult's snapshot of the same instance keeps that snapshot's keys, and its console may
- * not show them. Any other snapshot, such as that of an image made from a member, gets new keys from cloud-init.
+ * The pinned keys of a root volume. A root made from Moult's snapshot or an image of the same instance keeps that snapshot's keys, and its console may
+ * not show them. Any other snapshot, such as that of an image made from another member, gets new keys from cloud-init.
  */
 async function keysOf(
   ec2: EC2Client,
@@ -102,8 +102,13 @@ async function keysOf(
       Filters: [{ Name: 'snapshot-id', Values: [snapshot] }],
     }),
   );
-  const [source] = snapshotsSchema
-    .parse(Snapshots.filter(({ Tags }) => tagOf(Tags, tagKeys.instance) === instance))
-    .map(({ VolumeId }) => VolumeId);
-  return source === undefined ? null : pins.keysOf(source);
+  const [found] = Snapshots;
+  const isKeptRoot = tagOf(found?.Tags, tagKeys.instance) === instance;
+  const isOwnImage = found?.Description?.startsWith(`Created by CreateImage(${instance})`) === true;
+  if (found?.VolumeId === undefined || !(isKeptRoot || isOwnImage)) return null;
+  const inherited = await pins.keysOf(found.VolumeId);
+  if (inherited === null || isKeptRoot) return inherited;
+  // The image has new keys after all if cloud-init's state was cleaned before it was made.
+  const shown = await readHostKeys(ec2, instance, { deadlineMs: 1_000 }).catch(() => []);
+  return [...shown, ...inherited];
 }

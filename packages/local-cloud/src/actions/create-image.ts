@@ -62,7 +62,7 @@ function begin(context: Context, instance: Instance, naming: { name: string; des
   const source = findImage(context, instance.imageId);
   const root = volumesOf(context.store, instance.id).find((volume) => volume.kind === 'root');
   const id = newId('ami');
-  const snapshot = rootSnapshot(context, root, id);
+  const snapshot = rootSnapshot(context, root, `Created by CreateImage(${instance.id}) for ${id}`, id);
   snapshots.put(snapshot.id, snapshot);
   const image: Image = {
     id,
@@ -84,14 +84,19 @@ function begin(context: Context, instance: Instance, naming: { name: string; des
   return image;
 }
 
-function rootSnapshot(context: Context, root: Volume | undefined, imageId: string): Snapshot {
+function rootSnapshot(
+  context: Context,
+  root: Volume | undefined,
+  description: string,
+  imageId: string,
+): Snapshot {
   return {
     id: newId('snap'),
     volumeId: root?.id ?? 'vol-ffffffff',
     sizeGiB: root?.sizeGiB ?? 8,
     state: 'pending',
     encrypted: root?.encrypted ?? false,
-    description: `Created by CreateImage for ${imageId}`,
+    description,
     startTime: context.clock.now(),
     content: { kind: 'root', hostImageId: imageId },
   };

@@ -5,6 +5,7 @@ import {
   StopInstancesCommand,
   waitUntilInstanceStopped,
 } from '@aws-sdk/client-ec2';
+import { listResources, trialEnvironment } from '@moult/aws';
 import { type ExpectedHalt, expectHalt, expectReasons, phrases } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { OwnersTraffic, writesWhileOut } from './owners-traffic.js';
@@ -136,10 +137,17 @@ test('it is let go without a trace', async () => {
   const { Tags = [] } = await owner.place.clients.ec2Reads.send(
     new DescribeTagsCommand({ Filters: [{ Name: 'key', Values: ['moult:*'] }] }),
   );
+  // The tags of a trial's resources are listed for a while after their removal.
+  expect(await listResources(owner.place.clients.ec2Reads, trialEnvironment('kv'))).toEqual([]);
+  const ofTrials = Tags.filter(({ Value }) => Value === trialEnvironment('kv')).map(
+    ({ ResourceId }) => ResourceId,
+  );
   // The images were baked with Moult's own builder, whose machines are listed for a while after their end.
   const others = Tags.filter(
-    ({ Key = '', ResourceType = '' }) =>
-      !['image', 'snapshot'].includes(ResourceType) && !Key.startsWith('moult:build'),
+    ({ Key = '', ResourceType = '', ResourceId }) =>
+      !ofTrials.includes(ResourceId) &&
+      !['image', 'snapshot'].includes(ResourceType) &&
+      !Key.startsWith('moult:build'),
   );
   expect(others).toEqual([]);
 });

@@ -63,10 +63,10 @@ row(
   },
 );
 
-/** As packages have them: a service that needs its data, which /etc/fstab mounts. */
+/** A service that needs its data, which /etc/fstab mounts. Without the volume, cloud-init prints the host keys only after the device timeout. */
 const member = `set -e
 sudo mkdir -p /var/lib/member
-echo 'LABEL=member /var/lib/member ext4 defaults,nofail 0 2' | sudo tee -a /etc/fstab
+echo 'LABEL=member /var/lib/member ext4 defaults,nofail,x-systemd.device-timeout=10s 0 2' | sudo tee -a /etc/fstab
 printf '[Unit]\\nRequiresMountsFor=/var/lib/member\\n[Service]\\nExecStart=/bin/sh -c "cat /var/lib/member/data >/run/served; exec sleep infinity"\\n[Install]\\nWantedBy=multi-user.target\\n' | sudo tee /etc/systemd/system/member.service
 sudo systemctl enable member
 sync`;

@@ -1,4 +1,4 @@
-import type { EC2Client } from '@aws-sdk/client-ec2';
+import type { EC2Client, Snapshot } from '@aws-sdk/client-ec2';
 import { z } from 'zod';
 import { DescribeSnapshotsCommand, DescribeVolumesCommand } from '@aws-sdk/client-ec2';
 import { readHostKeys } from '../console/read-host-keys.js';
@@ -91,18 +91,7 @@ async function keysOf(
 ): Promise<readonly HostKey[] | null> {
   const known = await pins.keysOf(root);
   if (known !== null) return known;
-  const { Volumes = [] } = await ec2.send(
-    new DescribeVolumesCommand({ Filters: [{ Name: 'volume-id', Values: [root] }] }),
-  );
-  const [snapshot] = volumesSchema.parse(Volumes).map(({ SnapshotId }) => SnapshotId);
-  if (snapshot === undefined || snapshot === '') return null;
-  const { Snapshots = [] } = await ec2.send(
-    new DescribeSnapshotsCommand({
-      OwnerIds: ['self'],
-      Filters: [{ Name: 'snapshot-id', Values: [snapshot] }],
-    }),
-  );
-  const [found] = Snapshots;
+  const found = await snapshotBehind(ec2, root);
   const isKeptRoot = tagOf(found?.Tags, tagKeys.instance) === instance;
   const isOwnImage = found?.Description?.startsWith(`Created by CreateImage(${instance})`) === true;
   if (found?.VolumeId === undefined || !(isKeptRoot || isOwnImage)) return null;
@@ -111,4 +100,20 @@ async function keysOf(
   // The image has new keys after all if cloud-init's state was cleaned before it was made.
   const shown = await readHostKeys(ec2, instance, { deadlineMs: 1_000 }).catch(() => []);
   return [...shown, ...inherited];
+}
+
+/** This account's snapshot that a volume was made from, if there is one. */
+async function snapshotBehind(ec2: EC2Client, root: string): Promise<Snapshot | undefined> {
+  const { Volumes = [] } = await ec2.send(
+    new DescribeVolumesCommand({ Filters: [{ Name: 'volume-id', Values: [root] }] }),
+  );
+  const [snapshot] = volumesSchema.parse(Volumes).map(({ SnapshotId }) => SnapshotId);
+  if (snapshot === undefined || snapshot === '') return undefined;
+  const { Snapshots = [] } = await ec2.send(
+    new DescribeSnapshotsCommand({
+      OwnerIds: ['self'],
+      Filters: [{ Name: 'snapshot-id', Values: [snapshot] }],
+    }),
+  );
+  return Snapshots[0];
 }

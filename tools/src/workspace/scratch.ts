@@ -1,4 +1,4 @@
-import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { glob } from 'tinyglobby';
@@ -68,12 +68,17 @@ async function copyRepository(folder: string): Promise<void> {
   }
 }
 
+/** Tests that run meanwhile create and remove files in these folders, and `cp` fails on a file that disappears. */
+const caches = /^\.(cache|vite|experimental-vitest-cache)/;
+
 /** Copies the folders that match, with these options of `cp`. */
 async function copyFolders(pattern: string, options: readonly string[], folder: string): Promise<void> {
   const found = await glob(pattern, { cwd: root, onlyDirectories: true, expandDirectories: false });
   for (const path of found) {
-    await mkdir(dirname(join(folder, path)), { recursive: true });
-    await execa('cp', [...options, join(root, path), dirname(join(folder, path))]);
+    await mkdir(join(folder, path), { recursive: true });
+    const names = (await readdir(join(root, path))).filter((name) => !caches.test(name));
+    const sources = names.map((name) => join(root, path, name));
+    if (sources.length > 0) await execa('cp', [...options, ...sources, join(folder, path)]);
   }
 }
 

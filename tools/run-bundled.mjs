@@ -20,7 +20,7 @@ function currentBundle() {
     // Marks the bundle as in use, so that another project's rebuild does not remove it.
     utimesSync(folder, new Date(), new Date());
     const isCurrent = Object.entries(inputs).every(
-      ([path, ctimeMs]) => statSync(join(root, path)).ctimeMs === ctimeMs,
+      ([path, mtimeMs]) => statSync(join(root, path)).mtimeMs === mtimeMs,
     );
     return isCurrent ? main : undefined;
   } catch {

@@ -37,9 +37,9 @@ const sources = await writeBundle(folder, {
 const watched = [...sources, ...manifests, 'node_modules/.package-lock.json'];
 const inputs: Record<string, number> = {};
 for (const path of watched) {
-  const { ctimeMs } = await stat(join(root, path));
+  const { mtimeMs } = await stat(join(root, path));
   // A file that changed during the build may be bundled in its old state; 0 forces the next build.
-  inputs[path] = ctimeMs < startedAt ? ctimeMs : 0;
+  inputs[path] = mtimeMs < startedAt ? mtimeMs : 0;
 }
 await writeFile(
   join(folder, 'index.json'),

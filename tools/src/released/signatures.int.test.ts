@@ -7,8 +7,25 @@ import { checkOut } from './checkout.js';
 import { entryPoints } from './exports.js';
 import { incompatibleExports } from './signatures.js';
 
-/** Exports whose type changed in a way that the compiler rejects but that breaks no program. Each entry needs its reason. */
-const acceptedChanges: Readonly<Record<string, readonly string[]>> = {};
+/** Exports whose type changed in a way that the compiler rejects but that breaks no running program. An exhaustive `switch` may need a new case. Each entry needs its reason. */
+const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
+  '8a8bce09': [
+    // Sources have the further kind `conda`. A result contains it only if the caller's definition does.
+    '@moult/image-builder: build',
+    '@moult/image-builder: buildDockerImage',
+    '@moult/image-builder: defineImage',
+    '@moult/image-builder: checkDefinition',
+    '@moult/image-builder: loadDefinition',
+    '@moult/image-builder: withServiceVersion',
+    // The effect `replace-root` has the further source `volume`, and `World`, which only the simulator constructs, has further fields.
+    '@moult/rolling-upgrade/simulator: aftermath',
+    '@moult/rolling-upgrade/simulator: launchesOf',
+    '@moult/rolling-upgrade/simulator: Hands',
+    '@moult/rolling-upgrade/simulator: Scenario',
+    '@moult/rolling-upgrade/simulator: World',
+    '@moult/rolling-upgrade/testing: MemoryJournal',
+  ],
+};
 
 // Some unions grew between b7c8857 and the next released commit. The program in `b7c8857/program` checks its signatures instead.
 const commits = releasedCommits.filter((commit) => commit !== 'b7c8857');

@@ -49,6 +49,10 @@ async function fill(folder: string, built: boolean): Promise<ScratchWorkspace> {
   await copyRepository(folder);
   // npm installs a package beside the one that wants it when another version stands at the root.
   await copyFolders('{,e2e/,tools/,{packages,infra,images}/*/}node_modules/', ['-al'], folder);
+  // npm rewrites this file in place, which would reach the original through a hard link.
+  const installed = 'node_modules/.package-lock.json';
+  await rm(join(folder, installed));
+  await cp(join(root, installed), join(folder, installed), { preserveTimestamps: true });
   const scratch = open(folder);
   await execa('git', ['init', '--quiet', '--initial-branch=main'], { cwd: folder, env: plainGit });
   await scratch.commit('chore: start');

@@ -70,13 +70,13 @@ export {
 } from './secrets/new-etcd-secrets.js';
 export {
   type Authority,
+  excludesDomain,
   extendKeptAuthority,
   newKeptAuthority,
   readAuthority,
   type Subject,
   type Validity,
-} from './secrets/authority.js';
-export { excludesDomain } from './secrets/excluded-domain.js';
+} from '@moult/member-probe/certificates';
 export { ensureEtcdSecrets, type SecretStore } from './secrets/ensure-etcd-secrets.js';
 export type { RenewableSecrets } from './secrets/renew-etcd-secrets.js';
 export type { OperatorSecrets } from './secrets/access-authority.js';

@@ -21,8 +21,7 @@ import {
   judgeTerraform,
   type TerraformSeen,
 } from './survey/terraform-state.js';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
-import { sayReasons } from '../program/reason.js';
+import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
 
 /** What was typed after `moult adopt`. */
 export interface AdoptRequest {

@@ -1,8 +1,7 @@
 import { DescribeSnapshotsCommand } from '@aws-sdk/client-ec2';
 import { makeTrialMachine, tryImage } from '@moult/aws';
 import { errorMessage, type Image } from '@moult/rolling-upgrade';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
-import { sayReasons } from '../program/reason.js';
+import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
 import {

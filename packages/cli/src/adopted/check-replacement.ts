@@ -1,6 +1,6 @@
 import { dryRunReplacement } from '@moult/aws';
 import type { Plan } from '@moult/rolling-upgrade';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { cautionLine } from '../render/plan-lines.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';

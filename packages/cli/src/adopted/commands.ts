@@ -4,7 +4,7 @@ import { type Ask, knownRoots } from '@moult/rolling-upgrade';
 import { recordControl } from '../commands/control-run.js';
 import { expectedLine } from '../commands/expected.js';
 import { runLines } from '../commands/status.js';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { CommandFailed, type ExitCode } from '@moult/service';
 import { cautionLine, idleLines, planLines, printedPlan } from '../render/plan-lines.js';
 import { isDone, reportRunEnd } from '../render/describe-run-end.js';
 import { reasonPlaceholder } from '../render/command-hints.js';

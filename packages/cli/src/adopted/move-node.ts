@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { giveOwnVolume, moveData, type RootSessionSource } from '@moult/aws';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import type { Account } from './cluster/account.js';
 import type { MemberNode } from './cluster/record.js';
 

@@ -1,5 +1,5 @@
 import type { LookPorts, MemberSeen } from '@moult/rolling-upgrade';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { lastAnswer } from '../program/last-answer.js';
 
 /** A member that has its data back is healthy within this, or somebody has to look (ms). */

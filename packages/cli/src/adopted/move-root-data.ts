@@ -1,5 +1,5 @@
 import { pinHostKeys } from './adopt.js';
-import type { ExitCode } from '../program/command-failed.js';
+import { type ExitCode, sayReasons } from '@moult/service';
 import type { Account } from './cluster/account.js';
 import { resumeGroups, withGroupsSuspended } from './suspended-groups.js';
 import { moveOneByOne } from './move-one-by-one.js';
@@ -9,7 +9,6 @@ import type { AdoptedCluster, MemberNode } from './cluster/record.js';
 import { findingLines, obstacleReasons } from './survey/finding.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
 import { withAdoptedLease } from './with-adopted-lease.js';
-import { sayReasons } from '../program/reason.js';
 
 /** What was seen of a cluster some of whose data is on root volumes, and who is asked whether to move it. */
 export interface MoveAsked {

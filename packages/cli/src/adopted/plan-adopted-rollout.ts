@@ -12,7 +12,7 @@ import {
   type Progress,
   releaseSchema,
 } from '@moult/rolling-upgrade';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { cautionLine } from '../render/plan-lines.js';
 import type { RunSeen } from '../rollout/current-run.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';

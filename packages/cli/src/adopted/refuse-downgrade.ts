@@ -6,7 +6,7 @@ import {
   type ServiceRules,
   type ServiceSeen,
 } from '@moult/rolling-upgrade';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 
 /**
  * The nodes that an upgrade left out on a new root, with the version that may have written to their data. A member can serve and crash

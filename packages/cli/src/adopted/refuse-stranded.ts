@@ -1,5 +1,5 @@
 import type { Progress } from '@moult/rolling-upgrade';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { reasonPlaceholder } from '../render/command-hints.js';
 import type { RunSeen } from '../rollout/current-run.js';
 import type { AdoptedSession } from './adopted-run.js';

@@ -1,6 +1,6 @@
 import { makeMachineWithoutData, tryEmptyStart } from '@moult/aws';
 import { errorMessage, type Image } from '@moult/rolling-upgrade';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { cautionLine } from '../render/plan-lines.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';

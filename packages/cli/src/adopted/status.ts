@@ -1,6 +1,6 @@
 import { type MemberSeen, type Observation, type Progress, warningsOf } from '@moult/rolling-upgrade';
 import { goneRunnerLines, runLines } from '../commands/status.js';
-import type { ExitCode } from '../program/command-failed.js';
+import type { ExitCode } from '@moult/service';
 import { leadershipLine, leadershipOf } from '../render/leadership.js';
 import { cautionLine } from '../render/plan-lines.js';
 import { currentRunAt } from '../rollout/current-run.js';

@@ -2,7 +2,7 @@ import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import { GroupSuspension, type SuspendedGroup, objectText, removeObject } from '@moult/aws';
 import type { RunEnd } from '@moult/rolling-upgrade';
 import { z } from 'zod';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
 

@@ -10,7 +10,7 @@ import {
   type TrialRequest,
 } from '@moult/aws';
 import type { Image } from '@moult/rolling-upgrade';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { lastAnswer } from '../program/last-answer.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';

@@ -1,6 +1,6 @@
 import { type LookPorts, nothingYet, type Progress } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
-import { type CommandFailed } from '../program/command-failed.js';
+import { type CommandFailed } from '@moult/service';
 import type { RunSeen } from '../rollout/current-run.js';
 import { adoptedAccount } from '../testing/adopted-account.js';
 import { type AwsAnswers, awsClients, named } from '../testing/aws-clients.js';

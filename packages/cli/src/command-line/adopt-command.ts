@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { adoptedSettings } from './cluster-commands.js';
-import type { ExitCode } from '../program/command-failed.js';
+import type { ExitCode } from '@moult/service';
 import { withConfigFlags } from '../config/flags.js';
 
 /** What Commander makes of the options of `moult adopt`. */

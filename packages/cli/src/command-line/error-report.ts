@@ -3,9 +3,8 @@ import { z } from 'zod';
 import { BuildRefused } from '@moult/image-builder';
 import { ConfigUnreadable } from '../config/load.js';
 import { TerraformFailed } from '../terraform/terraform.js';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { CommandFailed, type ExitCode, type Reason, reasonLines } from '@moult/service';
 import { say } from '../program/say.js';
-import { type Reason, reasonLines } from '../program/reason.js';
 
 /** Says what went wrong, and gives the exit code. */
 export function sayError(error: unknown): ExitCode {

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { ExitCode } from '../program/command-failed.js';
+import type { ExitCode } from '@moult/service';
 
 /** Adds `open` and `diff` to a command of commander's; what they print goes to standard output unless somebody else takes it. */
 export function reportCommands(

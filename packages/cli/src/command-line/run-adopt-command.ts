@@ -2,7 +2,7 @@ import type { InstanceSelection } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { adopt, checkBeforeMove } from '../adopted/adopt.js';
 import type { AdoptOptions } from './adopt-command.js';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { CommandFailed, type ExitCode } from '@moult/service';
 import { confirmer, type Terminal, terminalOf } from '../program/confirm.js';
 import { readSaved } from '../program/read-saved.js';
 import { printJson } from '../program/say.js';

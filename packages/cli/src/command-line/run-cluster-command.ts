@@ -2,7 +2,7 @@ import { variable } from '@moult/aws';
 import { journal } from '../commands/journal.js';
 import { sources } from '../config/sources.js';
 import type { ClusterCommandName } from './cluster-commands.js';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { CommandFailed, type ExitCode } from '@moult/service';
 import { configFlags } from '../config/flags.js';
 import { printJson } from '../program/say.js';
 import type { CommandHints } from '../render/command-hints.js';

@@ -23,7 +23,7 @@ import type { ClusterSession } from '../session/cluster-session.js';
 import type { SessionOptions } from '../session/open-session.js';
 import { withReport } from '../report/with-report.js';
 import { recordsOf } from '../rollout/current-run.js';
-import type { ExitCode } from '../program/command-failed.js';
+import type { ExitCode } from '@moult/service';
 import { confirmer, terminalOf } from '../program/confirm.js';
 import { printJson } from '../program/say.js';
 import { type Invocation, withSession, withSessionOptions } from '../session/with-session.js';

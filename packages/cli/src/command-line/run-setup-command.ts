@@ -3,7 +3,7 @@ import { boundarySchema } from '@moult/cluster-stack';
 import { savedValue } from '@moult/rolling-upgrade';
 import { setup } from '../commands/setup.js';
 import { accessFrom } from '../session/cloud-access.js';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { CommandFailed, type ExitCode } from '@moult/service';
 import { onSignals } from '../program/interrupts.js';
 import { say } from '../program/say.js';
 

@@ -1,4 +1,4 @@
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import type { AccessWanted } from '../service/access.js';
 
 /** What `access` is asked to do. */

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
 import { columnLines } from '../render/column-lines.js';
 import { observeSituation } from '../rollout/observe-situation.js';
 import { openObservedCluster } from '../rollout/open-run.js';
@@ -17,7 +17,6 @@ import type {
 import { accessPlace, operatorSecrets } from '../stack/cluster-secrets.js';
 import type { AccessRequest } from './access-request.js';
 import { isPortOpen } from './outputs.js';
-import { sayReasons } from '../program/reason.js';
 
 /** How a command that gives access talks to whoever typed it. */
 export interface AccessDialog {

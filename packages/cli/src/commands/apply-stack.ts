@@ -4,7 +4,7 @@ import { chooseSpec, type ChosenSpec } from '../stack/choose-spec.js';
 import { type StackState, volumesIn } from '../session/stack-state.js';
 import { type ClusterSession, currentStackState, clusterId } from '../session/cluster-session.js';
 import { clientLines } from '../session/resolve-clients.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { reclaimedLines, type ReclaimedData, clearOrphans, findReclaimable } from '../stack/clear-orphans.js';
 import { cautionLine } from '../render/plan-lines.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';

@@ -2,7 +2,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { readStackState } from '../session/stack-state.js';
 import { type ClusterSession, stateLocation, clusterId } from '../session/cluster-session.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { openObservedCluster } from '../rollout/open-run.js';
 import type { ServiceReach } from '../service/service.js';
 import { accessPlace } from '../stack/cluster-secrets.js';

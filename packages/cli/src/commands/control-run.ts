@@ -1,6 +1,6 @@
 import { ask, type Ask, type Journal } from '@moult/rolling-upgrade';
 import type { ClusterSession } from '../session/cluster-session.js';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { CommandFailed, type ExitCode } from '@moult/service';
 import { currentRun, journalOf } from '../rollout/current-run.js';
 import { decideAction } from '../rollout/observe-situation.js';
 import { runnerClock } from '../engine/runner-clock.js';

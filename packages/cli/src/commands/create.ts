@@ -1,7 +1,7 @@
 import { chooseSpec } from '../stack/choose-spec.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { checkAccount } from '../preflight/check-account.js';
-import type { ExitCode } from '../program/command-failed.js';
+import type { ExitCode } from '@moult/service';
 import { startRollout } from '../rollout/run-rollout.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import type { RunSeen } from '../rollout/current-run.js';

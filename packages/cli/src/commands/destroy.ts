@@ -18,7 +18,7 @@ import {
 } from '../session/cluster-session.js';
 import { defaults, zonesOf } from '../session/resolve-settings.js';
 import { networkOf } from '../session/resolve-network.js';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
 import { countChanges } from '../stack/change-lines.js';
 import { refuseRunningTerraform } from '../stack/refuse-running-terraform.js';
 import { unplacedLines } from '../stack/cluster-roles.js';
@@ -37,7 +37,6 @@ import {
   splitForDestroy,
 } from './cluster-resources.js';
 import { removeEnvironment } from './remove-environment.js';
-import { sayReasons } from '../program/reason.js';
 
 /** What may go, and who was asked. */
 export interface DestroyRequest {

@@ -1,7 +1,7 @@
 import { clusterInstances, withdrawInitialise } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { openObservedCluster } from '../rollout/open-run.js';
 import type { ObservedCluster } from '../engine/open-cluster.js';
 import { accessPlace, allowedOperatorSecrets } from '../stack/cluster-secrets.js';

@@ -3,7 +3,7 @@ import { listRuns } from '@moult/aws';
 import { spelledOut, terminalLine } from '@moult/image-builder';
 import type { Entry, Journal } from '@moult/rolling-upgrade';
 import type { ClusterSession } from '../session/cluster-session.js';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { CommandFailed, type ExitCode } from '@moult/service';
 import { currentRunAt, journalAt, type RunRecords } from '../rollout/current-run.js';
 
 /** How often a journal that is followed is asked for news (ms). */

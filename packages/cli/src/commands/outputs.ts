@@ -1,7 +1,7 @@
 import { ClusterSecrets, parameterFolders } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { type ClusterSession, currentStackState, clusterId } from '../session/cluster-session.js';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { CommandFailed, type ExitCode } from '@moult/service';
 import { columnLines } from '../render/column-lines.js';
 import type { Service } from '../service/service.js';
 

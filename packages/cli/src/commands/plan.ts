@@ -1,7 +1,7 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { Observation, Plan } from '@moult/rolling-upgrade';
 import type { ClusterSession } from '../session/cluster-session.js';
-import type { ExitCode } from '../program/command-failed.js';
+import type { ExitCode } from '@moult/service';
 import { idleLines, planLines } from '../render/plan-lines.js';
 import { observeForRollout, planRollout } from '../rollout/plan-rollout.js';
 import { type RunSeen, runUnderWay } from '../rollout/current-run.js';

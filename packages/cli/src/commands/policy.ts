@@ -10,7 +10,7 @@ import { partitionOf } from '@moult/cluster-stack';
 import { defaultStateBucket } from '../session/default-state-bucket.js';
 import type { SessionOptions } from '../session/open-session.js';
 import { networkScope } from '../preflight/network-scope.js';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { CommandFailed, type ExitCode } from '@moult/service';
 import { policyToPrint } from '../program/policy-parts.js';
 
 /** Where a policy is for, and whom it is given to. */

@@ -17,8 +17,7 @@ import { requireBucket } from '../session/state-bucket.js';
 import { type Finding, findingLine } from '../preflight/finding.js';
 import { type Need, needBeside, needHere } from '../preflight/need.js';
 import { accountFindings, asked } from '../preflight/account-findings.js';
-import type { ExitCode } from '../program/command-failed.js';
-import { sayReasons } from '../program/reason.js';
+import { type ExitCode, sayReasons } from '@moult/service';
 
 /**
  * Reads an account and says, a line each, what a cluster of this release would miss there. Changes nothing. 4 when something would

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import type { Config } from '../config/config.js';
 import { sources } from '../config/sources.js';
 import { childEnvironment } from '../program/child-environment.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import type { Interrupts } from '../program/interrupts.js';
 import type { InfraRelease } from '../release/infra-release.js';
 

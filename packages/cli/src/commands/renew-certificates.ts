@@ -1,5 +1,5 @@
 import type { ClusterSession } from '../session/cluster-session.js';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { CommandFailed, type ExitCode } from '@moult/service';
 import { withReport } from '../report/with-report.js';
 import { decideAction } from '../rollout/observe-situation.js';
 import { optionOf, renewalUnderWay, reread } from '../stack/reread.js';

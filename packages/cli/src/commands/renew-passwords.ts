@@ -1,6 +1,6 @@
 import { parameterFolders } from '@moult/aws';
 import { type ClusterSession, currentStackState, clusterId } from '../session/cluster-session.js';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { CommandFailed, type ExitCode } from '@moult/service';
 import { openObservedCluster } from '../rollout/open-run.js';
 import { accessPlace } from '../stack/cluster-secrets.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';

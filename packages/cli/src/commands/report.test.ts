@@ -5,7 +5,7 @@ import { printReport, reportOf, type RunReport } from '@moult/report';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { Command } from 'commander';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { reportCommands } from '../command-line/report-commands.js';
 
 let folder: string;

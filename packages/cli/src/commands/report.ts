@@ -11,7 +11,7 @@ import {
   type RunReport,
 } from '@moult/report';
 import { errorMessage } from '@moult/rolling-upgrade';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { CommandFailed, type ExitCode } from '@moult/service';
 import { openInBrowser } from '../program/open-in-browser.js';
 import { reportText } from '../report/report-text.js';
 

@@ -1,6 +1,6 @@
 import { clusterInstances } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { openObservedCluster } from '../rollout/open-run.js';
 import type { SharedSecret } from '../service/service.js';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';

@@ -1,7 +1,7 @@
 import type { Config } from '../config/config.js';
 import { isLockedOut } from '../stack/choose-spec.js';
 import type { ClusterSession } from '../session/cluster-session.js';
-import type { ExitCode } from '../program/command-failed.js';
+import type { ExitCode } from '@moult/service';
 import type { InfraRelease } from '../release/infra-release.js';
 import { resumeRollout } from '../rollout/run-rollout.js';
 import type { RunSeen } from '../rollout/current-run.js';

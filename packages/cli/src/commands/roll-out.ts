@@ -2,7 +2,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import { chooseSpec } from '../stack/choose-spec.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { checkAccount } from '../preflight/check-account.js';
-import type { ExitCode } from '../program/command-failed.js';
+import type { ExitCode } from '@moult/service';
 import { cautionLine } from '../render/plan-lines.js';
 import { confirmWriteLoss, type Confirm } from '../rollout/confirm-write-loss.js';
 import { startRollout } from '../rollout/run-rollout.js';

@@ -17,7 +17,7 @@ import { defaultStateBucket } from '../session/default-state-bucket.js';
 import type { Interrupts } from '../program/interrupts.js';
 import { shellWord } from '../render/shell-word.js';
 import { changeLines } from '../stack/change-lines.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { findTerraform } from '../terraform/find-terraform.js';
 import { lockedSentence, lockHolderIn } from '../terraform/state-locked.js';
 import { Terraform } from '../terraform/terraform.js';

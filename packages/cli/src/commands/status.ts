@@ -1,6 +1,6 @@
 import type { Progress } from '@moult/rolling-upgrade';
 import type { ClusterSession } from '../session/cluster-session.js';
-import type { ExitCode } from '../program/command-failed.js';
+import type { ExitCode } from '@moult/service';
 import { describeRunEnd } from '../render/describe-run-end.js';
 import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
 import { recordsOf, type RunRecords, type RunSeen, runUnderWay } from '../rollout/current-run.js';

@@ -1,6 +1,6 @@
 import { listResources } from '@moult/aws';
 import { type SessionOptions, openSession } from '../session/open-session.js';
-import type { ExitCode } from '../program/command-failed.js';
+import type { ExitCode } from '@moult/service';
 import { pruneSnapshots } from '../rollout/kept-snapshots.js';
 import { findClusterRoles, unplacedLines } from '../stack/cluster-roles.js';
 import { type RemovalTarget, removeEnvironment } from './remove-environment.js';

@@ -1,6 +1,6 @@
 import { type ClusterInstance, clusterInstances, Ec2Machines, removeResource } from '@moult/aws';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { lastAnswer } from '../program/last-answer.js';
 
 /** Ends every instance; a volume that EC2 would delete with one is told to stay first, whatever becomes of it later. */

@@ -1,5 +1,5 @@
 import type { SessionOptions } from '../session/open-session.js';
-import type { ExitCode } from '../program/command-failed.js';
+import type { ExitCode } from '@moult/service';
 import { create } from './create.js';
 import { type OpenThrowaway, openThrowaway, sayFailed, type Throwaway } from './throwaway.js';
 

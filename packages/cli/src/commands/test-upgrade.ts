@@ -6,7 +6,7 @@ import { describeRefusal, type ServiceSeen } from '@moult/rolling-upgrade';
 import { chooseImage } from '../session/choose-image.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { credentialsFailed, type SessionOptions } from '../session/open-session.js';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
 import type { InfraRelease } from '../release/infra-release.js';
 import { observeSituation } from '../rollout/observe-situation.js';
 import { openObservedCluster } from '../rollout/open-run.js';
@@ -17,7 +17,6 @@ import { inThrowaway, type ThrowawayOptions } from './test-create.js';
 import type { Throwaway } from './throwaway.js';
 import { type Patience, readUntilThere, writeUntilTaken } from './trial-value.js';
 import { upgrade } from './upgrade.js';
-import { sayReasons } from '../program/reason.js';
 
 /** Values put in before the upgrade and looked for after it, on every member. */
 const values: ReadonlyMap<string, string> = new Map(

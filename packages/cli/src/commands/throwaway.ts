@@ -6,7 +6,7 @@ import { errorMessage } from '@moult/rolling-upgrade';
 import type { ClusterSession } from '../session/cluster-session.js';
 import type { Config } from '../config/config.js';
 import { type SessionOptions, openSession } from '../session/open-session.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { neverInterrupted } from '../program/interrupts.js';
 import { lastAnswer } from '../program/last-answer.js';
 import { destroy } from './destroy.js';

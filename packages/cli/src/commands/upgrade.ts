@@ -1,5 +1,5 @@
 import type { ClusterSession } from '../session/cluster-session.js';
-import type { ExitCode } from '../program/command-failed.js';
+import type { ExitCode } from '@moult/service';
 import { decideAction } from '../rollout/observe-situation.js';
 import { resumeRun } from './resume-run.js';
 import { rollOut } from './roll-out.js';

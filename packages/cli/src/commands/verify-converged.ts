@@ -1,5 +1,5 @@
 import type { ClusterSession } from '../session/cluster-session.js';
-import { CommandFailed, type ExitCode } from '../program/command-failed.js';
+import { CommandFailed, type ExitCode } from '@moult/service';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { openObservedCluster } from '../rollout/open-run.js';
 import { planStack } from './apply-stack.js';

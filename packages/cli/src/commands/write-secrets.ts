@@ -1,6 +1,6 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { type ClusterSession, stateLocation, currentStackState } from '../session/cluster-session.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { openObservedCluster } from '../rollout/open-run.js';
 import type { SecretsRenewal } from '../service/service.js';
 import { allowedOperatorSecrets, nodeSecrets } from '../stack/cluster-secrets.js';

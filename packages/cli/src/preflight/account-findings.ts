@@ -19,7 +19,7 @@ import { partitionOf } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { clusterId, type ClusterSession } from '../session/cluster-session.js';
 import { defaultStateBucket } from '../session/default-state-bucket.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import type { Finding } from './finding.js';
 import {
   judgeCalls,

@@ -1,7 +1,7 @@
 import { callerIdentity } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { ClusterSession } from '../session/cluster-session.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { findingLine } from './finding.js';
 import { needHere } from './need.js';
 import { accountFindings } from './account-findings.js';

@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline/promises';
-import { CommandFailed } from './command-failed.js';
+import { CommandFailed } from '@moult/service';
 
 /** Where a person is asked. */
 export interface Terminal {

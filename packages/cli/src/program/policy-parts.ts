@@ -1,5 +1,5 @@
 import type { PolicyDocument } from '@moult/aws';
-import { CommandFailed } from './command-failed.js';
+import { CommandFailed } from '@moult/service';
 
 /**
  * Size limit of a managed policy in characters, not counting white space.

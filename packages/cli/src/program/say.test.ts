@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { afterEach, expect, test, vi } from 'vitest';
-import { CommandFailed } from './command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { runProgram } from '../command-line/run-program.js';
 import { printJson, say } from './say.js';
 

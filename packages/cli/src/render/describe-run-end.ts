@@ -1,6 +1,6 @@
 import { clockText, type Halt, haltCause, type RunEnd } from '@moult/rolling-upgrade';
 import { reasonPlaceholder, type CommandHints } from './command-hints.js';
-import { type Reason, reasonLines } from '../program/reason.js';
+import { type Reason, reasonLines } from '@moult/service';
 
 /** How the process ends: what is printed last, and its exit code. */
 export interface RunEnding {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type ImageFacts, printReport, renderHtml, type RunReport } from '@moult/report';
 import { errorMessage, type Plan } from '@moult/rolling-upgrade';
 import { type ClusterSession, currentStackState, clusterId } from '../session/cluster-session.js';
-import type { ExitCode } from '../program/command-failed.js';
+import type { ExitCode } from '@moult/service';
 import { currentRun, type RunSeen } from '../rollout/current-run.js';
 import { openObservedCluster } from '../rollout/open-run.js';
 import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';

@@ -1,5 +1,5 @@
 import type { Plan } from '@moult/rolling-upgrade';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 
 /** Asks somebody a question that is answered by yes or no. */
 export type Confirm = (question: string) => Promise<boolean>;

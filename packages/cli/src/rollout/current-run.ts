@@ -8,7 +8,7 @@ import {
   replay,
 } from '@moult/rolling-upgrade';
 import { type ClusterSession, recordsLocation } from '../session/cluster-session.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 
 /** The run a cluster is in, or was in last. */
 export interface RunSeen {

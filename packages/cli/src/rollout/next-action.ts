@@ -1,10 +1,9 @@
 import type { RunRecord } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { ExitCode } from '../program/command-failed.js';
+import type { ExitCode, Reason } from '@moult/service';
 import { reasonPlaceholder, type CommandHints } from '../render/command-hints.js';
 import { recoveryCommand } from './recovery-command.js';
 import { type OngoingRun, isOngoing, type Run, type Situation } from './situation.js';
-import type { Reason } from '../program/reason.js';
 
 /** The run in the journal, to its end. */
 type Resume = { readonly kind: 'resume'; readonly run: Run };

@@ -7,7 +7,7 @@ import {
   clusterId,
 } from '../session/cluster-session.js';
 import { currentRun, type RunSeen } from './current-run.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { type ActionCommand, nextAction, type Actions } from './next-action.js';
 import { rollbackImage } from './run-origin.js';
 import { type Situation, situationOf } from './situation.js';

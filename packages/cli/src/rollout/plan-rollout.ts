@@ -13,7 +13,7 @@ import {
 } from '@moult/rolling-upgrade';
 import type { ChosenImage } from '../session/choose-image.js';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { nodesOf, releaseOf } from '../engine/release-of.js';
 import { currentRun, type RunSeen } from './current-run.js';
 import { openObservedCluster } from './open-run.js';

@@ -1,5 +1,5 @@
 import { describeRefusal, type Refusal } from '@moult/rolling-upgrade';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import type { PlannedChange } from '../terraform/messages.js';
 
 /**

@@ -1,7 +1,7 @@
 import { type Clients, findLostAddresses, describeLostAddress } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { Plan } from '@moult/rolling-upgrade';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 
 /**
  * Refuses a plan whose new machines nobody would reach, because somebody has made their subnets private.

@@ -1,7 +1,6 @@
 import type { ClusterSession } from '../session/cluster-session.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed, type Reason } from '@moult/service';
 import { allowedOperatorSecrets, nodeSecrets } from '../stack/cluster-secrets.js';
-import type { Reason } from '../program/reason.js';
 
 /**
  * Refuses a release whose image does not ask for the tokens that the cluster asks for, or does not use the TLS that its members use.

@@ -1,6 +1,6 @@
 import { consulAccess, type ServerNamed } from '@moult/consul-probe';
 import { beforeAll, expect, test } from 'vitest';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { accepts, CertifiedCluster, now, replacement, Store } from '../testing/certified-cluster.js';
 import { description } from '../testing/test-session.js';
 import { consulForClients } from './consul-for-clients.js';

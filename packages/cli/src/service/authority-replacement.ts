@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { consulAccess } from '@moult/consul-probe';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { certificatesFrom, operatorsOf } from './server-certificates.js';
 import type { SecretsRenewal } from './service.js';
 

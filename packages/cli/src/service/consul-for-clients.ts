@@ -1,7 +1,7 @@
 import { type ClusterSecrets, gossipKeyName, newGossipKey } from '@moult/aws';
 import type { ClientPort, ClusterDescription } from '@moult/cluster-stack';
 import { consulAccess } from '@moult/consul-probe';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { replaceAuthority } from './authority-replacement.js';
 import { accessToConsul } from './consul-access.js';
 import { consulAgentPorts, consulService } from './consul-service.js';

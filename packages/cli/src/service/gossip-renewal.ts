@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClusterSecrets, gossipKeyName, newGossipKey, poll } from '@moult/aws';
 import type { ConsulKeyring, GossipMember } from '@moult/consul-probe';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import type { RenewalStep, SecretsRenewal } from './service.js';
 
 /** `both-keys`: every agent takes either key, and sends with the old one. `new-key`: it sends with the new one. */

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { ClusterSecrets } from '@moult/aws';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { commandHints } from '../render/command-hints.js';
 import { description as consul } from '../testing/test-session.js';
 import { postgresRenewal } from './postgres-renewal.js';

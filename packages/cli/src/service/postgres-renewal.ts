@@ -1,6 +1,6 @@
 import { parameterFolders } from '@moult/aws';
 import { etcdService as etcd } from '@moult/etcd-probe';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import type { RenewalPlace, RenewalStep, SecretsRenewal } from './service.js';
 
 const { next, says, write } = etcd.renewal;

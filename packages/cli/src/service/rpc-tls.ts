@@ -1,5 +1,5 @@
 import { consulAccess, type RpcTls } from '@moult/consul-probe';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { consulMember } from './consul-service.js';
 import { operatorsOf, renewServerCertificates } from './server-certificates.js';
 import type { RenewalPlace, SecretsRenewal } from './service.js';

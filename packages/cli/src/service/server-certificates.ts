@@ -1,7 +1,7 @@
 import type { ClusterSecrets } from '@moult/aws';
 import { type Certificates, consulAccess } from '@moult/consul-probe';
 import { extendKeptAuthority, newKeptAuthority, readAuthority, type Validity } from '@moult/etcd-probe';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import type { RenewalPlace } from './service.js';
 
 /** How long certificates of Consul's servers are good (ms): ten years. */

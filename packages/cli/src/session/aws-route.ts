@@ -1,6 +1,6 @@
 import { type CalledService, readVpcRoutes, subnetRoute } from '@moult/aws';
 import type { ClusterDescription, ExistingNetwork } from '@moult/cluster-stack';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import type { ClusterSession } from './cluster-session.js';
 
 /** What machines of any service may call, where the service does not say. */

@@ -1,7 +1,7 @@
 import { findImage } from '@moult/aws';
 import type { ExistingNetwork } from '@moult/cluster-stack';
 import type { Image } from '@moult/rolling-upgrade';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import type { ClusterSession } from './cluster-session.js';
 import { overlap } from './free-block.js';
 

@@ -1,7 +1,7 @@
 import { listVpcs } from '@moult/aws';
 import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
 import { sources } from '../config/sources.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import type { NodePlacements } from './choose-addresses.js';
 import { findNetwork } from './find-network.js';
 import { freeBlock, overlap } from './free-block.js';

@@ -1,6 +1,6 @@
 import { packageCommand, variable } from '@moult/aws';
 import type { Config } from '../config/config.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { accessFrom, accessTo, type CloudAccess, type LocalEndpoint } from './cloud-access.js';
 
 /**

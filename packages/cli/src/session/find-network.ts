@@ -8,7 +8,7 @@ import {
 } from '@moult/aws';
 import { type ClusterDescription, type ExistingNetwork, planAddresses } from '@moult/cluster-stack';
 import { sources } from '../config/sources.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { chooseAddresses, chooseHolderAddresses, type NodePlacements } from './choose-addresses.js';
 import { type ClusterSession, clusterId } from './cluster-session.js';
 import { networkOf } from './resolve-network.js';

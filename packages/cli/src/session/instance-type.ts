@@ -1,5 +1,5 @@
 import { type Clients, findInstanceType, type InstanceTypeFound, unfit, zonesWith } from '@moult/aws';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 
 /** What EC2 says of an instance type; `unknown` where it may not be asked. */
 export interface TypeSeen {

@@ -2,7 +2,7 @@ import { homedir } from 'node:os';
 import { type Clients, findKeyPair, pathVariable, publicKeysOf, type SshAuth, SshFailed } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { shellWord } from '../render/shell-word.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import type { Config } from '../config/config.js';
 import { typedIn } from '../config/sources.js';
 import { type KeyFile, readKeyFile } from './key-file.js';

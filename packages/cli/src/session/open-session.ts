@@ -14,7 +14,7 @@ import type { Lifetime } from '@moult/cluster-stack';
 import { errorMessage, type RunEvent } from '@moult/rolling-upgrade';
 import { type Config, settingsProblems } from '../config/config.js';
 import { childEnvironment } from '../program/child-environment.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { holderName } from './stale-lease.js';
 import type { Interrupts } from '../program/interrupts.js';
 import type { CommandHints } from '../render/command-hints.js';

@@ -1,5 +1,5 @@
 import ipaddr from 'ipaddr.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import type { Config } from '../config/config.js';
 import type { CloudAccess } from './cloud-access.js';
 

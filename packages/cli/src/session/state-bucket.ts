@@ -1,6 +1,6 @@
 import { bucketExists, type Clients, ensureBucket, packageCommand } from '@moult/aws';
 import { shellWord } from '../render/shell-word.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import type { CloudAccess } from './cloud-access.js';
 
 /** Which bucket a command is to work with, and how it came by its name. */

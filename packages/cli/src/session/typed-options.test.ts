@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { commandHints } from '../render/command-hints.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { typedOptions } from './typed-options.js';
 import { withNext } from './with-next.js';
 

@@ -1,6 +1,6 @@
 import type { CommandHints } from '../render/command-hints.js';
 import { TerraformFailed } from '../terraform/terraform.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 
 /** An error that knows nothing of the command line, with the command that goes on after it. Pure. */
 export function withNext(error: unknown, typed: CommandHints): unknown {

@@ -9,7 +9,7 @@ import type { ClusterSession } from './cluster-session.js';
 import { type SessionOptions, openSession } from './open-session.js';
 import { commandHints } from '../render/command-hints.js';
 import type { InfraRelease } from '../release/infra-release.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { lineFrom, terminalOf } from '../program/confirm.js';
 import { configFlags } from '../config/flags.js';
 import { type Interrupts, onSignals } from '../program/interrupts.js';

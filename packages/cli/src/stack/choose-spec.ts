@@ -3,7 +3,7 @@ import { type ClusterDescription, type ClusterSpec, clusterSpecSchema } from '@m
 import type { StrategyName } from '@moult/rolling-upgrade';
 import type { Config } from '../config/config.js';
 import { sources, typedIn } from '../config/sources.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { readSecretsNote, userDataOf } from './secrets-note.js';
 import { chooseImage, type ChosenImage, secondaryBlockCautions } from '../session/choose-image.js';
 import { choosePlacement, type KnownPlacement } from '../session/choose-placement.js';

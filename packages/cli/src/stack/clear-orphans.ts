@@ -9,7 +9,7 @@ import {
 import type { NodePlacements } from '../session/choose-addresses.js';
 import type { StackState } from '../session/stack-state.js';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { blockOfData, judgeOrphans, placementsOf } from './orphans.js';
 import { findClusterRoles, unplacedLines } from './cluster-roles.js';
 

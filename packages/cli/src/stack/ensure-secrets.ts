@@ -1,7 +1,7 @@
 import { clusterInstances } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { allowedOperatorSecrets, nodeSecrets } from './cluster-secrets.js';
 import { isSettled, readSecretsNote } from './secrets-note.js';
 import { withClusterLease } from './with-cluster-lease.js';

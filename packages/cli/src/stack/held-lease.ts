@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clockText, dateTimeText, type Held, type Lease } from '@moult/rolling-upgrade';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { heldSince, waitForStaleLease } from '../session/stale-lease.js';
 
 /** As long as the engine's own: a runner that dies is followed by another after a minute. */

@@ -2,7 +2,7 @@ import { holdAddresses } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { takenSentences } from '../session/find-network.js';
 import type { ClusterSession } from '../session/cluster-session.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 
 /**
  * Holds the service addresses of nodes that have no machine, in a VPC of others; in one of its own they are reserved.

@@ -1,6 +1,6 @@
 import type { Resource } from '@moult/aws';
 import type { NodePlacements } from '../session/choose-addresses.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 
 /** What is done with things that carry the cluster's tags and that no state knows. */
 export type OrphanVerdict =

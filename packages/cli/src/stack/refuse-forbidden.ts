@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@moult/cluster-stack';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { forbiddenChanges } from '../terraform/guard.js';
 import type { PlannedChange } from '../terraform/messages.js';
 

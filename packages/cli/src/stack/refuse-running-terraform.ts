@@ -1,5 +1,5 @@
 import { type ClusterSession, recordsLocation } from '../session/cluster-session.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { stateOfOwner, readOwner } from './terraform-owner.js';
 
 /**

@@ -7,7 +7,7 @@ import {
   stateLocation,
   currentStackState,
 } from '../session/cluster-session.js';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { lockedBy, type LockHolder } from '../terraform/explain.js';
 import { findTerraform } from '../terraform/find-terraform.js';
 import { lockedSentence, lockHolderIn } from '../terraform/state-locked.js';

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import type { ClusterSecrets } from '@moult/aws';
 import { consulAccess } from '@moult/consul-probe';
 import { readAuthority } from '@moult/etcd-probe';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { commandHints } from '../render/command-hints.js';
 import { replaceAuthority } from '../service/authority-replacement.js';
 import { certificatesFrom } from '../service/server-certificates.js';

@@ -4,7 +4,7 @@ import { reportCommands } from '../command-line/report-commands.js';
 import { sources } from '../config/sources.js';
 import { adoptCommand } from '../command-line/adopt-command.js';
 import { clusterCommands } from '../command-line/cluster-commands.js';
-import type { ExitCode } from '../program/command-failed.js';
+import type { ExitCode } from '@moult/service';
 import { releaseCommands } from '../command-line/release-commands.js';
 import { markdownTable } from './markdown-table.js';
 

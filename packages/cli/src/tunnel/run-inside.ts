@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
-import { CommandFailed } from '../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 
 /**
  * Runs a program at the terminal of this one, and gives its exit code as a shell does: 128 and the signal's number for one that a signal

@@ -2,7 +2,7 @@ import type { Tls } from '@moult/member-probe';
 import type { EtcdAuth } from '../client/auth.js';
 import { etcdClient } from '../client/client.js';
 import { authoritiesOfMembers, nameOfAuthority, operatorSecretNames } from '../secrets/access-authority.js';
-import { readAuthority } from '../secrets/authority.js';
+import { readAuthority } from '@moult/member-probe/certificates';
 import { certificatesIn, keptAuthoritiesIn } from '../secrets/pem.js';
 import { authOf, clientPort, type EtcdReach, memberOf, transportTo } from './reach.js';
 import { type Grant, withCertificate } from './grant.js';

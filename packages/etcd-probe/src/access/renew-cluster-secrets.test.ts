@@ -4,7 +4,7 @@ import { withCertificate } from './grant.js';
 import { keepGrant } from './grants.js';
 import { MemorySecrets } from '../test-support/memory-secrets.js';
 import { authoritiesOfMembers, nameOfAuthority } from '../secrets/access-authority.js';
-import { readAuthority } from '../secrets/authority.js';
+import { readAuthority } from '@moult/member-probe/certificates';
 import { ensureClusterSecrets } from './ensure-cluster-secrets.js';
 import { certificatesIn, keptAuthoritiesIn } from '../secrets/pem.js';
 import { renewClusterSecrets } from './renew-cluster-secrets.js';

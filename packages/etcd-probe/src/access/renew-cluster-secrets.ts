@@ -7,7 +7,7 @@ import {
   prepareAuthorities,
   settleAuthorities,
 } from '../secrets/access-authority.js';
-import type { Validity } from '../secrets/authority.js';
+import type { Validity } from '@moult/member-probe/certificates';
 import { etcdSecretNames, type NamedNode, newEtcdSecrets } from '../secrets/new-etcd-secrets.js';
 import { certificatesIn } from '../secrets/pem.js';
 import type { RenewalStage, SecretSet } from '../secrets/renewal-stages.js';

@@ -1,5 +1,10 @@
 import { createHash, X509Certificate } from 'node:crypto';
-import { extendKeptAuthority, newKeptAuthority, readAuthority, type Validity } from './authority.js';
+import {
+  extendKeptAuthority,
+  newKeptAuthority,
+  readAuthority,
+  type Validity,
+} from '@moult/member-probe/certificates';
 import type { SecretStore } from './ensure-etcd-secrets.js';
 import { type AccessTrust, etcdSecretNames } from './new-etcd-secrets.js';
 import { certificatesIn, keptAuthoritiesIn, together, trustedIn } from './pem.js';

@@ -1,5 +1,5 @@
 import { isIPv4 } from 'node:net';
-import { type Authority, newAuthority, type Subject, type Validity } from './authority.js';
+import { type Authority, newAuthority, type Subject, type Validity } from '@moult/member-probe/certificates';
 
 /** A node as certificates name it. */
 export interface NamedNode {

@@ -5,7 +5,7 @@ import { etcdRules } from '../driver/rules.js';
 import { certificateEnd } from '../secrets/certificate-end.js';
 import type { OperatorSecrets } from '../secrets/access-authority.js';
 import type { Credentials } from '../client/login.js';
-import type { Validity } from '../secrets/authority.js';
+import type { Validity } from '@moult/member-probe/certificates';
 import { ensureClusterSecrets } from '../access/ensure-cluster-secrets.js';
 import { ensureEtcdSecrets, type SecretsBeside, type SecretStore } from '../secrets/ensure-etcd-secrets.js';
 import { etcdInstanceTags, etcdSecretNames, type NamedNode } from '../secrets/new-etcd-secrets.js';

@@ -2,7 +2,7 @@ import { pathVariable, readParameter, variable } from '@moult/aws';
 import type { Login, Tls } from '@moult/etcd-probe';
 import { newLogin } from '@moult/etcd-probe';
 import { errorMessage } from '@moult/rolling-upgrade';
-import { CommandFailed } from '../../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 import { readSaved } from '../../program/read-saved.js';
 import type { Account } from './account.js';
 

@@ -2,7 +2,7 @@ import { GetObjectCommand, PutObjectCommand, type S3Client } from '@aws-sdk/clie
 import { adoptedEnvironment, type AdoptedNode, listRuns, objectText, removeObjects } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { z } from 'zod';
-import { CommandFailed } from '../../program/command-failed.js';
+import { CommandFailed } from '@moult/service';
 
 /** A cluster that somebody else made, as Moult remembers it. It holds ids and paths, and no secret. */
 export interface AdoptedCluster {

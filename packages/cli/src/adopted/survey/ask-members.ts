@@ -8,7 +8,7 @@ import type { ServiceSeen } from '@moult/rolling-upgrade';
 import { consulMember, driverFor, etcdMember, type MemberReach, rulesFor } from '../cluster/members.js';
 import type { Finding } from './finding.js';
 import { isWithoutGateway, reasonOf } from './member-api.js';
-import type { Reason } from '../../program/reason.js';
+import type { Reason } from '@moult/service';
 
 type Service = 'consul' | 'etcd';
 

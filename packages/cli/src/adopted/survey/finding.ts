@@ -1,4 +1,4 @@
-import type { Reason } from '../../program/reason.js';
+import type { Reason } from '@moult/service';
 
 /** Something that a look at a cluster found out, and that decides whether Moult can upgrade it. `refused` blocks the upgrade; the operator has to judge a `warning`. */
 export type Finding = FindingText &

@@ -1,7 +1,7 @@
 import { type InstanceSelection, type InstanceSurvey, tagKeys, tagOf } from '@moult/aws';
 import { shellWord } from '../../render/shell-word.js';
 import type { Finding } from './finding.js';
-import type { Reason } from '../../program/reason.js';
+import type { Reason } from '@moult/service';
 
 /** What an operator knows an instance by: its tag `Name`, with its id. */
 export function instanceLabel({ id, tags }: Pick<InstanceSurvey, 'id' | 'tags'>): string {

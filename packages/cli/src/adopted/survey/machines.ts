@@ -2,7 +2,7 @@ import type { InstanceSurvey, MachineSurvey, ServerSurvey } from '@moult/aws';
 import type { Finding } from './finding.js';
 import { userDataText } from './user-data-text.js';
 import { judgeUserData } from './user-data.js';
-import type { Reason } from '../../program/reason.js';
+import type { Reason } from '@moult/service';
 
 /** A machine that was asked, and what EC2 knows of it. */
 export interface SurveyedMachine {

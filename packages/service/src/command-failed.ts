@@ -3,15 +3,23 @@ import type { Reason } from './reason.js';
 /** 0 done, 1 usage or bug, 2 changes pending, 3 operator needed, 4 refused as unsafe, 130 interrupted. */
 export type ExitCode = 0 | 1 | 2 | 3 | 4 | 130;
 
-/** A command cannot go on: a sentence, or one for each thing that is wrong, and the one thing to do next. */
+const marker = Symbol.for('moult.CommandFailed');
+
+/** A command cannot continue. Has one sentence per problem, and the command to run next. */
 export class CommandFailed extends Error {
   override readonly name = 'CommandFailed';
   readonly exitCode: ExitCode;
   readonly next: string | undefined;
-  /** The sentences, each for a line of its own. What is quoted in them may have line breaks. */
+  /** Each is printed on its own line. Quoted text may contain line breaks. */
   readonly sentences: readonly string[];
   /** Stable codes for scripts and tests. Empty only if another program constructed the error without them. */
   readonly reasons: readonly Reason[];
+
+  /** The bundled `moult` and a service from another package load separate copies of this class. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    if (this !== CommandFailed) return Function.prototype[Symbol.hasInstance].call(this, value);
+    return value instanceof Error && marker in value;
+  }
 
   /** A failure with its reason codes. Moult's own code uses this instead of the constructor, so that no code is omitted. */
   static of(
@@ -31,6 +39,7 @@ export class CommandFailed extends Error {
   ) {
     const sentences = typeof sentence === 'string' ? [sentence] : sentence;
     super(sentences.join('\n'));
+    Object.defineProperty(this, marker, { value: true });
     this.sentences = sentences;
     this.exitCode = exitCode;
     this.next = next;

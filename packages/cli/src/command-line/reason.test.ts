@@ -3,11 +3,10 @@ import { join } from 'node:path';
 import { BuildRefused } from '@moult/image-builder';
 import type { RunEnd } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
-import { reportOf } from '../command-line/error-report.js';
+import { reportOf } from './error-report.js';
 import { commandHints } from '../render/command-hints.js';
 import { describeRunEnd } from '../render/describe-run-end.js';
-import { CommandFailed } from './command-failed.js';
-import { parseReasons, type Reason, reasonCodes } from './reason.js';
+import { CommandFailed, parseReasons, type Reason, reasonCodes } from '@moult/service';
 
 const root = join(import.meta.dirname, '../../../..');
 

@@ -1,0 +1,93 @@
+import type { ClusterLayout, SecretStore } from './cluster.js';
+import type { ClusterConnection } from './connection.js';
+
+/** The cluster to which access is managed. */
+export interface AccessContext {
+  readonly description: ClusterLayout;
+  readonly reach: ClusterConnection;
+  /** The secrets that nodes read. */
+  readonly secrets: SecretStore;
+  /** Operator-only secrets: signing keys, passwords, and the record of grants. */
+  readonly operators: SecretStore;
+  /** Milliseconds since the epoch. */
+  readonly now: number;
+}
+
+/** The access that an application is to get. */
+export interface AccessWanted {
+  /** Lower-case letters, digits and dashes. */
+  readonly name: string;
+  /** Prefix of the keys that it may read and write. Null keeps its prefix, or uses `NAME/` for a new application. */
+  readonly prefix: string | null;
+  readonly days: number;
+  /** Set if `days` was given explicitly. */
+  readonly daysSaid?: true;
+}
+
+/** An application that may use the cluster. */
+export interface AccessGrant {
+  readonly name: string;
+  /** Its permissions in words: `read and write keys that begin with billing/`. */
+  readonly may: string;
+  /** Expiry (ISO 8601), or null if it does not expire. */
+  readonly ends: string | null;
+}
+
+/** New credentials. They are stored nowhere else. */
+export interface AccessIssued {
+  readonly kind: 'issued';
+  readonly grant: AccessGrant;
+  /** Contents by file name. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The endpoints for the application. */
+  readonly addresses: readonly string[];
+}
+
+/** A remaining manual step, and the command for it. */
+export interface AccessStep {
+  readonly says: string;
+  readonly next?: AccessRefused['next'];
+}
+
+/** Access is revoked, except for what `but` and `steps` say. */
+export interface AccessEnded {
+  readonly kind: 'ended';
+  /** Set if only part of the access is revoked. */
+  readonly says?: string;
+  /** A sentence about access that continues for a while. */
+  readonly but?: string;
+  /** The steps that revoke the rest, in order. */
+  readonly steps?: readonly AccessStep[];
+}
+
+/** Why nothing was changed, and the command that helps. */
+export interface AccessRefused {
+  readonly kind: 'refused';
+  readonly because: string;
+  readonly next?: { readonly command: string; readonly args?: string };
+}
+
+/** The capability to issue and revoke credentials of applications. */
+export interface ApplicationAccess {
+  /** Whether members require authentication. */
+  isAsked(context: AccessContext): Promise<boolean>;
+  /** Issues new credentials. Earlier ones of the same name stay valid until they expire. */
+  issue(context: AccessContext, wanted: AccessWanted): Promise<AccessIssued | AccessRefused>;
+  /** Queries no member. */
+  list(operators: SecretStore): Promise<readonly AccessGrant[]>;
+  /** Expiry of the members' own certificates (ISO 8601); queries no member. Omit if the driver reports it. */
+  membersEnd?(operators: SecretStore): Promise<string | null>;
+  /** Revokes the credentials of this name. */
+  end(context: AccessContext, name: string): Promise<AccessEnded | AccessRefused>;
+  /** Turns authentication on; must be idempotent. `if-wanted`: only if the cluster was created to require it. */
+  enable(
+    context: AccessContext,
+    when: 'if-wanted' | 'now',
+  ): Promise<
+    { readonly kind: 'enabled' | 'unchanged'; readonly steps?: readonly AccessStep[] } | AccessRefused
+  >;
+  /** Rotates the passwords of the users that Moult created; must be idempotent. Applications keep their access. */
+  readonly renewPasswords?: (
+    context: AccessContext,
+  ) => Promise<{ readonly kind: 'renewed'; readonly users: readonly string[] } | AccessRefused>;
+}

@@ -1,0 +1,44 @@
+/** Text, the path or the content of a secret file, or null if the variable must be unset. */
+export type ClientValue = string | { readonly file: string; readonly as: 'path' | 'text' } | null;
+
+/** The environment in which the service's own command line reaches a cluster. */
+export interface ClientSettings {
+  readonly variables: Readonly<Record<string, ClientValue>>;
+  /** Contents of secret files by name. */
+  readonly files: Readonly<Record<string, string>>;
+}
+
+/** The capability to connect the service's own command line through a tunnel. */
+export interface ClientSupport {
+  /** The client port on a member's loopback interface. */
+  readonly port: number;
+  /** `one`: clients take one address, which leads to any member that responds. `each`: they take every member's. */
+  readonly addresses: 'one' | 'each';
+  /** `addresses` are the local ends of the tunnels. `secrets` includes the operator-only ones if members require authentication. */
+  settings(addresses: readonly string[], secrets: ReadonlyMap<string, string>): ClientSettings;
+  /** Path of the web UI. Omit if the service has none. */
+  readonly page?: string;
+  /** A command to try first. */
+  readonly example: string;
+  /** The endpoint for applications on the network. Omit if only the service's own agents connect. */
+  readonly served?: {
+    readonly port: number;
+    /** Name of the secret with the CA certificates that verify the members. */
+    readonly authority: string;
+  };
+}
+
+/** Limits of one request. */
+export interface RequestLimits {
+  readonly deadlineMs?: number;
+  readonly signal?: AbortSignal;
+}
+
+/** Reads and writes small keys through one member. */
+export interface KeyValueClient {
+  /** Rejects unless the write is acknowledged. */
+  write(key: string, value: string, limits?: RequestLimits): Promise<void>;
+  delete(key: string, limits?: RequestLimits): Promise<void>;
+  /** The keys that this member's own copy lacks or has with another value. */
+  missing(values: ReadonlyMap<string, string>): Promise<readonly string[]>;
+}

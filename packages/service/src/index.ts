@@ -1,0 +1,28 @@
+export type {
+  AccessContext,
+  AccessEnded,
+  AccessGrant,
+  AccessIssued,
+  AccessRefused,
+  AccessStep,
+  AccessWanted,
+  ApplicationAccess,
+} from './access.js';
+export { type Capability, requireCapability } from './capability.js';
+export type { ClientSettings, ClientSupport, ClientValue, KeyValueClient, RequestLimits } from './client.js';
+export type { ClusterLayout, SecretStore } from './cluster.js';
+export { CommandFailed, type ExitCode } from './command-failed.js';
+export type { ClusterConnection, Dial } from './connection.js';
+export type { DriverInput, ServiceDefinition } from './definition.js';
+export { DeadlinePassed, poll, type PollOptions, type PollResult } from './poll.js';
+export type {
+  ClientPort,
+  OperatorSecretsInput,
+  Port,
+  Provisioning,
+  SecurityFeature,
+  SharedSecret,
+  SharedSecretAnswer,
+} from './provisioning.js';
+export { parseReasons, type Reason, reasonCodes, reasonLines, sayReasons } from './reason.js';
+export type { Rotation, RotationContext, RotationStep } from './rotation.js';

@@ -1,0 +1,119 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { errorMessage, secondsText } from '@moult/rolling-upgrade';
+
+/** The result of one attempt: the awaited value, or a phrase that says why it is not there yet. */
+export type PollResult<T> =
+  | { readonly kind: 'done'; readonly value: T }
+  | { readonly kind: 'not-yet'; readonly because: string };
+
+/** How to wait. Durations in milliseconds. */
+export interface PollOptions {
+  /** A phrase that completes "waited for". */
+  readonly what: string;
+  readonly everyMs: number;
+  readonly deadlineMs: number;
+  /** Total limit. If set, `deadlineMs` restarts whenever the reason for waiting changes. */
+  readonly wholeMs?: number;
+  readonly signal?: AbortSignal | undefined;
+  /** Called with the reason after every unsuccessful attempt. */
+  readonly tell?: ((seen: string) => void) | undefined;
+  /** An error that no repetition cures. Default: none. */
+  readonly isFatal?: (error: unknown) => boolean;
+  /** 0 ≤ n < 1, for the jitter. Default: Math.random. */
+  readonly random?: () => number;
+  /** Monotonic milliseconds: a laptop's sleep or a set clock must not end or stretch a wait. */
+  readonly now?: () => number;
+  /** Waits for so many milliseconds, by the same clock. Default: a timer that `signal` ends. */
+  readonly sleep?: (ms: number) => Promise<void>;
+}
+
+/** The deadline of a wait has passed; says what was awaited and what was seen last. */
+export class DeadlinePassed extends Error {
+  override readonly name = 'DeadlinePassed';
+  readonly what: string;
+  readonly waitedMs: number;
+  readonly lastSeen: string;
+  constructor(seen: { what: string; waitedMs: number; lastSeen: string }, options?: ErrorOptions) {
+    super(`Waited ${secondsText(seen.waitedMs)} for ${seen.what}; last seen: ${seen.lastSeen}.`, options);
+    this.what = seen.what;
+    this.waitedMs = seen.waitedMs;
+    this.lastSeen = seen.lastSeen;
+  }
+}
+
+/**
+ * The one polling loop: looks until it is done, the deadline passes, the signal aborts or an error is fatal. Other errors
+ * count as "not yet", because an API that answers with a passing fault must not end a wait. Several loops do not march
+ * in step: every pause is between half of `everyMs` and all of it.
+ */
+export async function poll<T>(
+  look: (signal: AbortSignal) => Promise<PollResult<T>>,
+  patience: PollOptions,
+): Promise<T> {
+  const { what, everyMs, isFatal = () => false, random = Math.random } = patience;
+  const now = patience.now ?? (() => performance.now());
+  const startedAt = now();
+  const deadline = new Deadline(patience, startedAt);
+  for (;;) {
+    patience.signal?.throwIfAborted();
+    const left = deadline.at - now();
+    // A look that hangs must not outlive the deadline, so it is given what is left of it.
+    const limit = AbortSignal.timeout(Math.max(1, Math.ceil(left)));
+    const signal = patience.signal === undefined ? limit : AbortSignal.any([patience.signal, limit]);
+    const seen = await look(signal).catch((error: unknown): Failed => {
+      patience.signal?.throwIfAborted();
+      if (isFatal(error)) throw error;
+      return { kind: 'failed', error };
+    });
+    if (seen.kind === 'done') return seen.value;
+    const lastSeen = wordsOf(seen);
+    patience.tell?.(lastSeen);
+    deadline.hear(lastSeen, now());
+    const pauseMs = everyMs * (0.5 + random() / 2);
+    if (now() + pauseMs >= deadline.at) {
+      const cause = seen.kind === 'failed' ? { cause: seen.error } : {};
+      throw new DeadlinePassed({ what, waitedMs: now() - startedAt, lastSeen }, cause);
+    }
+    await pause(pauseMs, patience);
+  }
+}
+
+async function pause(
+  ms: number,
+  { sleep: given, signal }: Pick<PollOptions, 'signal' | 'sleep'>,
+): Promise<void> {
+  if (given !== undefined) return given(ms);
+  // Why it was aborted says more than that it was.
+  return sleep(ms, undefined, { signal }).catch(() => signal?.throwIfAborted());
+}
+
+interface Failed {
+  readonly kind: 'failed';
+  readonly error: unknown;
+}
+
+function wordsOf(seen: Failed | { readonly kind: 'not-yet'; readonly because: string }): string {
+  if (seen.kind === 'not-yet') return seen.because;
+  return errorMessage(seen.error);
+}
+
+/** When a wait ends: so long after its start, or after the last news where news count. */
+class Deadline {
+  at: number;
+  readonly #patience: Pick<PollOptions, 'deadlineMs' | 'wholeMs'>;
+  readonly #startedAt: number;
+  #last: string | undefined;
+
+  constructor(patience: Pick<PollOptions, 'deadlineMs' | 'wholeMs'>, startedAt: number) {
+    this.#patience = patience;
+    this.#startedAt = startedAt;
+    this.at = startedAt + patience.deadlineMs;
+  }
+
+  hear(seen: string, now: number): void {
+    const { deadlineMs, wholeMs } = this.#patience;
+    if (wholeMs === undefined || seen === this.#last) return;
+    this.#last = seen;
+    this.at = Math.min(now + deadlineMs, this.#startedAt + wholeMs);
+  }
+}

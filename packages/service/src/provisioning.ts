@@ -1,0 +1,74 @@
+import type { ClusterLayout, SecretStore } from './cluster.js';
+import type { ClusterConnection } from './connection.js';
+
+/** A port that is opened in the cluster's security group. */
+export interface Port {
+  /** Names the firewall rule: `rpc`. */
+  readonly name: string;
+  readonly port: number;
+  readonly protocol: 'tcp' | 'udp';
+}
+
+/** A port that applications connect to. */
+export interface ClientPort extends Port {
+  /** `both`: members and other clients also connect to this port of a client, as in a gossip protocol. */
+  readonly ways?: 'both';
+}
+
+/** The input for secrets that nodes may not read. */
+export interface OperatorSecretsInput {
+  /** Readable by operators only. */
+  readonly operators: SecretStore;
+  /** `tokens`: a new cluster requires authentication. An existing cluster keeps its setting. */
+  readonly access: 'tokens' | 'open';
+  /** `none`: no instance exists that uses the stored secrets. Default: `running`. */
+  readonly machines?: 'none' | 'running';
+}
+
+/** The value of a shared secret according to the members, or why they did not reveal it. */
+export type SharedSecretAnswer =
+  | { readonly kind: 'told'; readonly value: string }
+  | { readonly kind: 'not-told'; readonly because: string };
+
+/** A secret that all members share and that Moult can read back from them. */
+export interface SharedSecret {
+  readonly name: string;
+  ask(connection: ClusterConnection): Promise<SharedSecretAnswer>;
+  /** The command that prints it on a node. */
+  readonly byHand: string;
+}
+
+/** A security feature that a cluster may use and an older image may lack. */
+export type SecurityFeature = 'authentication' | 'rpc-tls';
+
+/** The capability to create clusters from images that follow Moult's guest conventions. */
+export interface Provisioning {
+  /** The SSH user of the images. */
+  readonly loginUser: string;
+  /** Ports that members use among themselves. Moult itself connects through SSH. */
+  readonly peerPorts: readonly Port[];
+  /** The AWS APIs that an instance calls when it boots. Default: both. */
+  readonly awsCalls?: readonly ('ec2' | 'ssm')[];
+  /** Instance tags that the image reads. */
+  instanceTags(cluster: ClusterLayout): Readonly<Record<string, string>>;
+  /**
+   * Creates the missing secrets before instances start. `now` is in milliseconds since the epoch. `restricted` is absent during a rotation,
+   * and if the caller may not read operator-only secrets.
+   */
+  ensureSecrets(
+    secrets: SecretStore,
+    cluster: ClusterLayout,
+    now: number,
+    restricted?: OperatorSecretsInput,
+  ): Promise<void>;
+  /** The nodes' secrets that the driver needs. */
+  readonly operatorSecrets: readonly string[];
+  /** The operator-only secrets that the driver needs if members require authentication. */
+  readonly operatorOnlySecrets?: readonly string[];
+  /** If the stored value is lost or wrong while members run, it is restored from them and never regenerated. */
+  readonly sharedSecret?: SharedSecret;
+  /** The features that the cluster uses and this definition's images lack. Rejects if the secret that records a feature is lost. */
+  missingFeatures?(secrets: SecretStore, operators?: SecretStore): Promise<readonly SecurityFeature[]>;
+  /** A command that shows the cluster's state on a node, and its form if members require authentication. */
+  readonly inspectCommand: { readonly anonymous: string; readonly authenticated?: string };
+}

@@ -1,0 +1,38 @@
+import type { ClusterLayout, SecretStore } from './cluster.js';
+import type { ClusterConnection } from './connection.js';
+
+/** A transition between two stages of a rotation. Null is the state before and after it. */
+export interface RotationStep {
+  readonly from: string | null;
+  readonly to: string | null;
+}
+
+/** The cluster whose secrets are rotated. */
+export interface RotationContext {
+  readonly description: ClusterLayout;
+  readonly reach: ClusterConnection;
+  /** Operator-only secrets. Resolves to undefined if the caller may not read them. */
+  readonly operators?: () => Promise<SecretStore | undefined>;
+  /** `ready`: the operator has confirmed that applications have the files for the next stage. */
+  readonly applications?: 'ready' | 'unknown';
+  /** Formats another command for this cluster, for error messages. */
+  readonly typed?: { other(command: string, args?: string): string };
+  /** Milliseconds since the epoch. */
+  readonly now: number;
+}
+
+/** Rotates a running cluster's secrets in stages. Every node is replaced between two stages that change what nodes read. */
+export interface Rotation {
+  /** Lines to print before it begins, or null if there is nothing to do. */
+  plan?(secrets: SecretStore): Promise<readonly string[] | null>;
+  /** Rejects if the step must not begin. Called before anything is written. */
+  check?(secrets: SecretStore, step: RotationStep, context: RotationContext): Promise<void>;
+  /** The following stage. `back` leads to the secrets from before the rotation. */
+  next(stage: string | null, direction: 'forward' | 'back'): string | null;
+  /** Writes the secrets of a stage; must be idempotent. `changed`: every node has to be replaced before the next step. */
+  write(secrets: SecretStore, step: RotationStep, context: RotationContext): Promise<'changed' | 'unchanged'>;
+  /** Describes the cluster at a stage. */
+  says(stage: string): string;
+  /** A sentence about what the operator still has to do after a completed rotation. */
+  readonly afterwards?: string;
+}

@@ -41,8 +41,8 @@ export function frozenRelease(release: InfraRelease, folder: string, machines: F
     for (const [, version] of own) expect(version).toMatch(/^\d+\.\d+\.\d+$/);
   });
 
-  test('its version is that of its package', () => {
-    expect(manifestIn(folder)).toMatchObject(release.package);
+  test('its package.json declares its name, version and image', () => {
+    expect(manifestIn(folder)).toMatchObject({ ...release.package, moult: { image: release.image } });
   });
 }
 

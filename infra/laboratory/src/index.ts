@@ -1,5 +1,6 @@
 export { Application } from './application.js';
 export { bakerySubnet } from './bakery.js';
+export { scripts } from './built-in.js';
 export { ClientMachine } from './client-machine.js';
 export type { Moment } from './end-at.js';
 export { frozenRelease } from './frozen-release.js';
@@ -7,7 +8,7 @@ export { killsAround } from './kills-around.js';
 export { Laboratory } from './laboratory.js';
 export { takeBlock } from './own-block.js';
 export { phrases, phraseSources } from './phrases.js';
-export { imageBuilder, imageStore, scripts } from './places.js';
+export { imageBuilder, imageStore } from './places.js';
 export {
   askPostgres,
   convertData,

@@ -50,7 +50,7 @@ export const phraseSources = {
   renewalDone: ['every node has read the stored secrets', 'packages/cli/src/commands/renew-certificates.ts'],
   bothGossipKeys: [
     'every agent takes the old and the new gossip key',
-    'packages/cli/src/service/gossip-renewal.ts',
+    'packages/consul-probe/src/service/gossip-renewal.ts',
   ],
   bothAuthoritiesTrusted: [
     'the old and the new authorities are trusted',
@@ -74,10 +74,10 @@ export const phraseSources = {
   ],
   oldAuthorityStillTrusted: [
     'Applications trust the old authority, too, until they get new files',
-    'packages/cli/src/service/authority-replacement.ts',
+    'packages/consul-probe/src/service/authority-replacement.ts',
   ],
-  rpcTlsStage: ['servers call each other', 'packages/cli/src/service/rpc-tls.ts'],
-  rpcTlsPlan: ['Every server is replaced twice', 'packages/cli/src/service/rpc-tls.ts'],
+  rpcTlsStage: ['servers call each other', 'packages/consul-probe/src/service/rpc-tls.ts'],
+  rpcTlsPlan: ['Every server is replaced twice', 'packages/consul-probe/src/service/rpc-tls.ts'],
   restartPending: ['has to start again', 'packages/postgres-probe/src/driver/unsafe.ts'],
   conversionDowntime: [
     'writes are refused while pg_upgrade runs',

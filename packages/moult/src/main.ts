@@ -9,7 +9,7 @@ const { version } = JSON.parse(readFileSync(new URL('../package.json', import.me
 };
 
 const top = new Command('moult')
-  .description('Replaces the machines of Consul and etcd clusters one at a time; their data stays.')
+  .description('Replaces the machines of a cluster one at a time; its data stays.')
   .version(version)
   .showHelpAfterError('(moult --help lists all commands)')
   .enablePositionalOptions()

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { programs } from './index.js';
-import { beginning } from './start.js';
+import { beginning, shippedImage } from './start.js';
 
 test('what npx fetched for this once is named by its package, which npx finds again', () => {
   expect(beginning('/home/op/.npm/_npx/3c1f/node_modules/.bin/moult')).toBe('npx @moult/moult');
@@ -14,3 +14,14 @@ test('every command stands once in the table, and has its module', () => {
   expect(new Set(programs.map(({ name }) => name)).size).toBe(programs.length);
   expect(programs.filter(({ main }) => !existsSync(join(root, `${main}.ts`)))).toEqual([]);
 });
+
+test.each(['consul/v1', 'etcd/v3', 'postgres/v2'])('%s names an image that ships with Moult', (image) => {
+  expect(shippedImage(image)).toBe(join(import.meta.dirname, '../../../images', image));
+});
+
+test.each(['etcd/v99', 'unknown/v1', 'guest/src', 'build'])(
+  'the argument %s is passed on unchanged',
+  (arg) => {
+    expect(shippedImage(arg)).toBe(arg);
+  },
+);

@@ -31,9 +31,9 @@ export function beginning(command: string): string {
   return /[\\/]_npx[\\/]/.test(command) ? 'npx @moult/moult' : 'npx moult';
 }
 
-/** The folder of an image definition that came along: `consul/v1`, unless the caller has such a folder. */
-function shippedImage(arg: string): string {
-  if (!/^(consul|etcd)\/v\d+$/.test(arg) || existsSync(arg)) return arg;
+/** Resolves `SERVICE/VERSION` to the image definition that ships with Moult, unless the working directory has such a folder. */
+export function shippedImage(arg: string): string {
+  if (!/^[a-z][a-z0-9-]*\/v\d+$/.test(arg) || existsSync(arg)) return arg;
   const folder = fileURLToPath(new URL(`images/${arg}`, root));
   return existsSync(folder) ? folder : arg;
 }

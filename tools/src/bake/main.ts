@@ -1,4 +1,4 @@
-// Bakes the Consul images once into the store that suites of this checkout share. Suites that run side by side and miss an
+// Bakes the default images once into the store that suites of this checkout share. Suites that run side by side and miss an
 // image would all begin to bake it, and a build that finds another one under way refuses, as it should.
 import { resolve } from 'node:path';
 import { LocalCloud } from '@moult/local-cloud';

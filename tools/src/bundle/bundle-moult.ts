@@ -1,7 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { programs } from '@moult/moult';
+import { glob } from 'tinyglobby';
 import ts from 'typescript';
+import { readCatalogue } from '../catalogue/catalogue.js';
 import { writeBundle } from './bundle.js';
 
 const root = resolve(import.meta.dirname, '../../..');
@@ -13,13 +15,11 @@ const started = {
   'tools/src/bootstrap/main': 'tools/src/bootstrap/main.ts',
 };
 
-const images = ['consul', 'etcd', 'postgres'].flatMap((service) =>
-  ['v1', 'v2', 'v3'].map((version) => `images/${service}/${version}/image`),
-);
-
 /** Writes the package `@moult/moult`: every command, the image definitions, and no dependency. */
 export async function bundleMoult(folder: string): Promise<void> {
-  const mains = [...programs.map(({ main }) => main), ...images];
+  const images = (await glob('images/*/v*/image.ts', { cwd: root })).toSorted();
+  const mains = [...programs.map(({ main }) => main), ...images.map((path) => path.replace(/\.ts$/, ''))];
+  const releases = readCatalogue(root).releases.filter(({ image }) => image !== undefined);
   await writeBundle(folder, {
     programs: {
       main: 'packages/moult/src/main.ts',
@@ -28,18 +28,7 @@ export async function bundleMoult(folder: string): Promise<void> {
       ...started,
     },
     files: ['images/*/{shared,edition}-*/**/*', 'images/*/v*/sources.lock.json', '!**/*.ts'],
-    manifests: [
-      'infra/v1',
-      'infra/v2',
-      'infra/v3',
-      'infra/etcd-v1',
-      'infra/etcd-v2',
-      'infra/etcd-v3',
-      'infra/postgres-v1',
-      'infra/postgres-v2',
-      'infra/postgres-v3',
-      'packages/moult',
-    ],
+    manifests: [...releases.map((release) => release.folder), 'packages/moult'],
   });
   await writeFile(join(folder, 'index.d.ts'), await declarationsOf('packages/moult/src/index.ts'));
 }

@@ -3,18 +3,28 @@ import { CreateSubnetCommand, CreateVpcCommand } from '@aws-sdk/client-ec2';
 import { closeClients, newClients } from '@moult/aws';
 import type { LocalCloud } from '@moult/local-cloud';
 import { execa } from 'execa';
+import { previousRelease, readCatalogue } from '../catalogue/catalogue.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
-/** Bakes both images of Consul, in a block that no other cloud of this host is likely to use; found when the store has them. */
+/** The folders of the two images of the default rehearsal, which most machine tests use too. */
+function defaultImages(): readonly string[] {
+  const catalogue = readCatalogue();
+  return catalogue.releases
+    .filter(({ rehearsals }) => Object.values(rehearsals).some((one) => one.default === true))
+    .flatMap((release) => [previousRelease(catalogue, release)?.image, release.image])
+    .flatMap((image) => (image === undefined ? [] : [`images/${image.name}/${image.version}`]));
+}
+
+/** Builds the default images unless the store has them. `block` must be unused by other clouds on this host. */
 export async function bake(cloud: LocalCloud, block: string): Promise<void> {
   const { endpoint, region, credentials, env } = cloud;
   const clients = newClients({ endpoint, region, credentials });
   const { Vpc } = await clients.ec2.send(new CreateVpcCommand({ CidrBlock: block }));
   const made = await clients.ec2.send(new CreateSubnetCommand({ VpcId: Vpc?.VpcId, CidrBlock: block }));
   closeClients(clients);
-  for (const version of ['v1', 'v2']) {
-    const build = ['build', `images/consul/${version}`, '--subnet', made.Subnet?.SubnetId ?? ''];
+  for (const image of defaultImages()) {
+    const build = ['build', image, '--subnet', made.Subnet?.SubnetId ?? ''];
     await fromSources('packages/image-builder/src/main.ts', build, env);
   }
 }

@@ -1,0 +1,118 @@
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { dirname } from 'node:path/posix';
+import { globSync } from 'tinyglobby';
+import { z } from 'zod';
+
+const name = z.string().regex(/^[a-z][a-z0-9-]*$/, 'must consist of lower-case letters, digits and dashes');
+
+const rehearsalSchema = z.strictObject({
+  /** `moult rehearse` runs this one without `--service`. */
+  default: z.literal(true).optional(),
+  /** Upgrades from this release to a copy of its image, instead of from the previous release. */
+  rebuild: z.literal(true).optional(),
+  /** Clients work from a machine of their own, with credentials from `access issue`. */
+  issueAccess: z.literal(true).optional(),
+  /** A module whose export `olderImage` derives a starting image with an older version of the service. */
+  olderImage: z.string().optional(),
+  /** Overrides the workload's limit on write downtime. */
+  maxOutageMs: z.number().positive().optional(),
+});
+
+/** The key `moult` of a package.json. CONTRIBUTING.md describes it. */
+const declarationSchema = z.strictObject({
+  service: name.optional(),
+  /** Services that this one runs beside its own process. */
+  runs: z.array(name).default([]),
+  summary: z.string().optional(),
+  image: z.strictObject({ name, version: name }).optional(),
+  container: z.string().optional(),
+  rehearsals: z.record(name, rehearsalSchema).default({}),
+});
+
+const manifestSchema = z.object({
+  name: z.string(),
+  version: z.string(),
+  description: z.string().default(''),
+  bin: z.record(z.string(), z.string()).default({}),
+  dependencies: z.record(z.string(), z.string()).default({}),
+  moult: declarationSchema.optional(),
+});
+
+/** A project whose package.json has the key `moult`. */
+export interface Project {
+  /** Relative to the repository root. */
+  readonly folder: string;
+  readonly package: string;
+  readonly version: string;
+  /** The name of its command, if it has one. */
+  readonly command: string | undefined;
+  /** The line for its command in `moult --help`. */
+  readonly summary: string;
+  readonly dependencies: readonly string[];
+  readonly service: string | undefined;
+  readonly runs: readonly string[];
+  readonly image: { readonly name: string; readonly version: string } | undefined;
+  /** The tag of its container image, if that is not `COMMAND:latest`. */
+  readonly container: string | undefined;
+  readonly rehearsals: Readonly<
+    Record<string, { readonly default?: true | undefined; readonly olderImage?: string | undefined }>
+  >;
+}
+
+/** The services and releases of a workspace. */
+export interface Catalogue {
+  /** Sorted by name. */
+  readonly services: readonly (Project & { readonly service: string })[];
+  /** The commands under `infra/`, sorted by image. One without an image, such as the account setup, is first. */
+  readonly releases: readonly (Project & { readonly command: string })[];
+}
+
+interface TextFile {
+  readonly path: string;
+  readonly text: string;
+}
+
+/** The catalogue that the manifests among `files` declare. Throws an Error that names an invalid manifest. */
+export function catalogueOf(files: readonly TextFile[]): Catalogue {
+  const projects = files
+    .filter(({ path }) => /^(packages|infra)\/[^/]+\/package\.json$/.test(path))
+    .flatMap(parseProject);
+  const services = projects.flatMap(({ service, ...rest }) =>
+    service === undefined ? [] : [{ ...rest, service }],
+  );
+  const releases = projects.flatMap(({ command, ...rest }) =>
+    command !== undefined && rest.folder.startsWith('infra/') ? [{ ...rest, command }] : [],
+  );
+  const order = ({ image }: Project): string => (image === undefined ? '' : `${image.name} ${image.version}`);
+  return {
+    services: services.toSorted((a, b) => a.service.localeCompare(b.service, 'en')),
+    releases: releases.toSorted((a, b) => order(a).localeCompare(order(b), 'en', { numeric: true })),
+  };
+}
+
+/** Reads the catalogue of a workspace, by default this one. */
+export function readCatalogue(root: string = resolve(import.meta.dirname, '../../..')): Catalogue {
+  const paths = globSync('{packages,infra}/*/package.json', { cwd: root });
+  return catalogueOf(paths.map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') })));
+}
+
+/** The release that `release` upgrades, which is the one that it depends on. */
+export function previousRelease(
+  { releases }: Catalogue,
+  release: Project,
+): Catalogue['releases'][number] | undefined {
+  return releases.find((other) => other.image !== undefined && release.dependencies.includes(other.package));
+}
+
+function parseProject({ path, text }: TextFile): readonly Project[] {
+  const json = JSON.parse(text) as object;
+  if (!('moult' in json)) return [];
+  const parsed = manifestSchema.required({ moult: true }).safeParse(json);
+  if (!parsed.success) throw new Error(`${path}: ${z.prettifyError(parsed.error)}`);
+  const { name: packageName, version, description, bin, dependencies, moult } = parsed.data;
+  const { service, runs, summary = description, image, container, rehearsals } = moult;
+  const [command] = Object.keys(bin);
+  const own = { folder: dirname(path), package: packageName, version, command, summary };
+  return [{ ...own, dependencies: Object.keys(dependencies), service, runs, image, container, rehearsals }];
+}

@@ -2,8 +2,7 @@ import type { Duplex } from 'node:stream';
 import type { ClusterSession, InfraRelease, ServiceReach } from '@moult/cli';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { LoadedDefinition, SourceVariant } from '@moult/image-builder';
-import type { KvTarget } from './traffic/target.js';
-import type { QuorumProbe } from './traffic/sampler.js';
+import type { KvTarget, QuorumProbe } from '@moult/service';
 
 /** The way to members, for operators and for applications. */
 export interface ClientsReach extends ServiceReach {

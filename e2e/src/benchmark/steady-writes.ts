@@ -1,6 +1,6 @@
+import type { KvTarget } from '@moult/service';
 import { processClock } from '../traffic/clock.js';
 import { defaultTraffic } from '../traffic/slots.js';
-import type { KvTarget } from '../traffic/target.js';
 import { Traffic } from '../traffic/traffic.js';
 
 /** Clients that write and read as in a rehearsal, by whichever member: none is told which of them is being replaced. */

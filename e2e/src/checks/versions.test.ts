@@ -1,6 +1,7 @@
+import type { QuorumAnswer } from '@moult/service';
 import { beforeAll, expect, test } from 'vitest';
 import { material } from '../test-support/material.js';
-import type { QuorumAnswer, QuorumSample } from '../traffic/sampler.js';
+import type { QuorumSample } from '../traffic/sampler.js';
 import { versionChecks } from './versions.js';
 
 let samples: readonly QuorumSample[];

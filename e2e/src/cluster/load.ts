@@ -1,4 +1,4 @@
-import type { KvTarget } from '../traffic/target.js';
+import type { KvTarget } from '@moult/service';
 
 /** Written before the upgrade and left alone: what lay on the volumes must lie there afterwards. */
 const loadedKeys = 200;

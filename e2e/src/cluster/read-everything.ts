@@ -1,7 +1,7 @@
 import type { Held } from '@moult/history-checker';
+import type { KvTarget } from '@moult/service';
 import { processClock } from '../traffic/clock.js';
 import { type ReadBack, readBack } from '../traffic/read-back.js';
-import type { KvTarget } from '../traffic/target.js';
 import { defaultTraffic } from '../traffic/slots.js';
 import { trafficPrefix } from '../clients/start-clients.js';
 

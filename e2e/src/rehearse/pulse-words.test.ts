@@ -1,5 +1,5 @@
+import type { QuorumAnswer } from '@moult/service';
 import { expect, test } from 'vitest';
-import type { QuorumAnswer } from '../traffic/sampler.js';
 import { noLiveStatus, type LiveStatus } from '../watch/live-status.js';
 import { statusLines, votersBy } from './pulse-words.js';
 

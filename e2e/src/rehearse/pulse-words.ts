@@ -1,6 +1,6 @@
 import { secondsText } from '@moult/rolling-upgrade';
+import type { QuorumAnswer } from '@moult/service';
 import type { Voters } from '../scenario/scenario.js';
-import type { QuorumAnswer } from '../traffic/sampler.js';
 import { type LiveStatus, rateMs } from '../watch/live-status.js';
 
 /** What a member said longer ago says nothing of now (ms). */

@@ -1,8 +1,7 @@
 import { type ConsulClient, ConsulRefused, ConsulSilent, type KeysRead } from '@moult/consul-probe';
+import type { Found, KvTarget, QuorumAnswer, QuorumProbe } from '@moult/service';
 import { MemberAsked, neverSent } from './member-asked.js';
 import { MemberClients } from './member-clients.js';
-import type { QuorumProbe, QuorumAnswer } from './sampler.js';
-import type { Found, KvTarget } from './target.js';
 
 /** How a member of Consul is reached: a client of the machine that embodies the node now. */
 export type ConnectConsul = (node: string) => Promise<ConsulClient>;

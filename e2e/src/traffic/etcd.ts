@@ -6,10 +6,9 @@ import {
   type ListedMember,
   type MemberStatus,
 } from '@moult/etcd-probe';
+import type { Found, KvTarget, QuorumAnswer, QuorumProbe } from '@moult/service';
 import { MemberAsked, neverSent } from './member-asked.js';
 import { MemberClients } from './member-clients.js';
-import type { QuorumProbe, QuorumAnswer } from './sampler.js';
-import type { Found, KvTarget } from './target.js';
 
 /** How a member of etcd is reached: a client of the machine that embodies the node now. */
 export type ConnectEtcd<Client = EtcdClient> = (node: string) => Promise<Client>;

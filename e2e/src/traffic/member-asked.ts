@@ -1,6 +1,6 @@
+import type { Answer } from '@moult/service';
 import { z } from 'zod';
 import type { MemberClients } from './member-clients.js';
-import type { Answer } from './target.js';
 
 /** What an error of a service's client says of the question that it ended. */
 export interface ErrorRules {

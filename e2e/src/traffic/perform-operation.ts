@@ -1,7 +1,7 @@
 import type { Operation } from '@moult/history-checker';
+import type { Answer, Found, KvTarget } from '@moult/service';
 import type { TrafficClock } from './clock.js';
 import type { Slot } from './slots.js';
-import type { Answer, Found, KvTarget } from './target.js';
 import { within } from './within.js';
 
 /** What a client saw last, to base its next compare-and-set on. */

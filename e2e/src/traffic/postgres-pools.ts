@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Answer } from '@moult/service';
 import { DatabaseError, Pool, type PoolConfig } from 'pg';
-import type { Answer } from './target.js';
 import { untilAborted } from './until-aborted.js';
 
 /** A statement and its values. */

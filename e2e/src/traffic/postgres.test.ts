@@ -1,8 +1,8 @@
+import type { QuorumProbe } from '@moult/service';
 import { DatabaseError } from 'pg';
 import { expect, test } from 'vitest';
 import { postgresQuorumProbe, postgresTarget } from './postgres.js';
 import { type MemberPool, PostgresPools } from './postgres-pools.js';
-import type { QuorumProbe } from './sampler.js';
 
 type Row = Readonly<Record<string, unknown>>;
 

@@ -1,7 +1,6 @@
+import type { Answer, Found, KvTarget, QuorumAnswer, QuorumProbe } from '@moult/service';
 import { z } from 'zod';
 import type { PostgresPools } from './postgres-pools.js';
-import type { QuorumProbe, QuorumAnswer } from './sampler.js';
-import type { Answer, Found, KvTarget } from './target.js';
 
 /** The table that clients of a rehearsal write to. */
 export const table = 'rehearsal.keys';

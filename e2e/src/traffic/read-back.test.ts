@@ -1,6 +1,6 @@
+import type { KvTarget } from '@moult/service';
 import { expect, test } from 'vitest';
 import { readBack } from './read-back.js';
-import type { KvTarget } from './target.js';
 import { FakeClock } from './test-support/fake-clock.js';
 import { FakeStore } from './test-support/fake-store.js';
 

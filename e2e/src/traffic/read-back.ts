@@ -1,6 +1,6 @@
 import type { FinalReads } from '@moult/history-checker';
+import type { Answer, Found, KvTarget } from '@moult/service';
 import type { TrafficClock } from './clock.js';
-import type { Answer, Found, KvTarget } from './target.js';
 import { within } from './within.js';
 
 /** What every member holds in the end, or the first reading that could not be had. */

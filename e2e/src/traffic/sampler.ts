@@ -1,30 +1,6 @@
+import type { Answer, QuorumAnswer, QuorumProbe } from '@moult/service';
 import type { TrafficClock } from './clock.js';
-import type { Answer } from './target.js';
 import { graceMs, within } from './within.js';
-
-/** What a member says of itself and of its cluster, from its own state. */
-export interface QuorumAnswer {
-  readonly term: number;
-  /** The node it takes for the leader. */
-  readonly leader: string | null;
-  /** Whether it counts itself among the voters. */
-  readonly role: 'voter' | 'learner';
-  /** Where a store beside the service holds the vote: whether this node's member of it follows a leader. */
-  readonly votes?: boolean;
-  readonly lastIndex: number;
-  /** Ids of everybody in the configuration it follows, sorted; null where it does not say. */
-  readonly configuration: readonly string[] | null;
-  /** The version that the member itself runs. */
-  readonly version: string;
-  /** The version that the whole cluster has agreed to speak, as this member has it; null where there is no such thing. */
-  readonly spoken: string | null;
-}
-
-/** A member that can be asked about the quorum. */
-export interface QuorumProbe {
-  readonly node: string;
-  look(signal: AbortSignal): Promise<Answer<QuorumAnswer>>;
-}
 
 /** One question and what came of it. Times in milliseconds of the clock that was handed over. */
 export interface QuorumSample {

@@ -1,8 +1,8 @@
 import type { Operation, Schedule } from '@moult/history-checker';
+import type { KvTarget } from '@moult/service';
 import { performOperation, type LastRead } from './perform-operation.js';
 import type { TrafficClock } from './clock.js';
 import { type GroupName, type Slot, slotOf, type TrafficSettings } from './slots.js';
-import type { KvTarget } from './target.js';
 
 /** What traffic needs of its surroundings. */
 export interface TrafficParts {

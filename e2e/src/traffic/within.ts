@@ -1,5 +1,5 @@
+import type { Answer } from '@moult/service';
 import type { TrafficClock } from './clock.js';
-import type { Answer } from './target.js';
 
 /** After its deadline an operation gets this long to say whether it was ever sent (ms). */
 export const graceMs = 50;

@@ -1,6 +1,5 @@
+import type { KvTarget, QuorumAnswer, QuorumProbe } from '@moult/service';
 import type { TrafficClock } from '../traffic/clock.js';
-import type { QuorumProbe, QuorumAnswer } from '../traffic/sampler.js';
-import type { KvTarget } from '../traffic/target.js';
 
 /** Rates are told over the last so many milliseconds. */
 export const rateMs = 2_000;

@@ -13,6 +13,7 @@ const purposes: Readonly<Record<Capability, string>> = {
   access: 'issue access to applications',
   client: 'connect its command line',
   keyValue: 'write test values',
+  workload: 'rehearse its upgrades',
 };
 
 /**

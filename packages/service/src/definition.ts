@@ -4,6 +4,7 @@ import type { ClientSupport, KeyValueClient } from './client.js';
 import type { ClusterConnection } from './connection.js';
 import type { Provisioning } from './provisioning.js';
 import type { Rotation } from './rotation.js';
+import type { Workload } from './workload.js';
 
 /** The input of a driver. */
 export interface DriverInput {
@@ -38,4 +39,6 @@ export interface ServiceDefinition {
   readonly client?: ClientSupport;
   /** For the write probe during a run and the smoke test after `create`, which are skipped without it. */
   keyValue?(connection: ClusterConnection, node: string): Promise<KeyValueClient>;
+  /** For `rehearse`. Load it with a dynamic import, so that other commands do not load its client libraries. */
+  workload?(): Promise<Workload>;
 }

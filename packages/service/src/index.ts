@@ -26,3 +26,15 @@ export type {
 } from './provisioning.js';
 export { parseReasons, type Reason, reasonCodes, reasonLines, sayReasons } from './reason.js';
 export type { Rotation, RotationContext, RotationStep } from './rotation.js';
+export type {
+  Answer,
+  Bakes,
+  ClientCredentials,
+  Found,
+  KvTarget,
+  MemberIdentity,
+  QuorumAnswer,
+  QuorumProbe,
+  Workload,
+  WorkloadConnection,
+} from './workload.js';

@@ -1,5 +1,5 @@
+import type { Answer, Found, KvTarget } from '@moult/service';
 import type { TrafficClock } from '../clock.js';
-import type { Answer, Found, KvTarget } from '../target.js';
 
 /** How a member of the store behaves just now. */
 export type MemberBehaviour = 'well' | 'slow' | 'hanging' | 'refusing' | 'throwing' | 'forgetful';

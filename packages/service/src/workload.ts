@@ -1,0 +1,92 @@
+import type { Duplex } from 'node:stream';
+import type { ClusterConnection } from './connection.js';
+
+/** The stored value of a key. */
+export interface Found {
+  readonly value: string | null;
+  /** The store's revision of the key, which every write changes; 0 if the key is absent. */
+  readonly version: number;
+}
+
+/** The outcome of an operation. `failed`: it certainly had no effect. `unknown`: it may take effect at any later time. */
+export type Answer<Result> =
+  | { readonly kind: 'ok'; readonly result: Result }
+  | { readonly kind: 'failed' | 'unknown'; readonly because: string };
+
+/** A key-value client of one member. The signal is the deadline of an operation. A timeout and a rejection count as `unknown`. */
+export interface KvTarget {
+  /** The node's name. */
+  readonly member: string;
+  put(key: string, value: string, signal: AbortSignal): Promise<Answer<null>>;
+  /** Compare-and-swap. `false`: the key has changed since `expected` was read, and nothing was written. */
+  cas(key: string, value: string, expected: Found, signal: AbortSignal): Promise<Answer<boolean>>;
+  /** `consistent`: a linearizable read. `own`: a read of this member's local copy. */
+  get(key: string, whose: 'consistent' | 'own', signal: AbortSignal): Promise<Answer<Found>>;
+}
+
+/** One member's view of itself and its cluster, from its local state. */
+export interface QuorumAnswer {
+  readonly term: number;
+  /** The node that it follows as leader. */
+  readonly leader: string | null;
+  readonly role: 'voter' | 'learner';
+  /** If a separate store elects the leader: whether this node's member of that store has a leader. */
+  readonly votes?: boolean;
+  readonly lastIndex: number;
+  /** The sorted ids of the members in its configuration; null if this answer lacks them. */
+  readonly configuration: readonly string[] | null;
+  /** The version that the member runs. */
+  readonly version: string;
+  /** The cluster-wide protocol version; null if the service has none. */
+  readonly spoken: string | null;
+}
+
+/** Samples one member's view of the quorum. */
+export interface QuorumProbe {
+  readonly node: string;
+  look(signal: AbortSignal): Promise<Answer<QuorumAnswer>>;
+}
+
+/** A member's identity, as reported by the member. */
+export interface MemberIdentity {
+  /** The id that the member keeps on its data volume. */
+  readonly nodeId: string;
+  readonly version: string;
+}
+
+/** How long a node is watched after its replacement (ms). The canary is the first node. */
+export interface Bakes {
+  readonly bakeMs: number;
+  readonly canaryBakeMs: number;
+}
+
+/** The credentials of a rehearsal's clients, by name. Never log or store them. */
+export type ClientCredentials = Readonly<Record<string, string>>;
+
+/** The connection of a rehearsal's clients. */
+export interface WorkloadConnection extends ClusterConnection {
+  /** Present if clients connect over the network as an application. Otherwise they use the operator's tunnels and secrets. */
+  readonly application?: {
+    /** The result of `Workload.prepare`, or else the files that the capability `access` issued. */
+    readonly credentials: ClientCredentials;
+    /** Connects from a machine in the clients' security group to a port on a node's service address. */
+    readonly dial: (node: string, port: number) => Promise<Duplex>;
+  };
+}
+
+/** The capability to be rehearsed: client traffic, probes, and the limits by which an upgrade is judged. */
+export interface Workload {
+  /** The default limit on the time without an acknowledged write (ms). */
+  readonly maxOutageMs: number;
+  /** Omit if the short bakes of a rehearsal suffice. */
+  readonly bakes?: Bakes;
+  /** The longest failover after the leader has died (ms). Default: 10 s. */
+  readonly takeoverMs?: number;
+  /** Creates what clients need in a new cluster, such as a table and a user. With it, clients always connect as an application. */
+  readonly prepare?: (connection: ClusterConnection) => Promise<ClientCredentials>;
+  /** All keys begin with `rehearsal/`. */
+  readonly target: (node: string, connection: WorkloadConnection) => KvTarget;
+  readonly quorumProbe: (node: string, connection: ClusterConnection) => QuorumProbe;
+  /** Rejects if the member does not respond. */
+  readonly identify: (node: string, connection: ClusterConnection) => Promise<MemberIdentity>;
+}

@@ -5,15 +5,15 @@ import { type LoadedDefinition, loadDefinition } from '@moult/image-builder';
 import { infraV1 } from '@moult/infra-v1';
 import { infraV2 } from '@moult/infra-v2';
 import { infraV3 } from '@moult/infra-v3';
-import { type ConnectConsul, consulQuorumProbe, consulTarget } from '../traffic/consul.js';
+import { type ConnectConsul, consulQuorumProbe, consulTarget } from '@moult/consul-probe/workload';
 import { workspace } from '../cloud/workspace.js';
-import { keptTransport } from './kept-transport.js';
+import { keptTransport } from '@moult/member-probe/workload';
 import { neverHealthy } from './never-healthy.js';
 import { nextOf, withNext } from './next-version.js';
-import { withOlderConsul } from './older-consul.js';
-import { oneConnection } from './one-connection.js';
+import { withOlderConsul } from '@moult/consul-images/older-image';
+import { oneConnection } from '@moult/member-probe/workload';
 import type { ClientsReach, RehearsedService } from '../rehearsed-service.js';
-import { overTls } from './tls-dial.js';
+import { overTls } from '@moult/member-probe/workload';
 import { issuedLogin, issueLogin, withLogin } from './with-login.js';
 
 const definitionOf = (version: string): Promise<LoadedDefinition> =>

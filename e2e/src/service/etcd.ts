@@ -6,13 +6,13 @@ import { infraEtcdV1 } from '@moult/infra-etcd-v1';
 import { infraEtcdV2 } from '@moult/infra-etcd-v2';
 import { infraEtcdV3 } from '@moult/infra-etcd-v3';
 import { workspace } from '../cloud/workspace.js';
-import { type ConnectEtcd, etcdQuorumProbe, type EtcdKeys, etcdTarget } from '../traffic/etcd.js';
-import { etcdKeys } from './etcd-keys.js';
+import { type ConnectEtcd, etcdQuorumProbe, type EtcdKeys, etcdTarget } from '@moult/etcd-probe/workload';
+import { etcdKeys } from '@moult/etcd-probe/workload';
 import { neverHealthy } from './never-healthy.js';
 import { nextOf, withNext } from './next-version.js';
-import { oneConnection } from './one-connection.js';
+import { oneConnection } from '@moult/member-probe/workload';
 import type { ClientsReach, RehearsedService } from '../rehearsed-service.js';
-import { overTls } from './tls-dial.js';
+import { overTls } from '@moult/member-probe/workload';
 import { issuedLogin, issueLogin, withLogin } from './with-login.js';
 
 const definitionOf = (version: string): Promise<LoadedDefinition> =>

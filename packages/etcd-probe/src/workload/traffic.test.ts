@@ -1,6 +1,6 @@
-import { type EtcdClient, etcdClient } from '@moult/etcd-probe';
+import { type EtcdClient, etcdClient } from '../index.js';
 import { describe, expect, test } from 'vitest';
-import { etcdQuorumProbe, etcdTarget } from './etcd.js';
+import { etcdQuorumProbe, etcdTarget } from './traffic.js';
 
 interface Said {
   readonly status?: number;

@@ -1,5 +1,4 @@
 import type { LoadedDefinition, SourceVariant } from '@moult/image-builder';
-import type { OlderImage } from '../rehearsed-service.js';
 
 /**
  * The Consul to start from, by the version that the target image has. Each has one source and no fallback: 1.9.17 to 1.8.7 would be a
@@ -34,7 +33,7 @@ const condaBranch =
 export function withOlderConsul(
   { definition, contents }: LoadedDefinition,
   target: string,
-): OlderImage | undefined {
+): { readonly definition: LoadedDefinition; readonly source: SourceVariant } | undefined {
   const source = predecessors[target];
   if (source === undefined) return undefined;
   const released = contents.get(installScript);

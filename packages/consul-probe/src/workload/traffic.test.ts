@@ -1,6 +1,6 @@
-import { type ConsulClient, consulClient, type Transport } from '@moult/consul-probe';
+import { type ConsulClient, consulClient, type Transport } from '../index.js';
 import { describe, expect, test } from 'vitest';
-import { consulQuorumProbe, consulTarget } from './consul.js';
+import { consulQuorumProbe, consulTarget } from './traffic.js';
 
 interface Said {
   readonly status: number;

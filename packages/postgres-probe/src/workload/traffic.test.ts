@@ -1,8 +1,8 @@
 import type { QuorumProbe } from '@moult/service';
 import { DatabaseError } from 'pg';
 import { expect, test } from 'vitest';
-import { postgresQuorumProbe, postgresTarget } from './postgres.js';
-import { type MemberPool, PostgresPools } from './postgres-pools.js';
+import { postgresQuorumProbe, postgresTarget } from './traffic.js';
+import { type MemberPool, PostgresPools } from './pools.js';
 
 type Row = Readonly<Record<string, unknown>>;
 

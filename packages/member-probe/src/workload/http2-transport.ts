@@ -1,6 +1,6 @@
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node:http2';
 import type { Duplex } from 'node:stream';
-import type { KeptAnswer, KeptRequest, KeptTransport } from './kept-transport.js';
+import type { KeptAnswer, KeptRequest, KeptTransport } from './keep-alive-transport.js';
 
 /**
  * HTTP/2 over one connection that is open already, as clients of etcd keep one to each member and send everything through it: a busy

@@ -1,9 +1,9 @@
 import { createServer, type Http2Server, type ServerHttp2Session } from 'node:http2';
 import { type AddressInfo, connect } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { neverSent } from '../traffic/member-asked.js';
-import type { KeptTransport } from './kept-transport.js';
-import { oneConnection } from './one-connection.js';
+import { neverSent } from './member-requests.js';
+import type { KeptTransport } from './keep-alive-transport.js';
+import { oneConnection } from './http2-transport.js';
 
 let server: Http2Server;
 let sessions: ServerHttp2Session[];

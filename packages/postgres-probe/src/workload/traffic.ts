@@ -1,6 +1,6 @@
 import type { Answer, Found, KvTarget, QuorumAnswer, QuorumProbe } from '@moult/service';
 import { z } from 'zod';
-import type { PostgresPools } from './postgres-pools.js';
+import type { PostgresPools } from './pools.js';
 
 /** The table that clients of a rehearsal write to. */
 export const table = 'rehearsal.keys';

@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { Duplex } from 'node:stream';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { keptTransport } from './kept-transport.js';
+import { keptTransport } from './keep-alive-transport.js';
 
 let server: Server;
 let connections: number;

@@ -1,8 +1,8 @@
-import { EtcdRefused, EtcdSilent } from '@moult/etcd-probe';
+import { EtcdRefused, EtcdSilent } from '../index.js';
 import protobuf from 'protobufjs';
 import { z } from 'zod';
-import type { EtcdKeys } from '../traffic/etcd.js';
-import type { KeptTransport } from './kept-transport.js';
+import type { EtcdKeys } from './traffic.js';
+import type { KeptTransport } from '@moult/member-probe/workload';
 
 /** What is used here of etcd's messages: https://github.com/etcd-io/etcd/blob/main/api/etcdserverpb/rpc.proto */
 const { root } = protobuf.parse(`

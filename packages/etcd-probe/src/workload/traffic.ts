@@ -5,10 +5,9 @@ import {
   type KeysRead,
   type ListedMember,
   type MemberStatus,
-} from '@moult/etcd-probe';
+} from '../index.js';
 import type { Found, KvTarget, QuorumAnswer, QuorumProbe } from '@moult/service';
-import { MemberAsked, neverSent } from './member-asked.js';
-import { MemberClients } from './member-clients.js';
+import { MemberAsked, MemberClients, neverSent } from '@moult/member-probe/workload';
 
 /** How a member of etcd is reached: a client of the machine that embodies the node now. */
 export type ConnectEtcd<Client = EtcdClient> = (node: string) => Promise<Client>;

@@ -1,7 +1,6 @@
-import { type ConsulClient, ConsulRefused, ConsulSilent, type KeysRead } from '@moult/consul-probe';
+import { type ConsulClient, ConsulRefused, ConsulSilent, type KeysRead } from '../index.js';
 import type { Found, KvTarget, QuorumAnswer, QuorumProbe } from '@moult/service';
-import { MemberAsked, neverSent } from './member-asked.js';
-import { MemberClients } from './member-clients.js';
+import { MemberAsked, MemberClients, neverSent } from '@moult/member-probe/workload';
 
 /** How a member of Consul is reached: a client of the machine that embodies the node now. */
 export type ConnectConsul = (node: string) => Promise<ConsulClient>;

@@ -1,7 +1,7 @@
-import { EtcdRefused, EtcdSilent } from '@moult/etcd-probe';
+import { EtcdRefused, EtcdSilent } from '../index.js';
 import { expect, test } from 'vitest';
-import type { EtcdKeys } from '../traffic/etcd.js';
-import { etcdKeys } from './etcd-keys.js';
+import type { EtcdKeys } from './traffic.js';
+import { etcdKeys } from './grpc-keys.js';
 
 /** Keys of a member that gives one answer: a message in hexadecimal digits, and how the call ended. */
 function member(

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { MemberAsked } from './member-asked.js';
+import { MemberAsked } from './member-requests.js';
 import { MemberClients } from './member-clients.js';
 
 const rules = { isRefusal: (): boolean => false, hadNoEffect: (): boolean => false };

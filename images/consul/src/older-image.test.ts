@@ -1,10 +1,10 @@
-import { definitionDigest } from '@moult/image-builder';
+import { join } from 'node:path';
+import { definitionDigest, loadDefinition } from '@moult/image-builder';
 import { expect, test } from 'vitest';
-import { consul } from './consul.js';
-import { withOlderConsul } from './older-consul.js';
+import { withOlderConsul } from './older-image.js';
 
-const v1 = await consul.definition('v1');
-const v2 = await consul.definition('v2');
+const v1 = await loadDefinition(join(import.meta.dirname, '../v1'));
+const v2 = await loadDefinition(join(import.meta.dirname, '../v2'));
 const targets = v2.definition.sources.flatMap(({ variants }) => variants.map(({ version }) => version));
 
 // Safety rule: commands find images by name and exact version, so an image named v1 would be rolled out as the newest v1.

@@ -1,0 +1,1 @@
+export { type ConnectConsul, consulQuorumProbe, consulTarget } from './traffic.js';

@@ -19,7 +19,23 @@ export { goDurationMs } from './ask/duration.js';
 export { type ByteSink, receiveSnapshot, type SnapshotReceived, type Take } from './ask/receive-snapshot.js';
 export { type AskedTwice, membersAskedTwice } from './health/asked-twice.js';
 export type { AnyHealth, ClusterHealth, MemberHealth, MemberNumbers } from './health/health.js';
-export { judgeReport, type Judging, type MemberReport } from './health/judge-report.js';
+export {
+  type Consensus,
+  consensusAmong,
+  leaderReasons,
+  majorityVoters,
+  type MemberView,
+  progressReasons,
+} from './health/consensus.js';
+export { type ClusterFindings, judgeCluster } from './health/judge-cluster.js';
+export {
+  type Answered,
+  answersOf,
+  judgeReport,
+  type Judging,
+  type MemberReport,
+  reportOf,
+} from './health/judge-report.js';
 export { mostFrequent } from './health/most-frequent.js';
 export { printHealth } from './health/print.js';
 export {
@@ -33,6 +49,21 @@ export {
 } from './health/reason.js';
 export { saveSnapshot, type SnapshotRules } from './snapshot/save.js';
 export { snapshotFolder, type SnapshotStore, type StoredFile } from './snapshot/store.js';
+export { driverFrom } from './driver/driver-from.js';
+export { memberAnswer, sentinelState } from './driver/observe.js';
+export type {
+  Assessment,
+  BackupVerdict,
+  LeaderClaim,
+  Leadership,
+  MemberOperations,
+  NotDone,
+  Observer,
+  QueriedMember,
+  QueryLimits,
+  RemovalGuard,
+  RespondingMember,
+} from './driver/operations.js';
 export { Saves } from './driver/saves.js';
 export {
   floorTable,

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { sentinelState } from '@moult/member-probe';
 import type { KeyValue } from '../client/kv.js';
 import { judgeSentinel } from '../sentinel/sentinel.js';
 
@@ -26,12 +27,9 @@ export function sentinelsOn(
   own: readonly KeyValue[],
   appliedIndex: number,
 ): 'readable' | 'missing' | 'unread' {
-  if (cluster === null) return 'unread';
-  if (cluster.length === 0) return 'missing';
-  const seen = cluster.map(({ key, value, modifyIndex }) => {
+  const each = cluster?.map(({ key, value, modifyIndex }) => {
     const sentinel = { key, value: Buffer.from(value).toString('utf8'), index: modifyIndex };
     return judgeSentinel(sentinel, appliedIndex, own).kind;
   });
-  if (seen.every((kind) => kind === 'readable')) return 'readable';
-  return seen.some((kind) => kind === 'missing' || kind === 'different') ? 'missing' : 'unread';
+  return sentinelState(each ?? null);
 }

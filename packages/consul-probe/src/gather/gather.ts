@@ -1,6 +1,6 @@
-import { type CallOptions, linkedSignal, reasonOf, silenceOf } from '@moult/member-probe';
+import { type CallOptions, linkedSignal, reasonOf, reportOf } from '@moult/member-probe';
 import type { ConsulClient } from '../client/client.js';
-import type { AutopilotReport, ClusterSeen, MemberReport } from './seen.js';
+import type { AutopilotReport, ClusterSeen, MemberFacts, MemberReport } from './seen.js';
 
 /** How a look is taken. */
 export interface LookOptions extends CallOptions {
@@ -17,7 +17,9 @@ export async function look(clients: readonly ConsulClient[], options: LookOption
   const link = linkedSignal(options.signal);
   try {
     const inner = { ...options, signal: link.signal };
-    const members = await Promise.all(clients.map((client) => askMember(client, inner)));
+    const members = await Promise.all(
+      clients.map((client) => reportOf(client.label, inner, () => memberFacts(client, inner))),
+    );
     const autopilot = await askLeader(clients, members, inner);
     return { at, members, autopilot };
   } finally {
@@ -25,25 +27,19 @@ export async function look(clients: readonly ConsulClient[], options: LookOption
   }
 }
 
-/** Asks one member for what only it can know. */
-export async function askMember(client: ConsulClient, options: LookOptions): Promise<MemberReport> {
-  const at = options.now();
-  try {
-    const [self, leader, peers, gossip] = await Promise.all([
-      client.agentSelf(options),
-      client.statusLeader(options),
-      client.raftPeers('own', options),
-      client.agentMembers(options),
-    ]);
-    return { label: client.label, at, answer: { kind: 'answered', self, leader, peers, gossip } };
-  } catch (error) {
-    options.signal?.throwIfAborted();
-    return { label: client.label, at, answer: silenceOf(error) };
-  }
+/** Queries one member for its own state. */
+export async function memberFacts(client: ConsulClient, options: CallOptions): Promise<MemberFacts> {
+  const [self, leader, peers, gossip] = await Promise.all([
+    client.agentSelf(options),
+    client.statusLeader(options),
+    client.raftPeers('own', options),
+    client.agentMembers(options),
+  ]);
+  return { kind: 'answered', self, leader, peers, gossip };
 }
 
-/** The member that says it leads; of several the one of the latest term, for a deposed one may not have heard of it yet. Pure. */
-export function leaderAmong(members: readonly MemberReport[]): MemberReport | null {
+/** The member that reports being the leader in the highest term; a deposed leader may not know it yet. Pure. */
+export function leaderAmong<Report extends MemberReport>(members: readonly Report[]): Report | null {
   const termOf = ({ answer }: MemberReport): number =>
     answer.kind === 'answered' && answer.self.raft?.state === 'leader' ? answer.self.raft.term : -1;
   const [latest] = members.toSorted((one, other) => termOf(other) - termOf(one));

@@ -1,6 +1,11 @@
-import { goDurationMs, judgeReport } from '@moult/member-probe';
+import {
+  type Consensus,
+  goDurationMs,
+  judgeReport,
+  leaderReasons,
+  progressReasons,
+} from '@moult/member-probe';
 import type { MembersSeen, MemberFacts, MemberReport } from '../gather/seen.js';
-import type { Consensus } from './consensus.js';
 import type { HealthBounds, MemberHealth, MemberNumbers } from './health.js';
 import { leaderName, type Names, voterNames } from './names.js';
 import type { MemberReason } from './reason.js';
@@ -15,7 +20,7 @@ export interface Standard {
 
 type Rule = (facts: MemberFacts, standard: Standard) => readonly MemberReason[];
 
-const rules: readonly Rule[] = [role, leader, peers, term, lag, contact, gossip];
+const rules: readonly Rule[] = [role, leader, peers, progress, contact, gossip];
 
 /** Judges one member by what it said itself, and by what the others say of it where that adds doubt. */
 export function judgeMember(report: MemberReport, standard: Standard): MemberHealth {
@@ -35,10 +40,7 @@ function role({ self }: MemberFacts): readonly MemberReason[] {
 }
 
 function leader(facts: MemberFacts, { names, consensus }: Standard): readonly MemberReason[] {
-  const name = leaderName(facts, names);
-  if (name === null) return [{ kind: 'no-leader' }];
-  const most = consensus.leader ?? name;
-  return name === most ? [] : [{ kind: 'other-leader', names: name, most }];
+  return leaderReasons(leaderName(facts, names), consensus);
 }
 
 function peers(facts: MemberFacts, { names, consensus }: Standard): readonly MemberReason[] {
@@ -52,15 +54,8 @@ function peers(facts: MemberFacts, { names, consensus }: Standard): readonly Mem
   ];
 }
 
-function term({ self }: MemberFacts, { consensus }: Standard): readonly MemberReason[] {
-  const highest = consensus.term ?? 0;
-  const own = self.raft?.term ?? highest;
-  return own < highest ? [{ kind: 'old-term', term: own, highest }] : [];
-}
-
-function lag({ self }: MemberFacts, { consensus, bounds }: Standard): readonly MemberReason[] {
-  const entries = self.raft === null ? 0 : Math.max(0, consensus.furthest - self.raft.appliedIndex);
-  return entries > bounds.maxLag ? [{ kind: 'behind', entries, allowed: bounds.maxLag }] : [];
+function progress({ self }: MemberFacts, { consensus, bounds }: Standard): readonly MemberReason[] {
+  return self.raft === null ? [] : progressReasons(self.raft, consensus, bounds.maxLag);
 }
 
 /** Beyond its own heartbeat timeout a follower starts an election, so up to there silence of the leader is normal. */

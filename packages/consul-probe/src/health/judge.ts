@@ -1,10 +1,9 @@
-import { membersAskedTwice, quorumReasons } from '@moult/member-probe';
-import { quorumOf } from '@moult/rolling-upgrade';
+import { answersOf, type Consensus, judgeCluster, membersAskedTwice } from '@moult/member-probe';
 import type { ClusterSeen, MembersSeen } from '../gather/seen.js';
-import { type Consensus, consensusOf } from './consensus.js';
+import { consensusOf } from './consensus.js';
 import { type ClusterHealth, defaultBounds, type HealthBounds, type MemberHealth } from './health.js';
 import { judgeMember } from './judge-member.js';
-import { answersOf, nameOf, type Names, namesOf } from './names.js';
+import { nameOf, type Names, namesOf } from './names.js';
 import type { ClusterReason } from './reason.js';
 
 /** Members as they are judged, in the order of their reports, and what most of them say. */
@@ -23,39 +22,22 @@ export function judgeMembers(seen: MembersSeen, bounds: HealthBounds = defaultBo
 }
 
 /**
- * Judges a look at a cluster. Pure: the same look gives the same judgement. Every voter must have been asked, must have
- * answered for itself, and must agree with the others; whatever is not known counts against.
+ * Judges an observation of a cluster. Pure. Every voter must have been queried, must have responded itself, and must agree with the
+ * others. Anything unknown counts as unhealthy.
  */
 export function judge(seen: ClusterSeen, bounds: HealthBounds = defaultBounds): ClusterHealth {
   const { names, consensus, members } = judgeMembers(seen, bounds);
-  const healthy = members.filter(({ kind }) => kind === 'healthy').map(({ member }) => member);
-  const healthyVoters = new Set(healthy.filter((member) => consensus.voters.includes(member))).size;
-  const failureTolerance = healthyVoters - quorumOf(consensus.voters.length);
-  const reasons: readonly ClusterReason[] = [
-    ...(members.length === 0 ? [{ kind: 'nobody-asked' } as const] : []),
-    ...members.flatMap(({ member, reasons: own }) =>
-      own.map((reason) => ({ kind: 'member', member, reason }) as const),
-    ),
-    ...membersAskedTwice(members).map(({ kind, member: node, labels }) => ({ kind, node, labels })),
-    ...unasked(seen, names, consensus),
-    ...quorumReasons(healthyVoters, consensus.voters.length),
-    ...autopilotDoubts(seen, consensus),
-  ];
-  return {
-    kind: reasons.length === 0 ? 'healthy' : 'unhealthy',
+  const twice = membersAskedTwice(members).map(({ kind, member: node, labels }) => ({ kind, node, labels }));
+  return judgeCluster(members, {
+    ...consensus,
     at: seen.at,
-    reasons,
-    members,
-    healthyVoters,
-    failureTolerance,
-    leader: consensus.leader,
-    term: consensus.term,
-    voters: consensus.voters,
-    versions: [...new Set(answersOf(seen).map(({ self }) => self.version))].sort(),
-  };
+    versions: answersOf(seen).map(({ self }) => self.version),
+    membership: [...twice, ...unasked(seen, names, consensus)],
+    others: autopilotDoubts(seen, consensus),
+  });
 }
 
-/** A voter nobody asked is unknown, and unknown is never healthy. */
+/** A voter that was not queried is never healthy. */
 function unasked(seen: MembersSeen, names: Names, { voters }: Consensus): readonly ClusterReason[] {
   const facts = answersOf(seen);
   const answered = new Set(facts.map(({ self }) => self.nodeId));
@@ -63,7 +45,7 @@ function unasked(seen: MembersSeen, names: Names, { voters }: Consensus): readon
   const missing = [...peers.values()].filter(
     (peer) => !answered.has(peer.id) && voters.includes(nameOf(names, peer)),
   );
-  // Members that were asked and stayed silent have not said who they are; they may be the missing ones.
+  // Unreachable members have not identified themselves, so they may be the missing ones.
   const silent = seen.members.length - facts.length;
   if (missing.length <= silent) return [];
   return missing.map((peer) => ({ kind: 'unasked-voter', node: nameOf(names, peer), address: peer.address }));

@@ -1,3 +1,4 @@
+import { answersOf } from '@moult/member-probe';
 import type { RaftServer } from '../client/raft.js';
 import type { MembersSeen, MemberFacts } from '../gather/seen.js';
 
@@ -19,11 +20,6 @@ export function namesOf(seen: MembersSeen): Names {
 /** What to call a peer: its node's name, or its raft id where nobody knows one. */
 export function nameOf(names: Names, { id }: RaftServer): string {
   return names.get(id) ?? id;
-}
-
-/** The members that answered. */
-export function answersOf(seen: MembersSeen): readonly MemberFacts[] {
-  return seen.members.flatMap(({ answer }) => (answer.kind === 'answered' ? [answer] : []));
 }
 
 /** The leader's name as one member knows it. */

@@ -1,94 +1,54 @@
-import { linkedSignal, silenceOf } from '@moult/member-probe';
-import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
+import { memberAnswer, type Observer } from '@moult/member-probe';
 import type { EtcdClient } from '../client/client.js';
 import type { KeysRead } from '../client/kv.js';
-import { askMember, withHash } from '../gather/gather.js';
-import type { ClusterSeen, HashSeen, MemberReport } from '../gather/seen.js';
-import type { MemberHealth } from '../health/health.js';
+import { memberFacts, withHash } from '../gather/gather.js';
+import type { HashSeen, MemberFacts } from '../gather/seen.js';
 import { judge } from '../health/judge.js';
 import { ownName } from '../health/names.js';
 import { sentinelsOn } from '../sentinel/sentinel.js';
-import type { HashTurns } from './hash-turns.js';
+import { HashTurns } from './hash-turns.js';
 import type { DriverContext } from './options.js';
 import { unsafeSettings } from './unsafe.js';
 
-/** One node's member as it was asked: its report, and the sentinels as it has them itself. */
-interface Asked {
-  readonly node: string;
-  readonly client: EtcdClient | null;
-  readonly report: MemberReport;
-  readonly sentinels: KeysRead;
-}
-
-const noKeys: KeysRead = { entries: [], revision: 0 };
-
-/** Asks every member itself, then the leader for the sentinels, then all for the hash of their data. */
-export async function lookAtService(
-  context: DriverContext,
-  turns: HashTurns,
-  nodes: readonly string[],
-): Promise<ServiceSeen> {
-  const asked = await Promise.all(nodes.map((node) => askNode(context, node)));
-  const at = Math.min(context.now(), ...asked.map(({ report }) => report.at));
-  const leader = leaderOf(asked);
-  const [cluster, facts, hashes] = await Promise.all([
-    clusterSentinels(context, leader),
-    factsOf(context, leader),
-    turns.next(
-      asked.map(({ client }) => client),
-      asked.map(({ report }) => report),
-    ),
-  ]);
-  const members = asked.map(({ report }, index) => withHash(report, hashes[index]));
-  const seen: ClusterSeen = { at, members };
-  const judged = judge(seen);
+/** Queries every member, then the leader for the sentinels and every member for the hash of its data. */
+export function etcdObserver(context: DriverContext): Observer<EtcdClient, MemberFacts, KeysRead> {
+  const turns = new HashTurns(context);
+  // Shorter than the whole query: a health endpoint that blocks must not make the member unreachable.
+  const deadlineMs = Math.floor(context.questionMs * 0.8);
   return {
-    members: asked.map((one, index) =>
-      memberSeen(one, { health: judged.members[index], hash: hashes[index], cluster }),
-    ),
-    guard: { kind: 'not-needed' },
-    unsafe: unsafeSettings(seen),
-    ...(facts === null ? {} : { facts }),
+    status: (client, { signal }) => memberFacts(client, { signal, deadlineMs }),
+    nameOf: ownName,
+    readSentinels: (client, { signal }) =>
+      client.readPrefix(context.prefix, 'serializable', { signal, deadlineMs }),
+    assess: async ({ at, members }) => {
+      const leading = members.find(
+        ({ answer }) => answer.kind === 'answered' && answer.status.leaderId === answer.status.memberId,
+      );
+      const leader = leading?.client ?? null;
+      const clients = members.map(({ client }) => client);
+      const [cluster, facts, hashes] = await Promise.all([
+        clusterSentinels(context, leader),
+        factsOf(context, leader),
+        turns.next(clients, members),
+      ]);
+      const seen = { at, members: members.map((report, index) => withHash(report, hashes[index])) };
+      const judged = judge(seen);
+      return {
+        answerOf: ({ label, answer, sentinels }, index) =>
+          memberAnswer(judged.members[index], {
+            sentinel: sentinelsOn(cluster, sentinels),
+            digest: digestOf(label, hashes[index]),
+            member: answer.status.memberId,
+          }),
+        guard: { kind: 'not-needed' },
+        unsafe: unsafeSettings(seen),
+        ...(facts === null ? {} : { facts }),
+      };
+    },
   };
 }
 
-async function askNode(context: DriverContext, node: string): Promise<Asked> {
-  const at = context.now();
-  const { signal, release } = linkedSignal(undefined, context.questionMs);
-  const options = { now: context.now, signal, deadlineMs: context.questionMs };
-  try {
-    const client = await context.connect(node, signal);
-    // A little less for the parts than for the whole: a page that keeps its reader waiting must not silence the member.
-    const parts = { ...options, deadlineMs: Math.floor(context.questionMs * 0.8) };
-    const [report, sentinels] = await Promise.all([
-      askMember(client, parts),
-      client.readPrefix(context.prefix, 'serializable', parts),
-    ]);
-    return { node, client, report: withName(report, node), sentinels };
-  } catch (error) {
-    const report: MemberReport = { label: node, at, answer: silenceOf(error) };
-    return { node, client: null, report, sentinels: noKeys };
-  } finally {
-    release();
-  }
-}
-
-/** An answer from another node than the one asked is no answer: the way there leads to the wrong machine. */
-function withName(report: MemberReport, node: string): MemberReport {
-  if (report.answer.kind === 'silent' || ownName(report.answer) === node) return { ...report, label: node };
-  const because = `${ownName(report.answer)} answers in its place`;
-  return { label: node, at: report.at, answer: { kind: 'silent', because } };
-}
-
-function leaderOf(asked: readonly Asked[]): EtcdClient | null {
-  const leading = asked.find(
-    ({ report: { answer } }) =>
-      answer.kind === 'answered' && answer.status.leaderId === answer.status.memberId,
-  );
-  return leading?.client ?? null;
-}
-
-/** What the version rules depend on: whether access control is on, and the version that all members have agreed to speak. */
+/** The inputs of the version rules: whether authentication is enabled, and the cluster version. */
 async function factsOf(
   context: DriverContext,
   leader: EtcdClient | null,
@@ -96,50 +56,20 @@ async function factsOf(
   if (leader === null) return null;
   const versions = await leader.versions({ deadlineMs: context.questionMs }).catch(() => null);
   return {
-    // A member refuses a login while access control is off, and everything without one while it is on.
+    // A member rejects logins while authentication is disabled, and anonymous requests while it is enabled.
     'access control': leader.asks === 'login' ? 'on' : 'off',
     ...(versions === null ? {} : { 'cluster version': versions.cluster }),
   };
 }
 
-/** The sentinels as the cluster has them, confirmed by a quorum; null when that cannot be had. */
+/** The sentinels from a quorum read, or null if it fails. */
 async function clusterSentinels(context: DriverContext, leader: EtcdClient | null): Promise<KeysRead | null> {
   if (leader === null) return null;
   const options = { deadlineMs: context.questionMs };
   return leader.readPrefix(context.prefix, 'linearizable', options).catch(() => null);
 }
 
-function memberSeen(
-  { node, report, sentinels }: Asked,
-  found: {
-    readonly health: MemberHealth | undefined;
-    readonly hash: HashSeen | undefined;
-    readonly cluster: KeysRead | null;
-  },
-): MemberSeen {
-  const { at, answer } = report;
-  if (answer.kind === 'silent') return { node, at, answer };
-  const numbers = found.health?.numbers ?? null;
-  if (numbers === null) return { node, at, answer: { kind: 'silent', because: 'its answer came too late' } };
-  return {
-    node,
-    at,
-    answer: {
-      kind: 'answered',
-      healthy: found.health?.kind === 'healthy',
-      version: numbers.version,
-      term: numbers.term,
-      leader: numbers.leader,
-      voters: numbers.voters,
-      appliedIndex: numbers.appliedIndex,
-      sentinel: sentinelsOn(found.cluster, sentinels),
-      digest: digestOf(node, found.hash),
-      member: answer.status.memberId,
-    },
-  };
-}
-
-/** Two members with the same data give the same digest. Where there is no hash, nothing is the same as anything. */
+/** Equal data gives equal digests. An unknown digest differs on every member. */
 function digestOf(node: string, hash: HashSeen | undefined): string {
   if (hash?.kind !== 'read') return `${hash?.kind ?? 'unread'} on ${node}`;
   return `${hash.hash.toString(16).padStart(8, '0')} at ${String(hash.revision)}, compacted to ${String(hash.compactRevision)}`;

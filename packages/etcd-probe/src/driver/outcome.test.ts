@@ -1,6 +1,7 @@
+import { outcomeOfError } from '@moult/member-probe';
 import { expect, test } from 'vitest';
 import { EtcdRefused, grpcCodes } from '../client/refusal.js';
-import { outcomeOf } from './outcome.js';
+import { isTransient } from './outcome.js';
 
 const asked = { member: 'etcd-1', question: '/v3/kv/put' };
 
@@ -12,5 +13,5 @@ test.each([
   ['etcdserver: too many requests', grpcCodes.resourceExhausted, 'again'],
   ['etcdserver: mvcc: database space exceeded', grpcCodes.resourceExhausted, 'refused'],
 ])('"%s" with code %i: %s', (says, code, kind) => {
-  expect(outcomeOf(new EtcdRefused(asked, code, says)).kind).toBe(kind);
+  expect(outcomeOfError(new EtcdRefused(asked, code, says), isTransient).kind).toBe(kind);
 });

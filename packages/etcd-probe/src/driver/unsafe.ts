@@ -1,7 +1,8 @@
+import { answersOf } from '@moult/member-probe';
 import type { UnsafeSetting } from '@moult/rolling-upgrade';
 import type { ClusterSeen } from '../gather/seen.js';
 import { unequalHashes } from '../health/hashes.js';
-import { answersOf, nameOf } from '../health/names.js';
+import { nameOf } from '../health/names.js';
 import { describeHashes } from '../health/reason.js';
 
 /** What makes a roll unsafe: etcd's own upgrade guides ask for a cluster without learners and without alarms. */

@@ -1,8 +1,8 @@
-import { type CallOptions, linkedSignal, reasonOf, silenceOf } from '@moult/member-probe';
+import { type CallOptions, linkedSignal, reasonOf, reportOf } from '@moult/member-probe';
 import type { EtcdClient } from '../client/client.js';
 import type { HealthPage, Live } from '../client/status.js';
 import { hashRound } from './hash-round.js';
-import type { ClusterSeen, MemberReport } from './seen.js';
+import type { ClusterSeen, HashSeen, MemberFacts, MemberReport } from './seen.js';
 
 /** How a look is taken. */
 export interface LookOptions extends CallOptions {
@@ -21,7 +21,9 @@ export async function look(clients: readonly EtcdClient[], options: LookOptions)
   const link = linkedSignal(options.signal);
   try {
     const inner = { ...options, signal: link.signal };
-    const members = await Promise.all(clients.map((client) => askMember(client, inner)));
+    const members = await Promise.all(
+      clients.map((client) => reportOf(client.label, inner, () => memberFacts(client, inner))),
+    );
     if (options.hashes === 'no') return { at, members };
     const hashes = await hashRound(clients, members, inner);
     return { at, members: members.map((report, index) => withHash(report, hashes[index])) };
@@ -30,35 +32,26 @@ export async function look(clients: readonly EtcdClient[], options: LookOptions)
   }
 }
 
-/** Asks one member for what only it can know, without the hash. */
-export async function askMember(client: EtcdClient, options: LookOptions): Promise<MemberReport> {
-  const at = options.now();
-  try {
-    const [status, members, health, live] = await Promise.all([
-      client.status(options),
-      client.members(options),
-      healthOf(client, options),
-      liveOf(client, options),
-    ]);
-    const hash = { kind: 'unread', because: 'it was not asked for' } as const;
-    return { label: client.label, at, answer: { kind: 'answered', status, members, health, live, hash } };
-  } catch (error) {
-    options.signal?.throwIfAborted();
-    return { label: client.label, at, answer: silenceOf(error) };
-  }
+/** Queries one member for its own state, without the hash. */
+export async function memberFacts(client: EtcdClient, options: CallOptions): Promise<MemberFacts> {
+  const [status, members, health, live] = await Promise.all([
+    client.status(options),
+    client.members(options),
+    healthOf(client, options),
+    liveOf(client, options),
+  ]);
+  const hash = { kind: 'unread', because: 'it was not asked for' } as const;
+  return { kind: 'answered', status, members, health, live, hash };
 }
 
 /** The same report with a hash in it. */
-export function withHash(
-  report: MemberReport,
-  hash: Awaited<ReturnType<typeof hashRound>>[number] | undefined,
-): MemberReport {
+export function withHash(report: MemberReport, hash: HashSeen | undefined): MemberReport {
   if (report.answer.kind === 'silent' || hash === undefined) return report;
   return { ...report, answer: { ...report.answer, hash } };
 }
 
-/** Without a quorum the page keeps its reader waiting; that is an answer about health, and no silence of the member. */
-async function healthOf(client: EtcdClient, options: LookOptions): Promise<HealthPage> {
+/** Without a quorum the endpoint blocks. The member is then unhealthy, not unreachable. */
+async function healthOf(client: EtcdClient, options: CallOptions): Promise<HealthPage> {
   try {
     return await client.health(options);
   } catch (error) {
@@ -67,8 +60,8 @@ async function healthOf(client: EtcdClient, options: LookOptions): Promise<Healt
   }
 }
 
-/** A page that did not answer says nothing of a member that otherwise did. */
-async function liveOf(client: EtcdClient, options: LookOptions): Promise<Live | 'unread'> {
+/** A failure of this endpoint alone is no evidence against the member. */
+async function liveOf(client: EtcdClient, options: CallOptions): Promise<Live | 'unread'> {
   try {
     return await client.live(options);
   } catch {

@@ -1,4 +1,4 @@
-import { judgeReport } from '@moult/member-probe';
+import { judgeReport, leaderReasons, progressReasons } from '@moult/member-probe';
 import type { ClusterSeen, MemberFacts, MemberReport } from '../gather/seen.js';
 import type { Consensus } from './consensus.js';
 import type { HealthBounds, MemberHealth, MemberNumbers } from './health.js';
@@ -14,7 +14,7 @@ export interface Standard {
 
 type Rule = (facts: MemberFacts, standard: Standard) => readonly MemberReason[];
 
-const rules: readonly Rule[] = [cluster, leader, voters, term, lag, complaints, health, alive];
+const rules: readonly Rule[] = [cluster, leader, voters, progress, complaints, health, alive];
 
 /** Judges one member by what it said itself. */
 export function judgeMember(report: MemberReport, standard: Standard): MemberHealth {
@@ -33,10 +33,7 @@ function cluster({ status }: MemberFacts, { consensus }: Standard): readonly Mem
 }
 
 function leader(facts: MemberFacts, { consensus }: Standard): readonly MemberReason[] {
-  const name = leaderName(facts);
-  if (name === null) return [{ kind: 'no-leader' }];
-  const most = consensus.leader ?? name;
-  return name === most ? [] : [{ kind: 'other-leader', names: name, most }];
+  return leaderReasons(leaderName(facts), consensus);
 }
 
 function voters(facts: MemberFacts, { consensus }: Standard): readonly MemberReason[] {
@@ -50,14 +47,8 @@ function voters(facts: MemberFacts, { consensus }: Standard): readonly MemberRea
   ];
 }
 
-function term({ status }: MemberFacts, { consensus }: Standard): readonly MemberReason[] {
-  const highest = consensus.term ?? 0;
-  return status.term < highest ? [{ kind: 'old-term', term: status.term, highest }] : [];
-}
-
-function lag({ status }: MemberFacts, { consensus, bounds }: Standard): readonly MemberReason[] {
-  const entries = Math.max(0, consensus.furthest - status.appliedIndex);
-  return entries > bounds.maxLag ? [{ kind: 'behind', entries, allowed: bounds.maxLag }] : [];
+function progress({ status }: MemberFacts, { consensus, bounds }: Standard): readonly MemberReason[] {
+  return progressReasons(status, consensus, bounds.maxLag);
 }
 
 /** Alarms stand in the status of every member, with the id of the one they are about. */

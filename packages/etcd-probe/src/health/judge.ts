@@ -1,54 +1,32 @@
-import { membersAskedTwice, quorumReasons } from '@moult/member-probe';
-import { quorumOf } from '@moult/rolling-upgrade';
+import { answersOf, judgeCluster, membersAskedTwice } from '@moult/member-probe';
 import type { ListedMember } from '../client/members.js';
 import type { ClusterSeen } from '../gather/seen.js';
 import { consensusOf } from './consensus.js';
 import { unequalHashes } from './hashes.js';
 import { type ClusterHealth, defaultBounds, type HealthBounds } from './health.js';
 import { judgeMember } from './judge-member.js';
-import { answersOf, nameOf } from './names.js';
+import { nameOf } from './names.js';
 import type { ClusterReason } from './reason.js';
 
 /**
- * Judges a look at a cluster. Pure: the same look gives the same judgement. Every voter must have been asked, must have
- * answered for itself, and must agree with the others; whatever is not known counts against.
+ * Judges an observation of a cluster. Pure. Every voter must have been queried, must have responded itself, and must agree with the
+ * others. Anything unknown counts as unhealthy.
  */
 export function judge(seen: ClusterSeen, bounds: HealthBounds = defaultBounds): ClusterHealth {
   const consensus = consensusOf(seen);
   const members = seen.members.map((report) => judgeMember(report, { seen, consensus, bounds }));
-  const healthy = members.filter(({ kind }) => kind === 'healthy').map(({ member }) => member);
-  const healthyVoters = new Set(healthy.filter((member) => consensus.voters.includes(member))).size;
-  const failureTolerance = healthyVoters - quorumOf(consensus.voters.length);
   const unequal = unequalHashes(seen);
-  const reasons: readonly ClusterReason[] = [
-    ...(members.length === 0 ? [{ kind: 'nobody-asked' } as const] : []),
-    ...members.flatMap(({ member, reasons: own }) =>
-      own.map((reason) => ({ kind: 'member', member, reason }) as const),
-    ),
-    ...membersAskedTwice(members),
-    ...unasked(seen),
-    ...quorumReasons(healthyVoters, consensus.voters.length),
-    ...(unequal === null ? [] : [unequal]),
-  ];
-  return {
-    kind: reasons.length === 0 ? 'healthy' : 'unhealthy',
+  return judgeCluster(members, {
+    ...consensus,
     at: seen.at,
-    reasons,
-    members,
-    healthyVoters,
-    failureTolerance,
-    leader: consensus.leader,
-    term: consensus.term,
-    voters: consensus.voters,
-    versions: [...new Set(answersOf(seen).map(({ status }) => status.version))].sort(),
-    ...notesOf(seen),
-  };
+    versions: answersOf(seen).map(({ status }) => status.version),
+    notes: notesOf(seen),
+    membership: [...membersAskedTwice(members), ...unasked(seen)],
+    others: unequal === null ? [] : [unequal],
+  });
 }
 
-/**
- * A voter nobody asked is unknown, and unknown is never healthy. A learner has no vote and is missed by nobody; that no roll is
- * safe beside one is said by the driver's unsafe settings, and not by health.
- */
+/** A voter that was not queried is never healthy. Learners do not affect health; the driver reports them as unsafe settings. */
 function unasked(seen: ClusterSeen): readonly ClusterReason[] {
   const facts = answersOf(seen);
   const answered = new Set(facts.map(({ status }) => status.memberId));
@@ -56,7 +34,7 @@ function unasked(seen: ClusterSeen): readonly ClusterReason[] {
   const missing = [...listed.values()].filter(({ id, learner }) => !answered.has(id) && !learner);
   const never = missing.filter(({ name }) => name === null);
   const started = missing.filter(({ name }) => name !== null);
-  // Members that were asked and stayed silent have not said who they are; they may be the missing ones.
+  // Unreachable members have not identified themselves, so they may be the missing ones.
   const silent = seen.members.length - facts.length;
   return [
     ...never.map((one) => ({ kind: 'never-started', id: nameOf(one), address: addressOf(one) }) as const),
@@ -68,20 +46,19 @@ function unasked(seen: ClusterSeen): readonly ClusterReason[] {
   ];
 }
 
-/** A learner that was not asked: no member is the worse for it, until somebody wants to add another. */
-function notesOf(seen: ClusterSeen): Pick<ClusterHealth, 'notes'> {
+/** A learner that was not queried is harmless until another member is added. */
+function notesOf(seen: ClusterSeen): readonly string[] {
   const facts = answersOf(seen);
   const answered = new Set(facts.map(({ status }) => status.memberId));
   const learners = new Map(
     facts.flatMap(({ members }) => members.filter((one) => one.learner).map((one) => [one.id, one] as const)),
   );
-  const notes = [...learners.values()]
+  return [...learners.values()]
     .filter(({ id }) => !answered.has(id))
     .map(
       (one) =>
         `${nameOf(one)} (${addressOf(one)}) is a learner and has no vote; promote it or remove it before a roll, or before another is added`,
     );
-  return notes.length === 0 ? {} : { notes };
 }
 
 function addressOf({ peerUrls }: ListedMember): string {

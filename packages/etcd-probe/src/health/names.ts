@@ -1,10 +1,5 @@
 import type { ListedMember } from '../client/members.js';
-import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
-
-/** The members that answered. */
-export function answersOf(seen: ClusterSeen): readonly MemberFacts[] {
-  return seen.members.flatMap(({ answer }) => (answer.kind === 'answered' ? [answer] : []));
-}
+import type { MemberFacts } from '../gather/seen.js';
 
 /** What to call a listed member: its name, or its id in the hexadecimal that etcd prints where it never started. */
 export function nameOf({ id, name }: ListedMember): string {
@@ -12,7 +7,7 @@ export function nameOf({ id, name }: ListedMember): string {
 }
 
 /** What the answering member calls itself: the name its own list has for its own id. */
-export function ownName({ status, members }: MemberFacts): string {
+export function ownName({ status, members }: Pick<MemberFacts, 'status' | 'members'>): string {
   const own = members.find(({ id }) => id === status.memberId);
   return own === undefined ? BigInt(status.memberId).toString(16) : nameOf(own);
 }

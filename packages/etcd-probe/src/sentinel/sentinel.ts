@@ -1,4 +1,4 @@
-import type { CallOptions } from '@moult/member-probe';
+import { type CallOptions, sentinelState } from '@moult/member-probe';
 import type { EtcdClient } from '../client/client.js';
 import type { KeysRead, KeyValue } from '../client/kv.js';
 
@@ -63,14 +63,11 @@ export function judgeSentinel(sentinel: Sentinel, { entries, revision }: KeysRea
  * list could not be read.
  */
 export function sentinelsOn(cluster: KeysRead | null, own: KeysRead): 'readable' | 'missing' | 'unread' {
-  if (cluster === null) return 'unread';
-  if (cluster.entries.length === 0) return 'missing';
-  const seen = cluster.entries.map((entry) => {
+  const each = cluster?.entries.map((entry) => {
     const sentinel = { key: entry.key, value: textOf(entry), revision: entry.modRevision };
     return judgeSentinel(sentinel, own).kind;
   });
-  if (seen.every((kind) => kind === 'readable')) return 'readable';
-  return seen.some((kind) => kind === 'missing' || kind === 'different') ? 'missing' : 'unread';
+  return sentinelState(each ?? null);
 }
 
 function textOf({ value }: KeyValue): string {

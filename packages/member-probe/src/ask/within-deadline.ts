@@ -50,7 +50,7 @@ export function aboutToSend({ beforeSend }: CallOptions): void {
 }
 
 /** A transport that forgets its signal must not hold up a caller past the deadline. */
-async function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+export async function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   let giveUp: (() => void) | undefined;
   const aborted = new Promise<never>((_, reject) => {
     giveUp = () => reject(signal.reason as Error);

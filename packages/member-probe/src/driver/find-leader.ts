@@ -1,32 +1,32 @@
 import type { CallOptions } from '../ask/within-deadline.js';
 import type { DriverContext } from './options.js';
 
-/** A member that says of itself that it leads. */
+/** A member that reports being the leader. */
 interface Leading {
   readonly term: number;
 }
 
-/** The leader: its node, a client of it, and what it said of itself. */
+/** The leader's node and client, and its own report. */
 export type LeaderFound<Client, Said extends Leading> = Said & {
   readonly node: string;
   readonly client: Client;
 };
 
 /**
- * The node that says it leads, in the highest term of those that do; null when none says so. `ask` answers null of a member
- * that does not lead. Changes go to the leader rather than to any member, which would forward them.
+ * The node that reports being the leader in the highest term, or null. `ask` returns null for a follower. Changes are sent to the leader
+ * because a follower would forward them, or hold them while there is no leader.
  */
 export async function findLeader<Client, Said extends Leading>(
   context: Pick<DriverContext<Client>, 'nodes' | 'connect' | 'questionMs'>,
   signal: AbortSignal,
-  ask: (client: Client, options: CallOptions) => Promise<Said | null>,
+  ask: (client: Client, options: CallOptions, node: string) => Promise<Said | null>,
 ): Promise<LeaderFound<Client, Said> | null> {
   const options = { signal, deadlineMs: context.questionMs };
   const asked = await Promise.all(
     context.nodes.map(async (node) => {
       try {
         const client = await context.connect(node, signal);
-        const said = await ask(client, options);
+        const said = await ask(client, options, node);
         return said === null ? null : { ...said, node, client };
       } catch {
         signal.throwIfAborted();

@@ -1,33 +1,56 @@
-import type { Silence } from '../ask/errors.js';
+import { type Silence, silenceOf } from '../ask/errors.js';
 import type { MemberHealth, MemberNumbers } from './health.js';
 import type { MemberReason } from './reason.js';
 
-/** What one member said when it was asked itself, or that it said nothing. */
-export interface MemberReport<Facts extends { readonly kind: 'answered' }> {
-  /** What the operator calls this member: an address, a node behind a tunnel. */
+/** The facts that a member reports about itself. */
+export interface Answered {
+  readonly kind: 'answered';
+}
+
+/** The result of querying one member directly. */
+export interface MemberReport<Facts extends Answered> {
+  /** The operator's name for this member: an address, or a node behind a tunnel. */
   readonly label: string;
-  /** When it was asked, milliseconds since the epoch by the asker's clock. */
+  /** Time of the query, in milliseconds since the epoch by the local clock. */
   readonly at: number;
   readonly answer: Silence | Facts;
 }
 
-/** How a service judges what a member said. */
+/** Queries one member. Any failure makes it silent, with the reason; rejects only if the caller's signal aborts. */
+export async function reportOf<Facts extends Answered>(
+  label: string,
+  { now, signal }: { readonly now: () => number; readonly signal?: AbortSignal },
+  query: () => Promise<Facts>,
+): Promise<MemberReport<Facts>> {
+  const at = now();
+  try {
+    return { label, at, answer: await query() };
+  } catch (error) {
+    signal?.throwIfAborted();
+    return { label, at, answer: silenceOf(error) };
+  }
+}
+
+/** The facts of the members that responded. */
+export function answersOf<Facts extends Answered>(seen: {
+  readonly members: readonly MemberReport<Facts>[];
+}): readonly Facts[] {
+  return seen.members.flatMap(({ answer }) => (answer.kind === 'silent' ? [] : [answer]));
+}
+
+/** How a service judges a member's facts. */
 export interface Judging<Facts, Reason, Numbers> {
-  /** When the look began (milliseconds since the epoch), and how much older an answer may be. */
+  /** When the observation began (milliseconds since the epoch), and how much older an answer may be. */
   readonly at: number;
   readonly freshMs: number;
   readonly nameOf: (facts: Facts) => string;
-  /** Every rule is asked, so that an operator hears of everything at once. */
+  /** Evaluates every rule, so that the operator sees all problems at once. */
   readonly reasonsOf: (facts: Facts) => readonly Reason[];
   readonly numbersOf: (facts: Facts) => Numbers | null;
 }
 
 /** Judges one member. Silence and old evidence are not known to be healthy, whatever the service. */
-export function judgeReport<
-  Facts extends { readonly kind: 'answered' },
-  Reason,
-  Numbers extends MemberNumbers,
->(
+export function judgeReport<Facts extends Answered, Reason, Numbers extends MemberNumbers>(
   { label, at, answer }: MemberReport<Facts>,
   { at: now, freshMs: allowedMs, nameOf, reasonsOf, numbersOf }: Judging<Facts, Reason, Numbers>,
 ): MemberHealth<Reason | MemberReason, Numbers> {

@@ -1,7 +1,7 @@
-import { compareVersions, readVersion } from '@moult/member-probe';
+import { answersOf, compareVersions, readVersion } from '@moult/member-probe';
 import type { UnsafeSetting } from '@moult/rolling-upgrade';
 import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
-import { answersOf, type Consensus } from '../health/consensus.js';
+import type { Consensus } from '../health/consensus.js';
 import { synchronousMode } from '../health/judge.js';
 
 /** What makes a roll unsafe, each with what to do about it. */

@@ -1,4 +1,4 @@
-import { type CallOptions, linkedSignal, reasonOf, silenceOf } from '@moult/member-probe';
+import { type CallOptions, linkedSignal, reasonOf, reportOf } from '@moult/member-probe';
 import type { PostgresClient } from '../client/client.js';
 import { askAgain } from './ask-again.js';
 import type { ClusterSeen, MemberFacts, MemberReport } from './seen.js';
@@ -36,24 +36,24 @@ export async function look(clients: readonly PostgresClient[], options: LookOpti
   }
 }
 
-/** Asks one member for all that only it can know. */
-export async function askMember(client: PostgresClient, options: LookOptions): Promise<MemberReport> {
-  const at = options.now();
-  try {
-    const [database, patroni, members, settings] = await Promise.all([
-      client.status(options),
-      client.patroni(options),
-      client.members(options),
-      client.settings(options),
-    ]);
-    const answer = { kind: 'answered', database, patroni, members, settings } as const;
-    if (options.order === 'no' || database.collations.length === 0)
-      return { label: client.label, at, answer };
-    return { label: client.label, at, answer: { ...answer, order: await orderOn(client, answer, options) } };
-  } catch (error) {
-    options.signal?.throwIfAborted();
-    return { label: client.label, at, answer: silenceOf(error) };
-  }
+function askMember(client: PostgresClient, options: LookOptions): Promise<MemberReport> {
+  return reportOf(client.label, options, () => memberFacts(client, options));
+}
+
+/** Queries one member for its own state. */
+export async function memberFacts(
+  client: PostgresClient,
+  options: Omit<LookOptions, 'now'>,
+): Promise<MemberFacts> {
+  const [database, patroni, members, settings] = await Promise.all([
+    client.status(options),
+    client.patroni(options),
+    client.members(options),
+    client.settings(options),
+  ]);
+  const facts = { kind: 'answered', database, patroni, members, settings } as const;
+  if (options.order === 'no' || database.collations.length === 0) return facts;
+  return { ...facts, order: await orderOn(client, facts, options) };
 }
 
 /** For a few indexes; large ones may take longer. */

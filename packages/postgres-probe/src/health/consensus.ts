@@ -1,4 +1,4 @@
-import { mostFrequent } from '@moult/member-probe';
+import { answersOf, majorityVoters, mostFrequent } from '@moult/member-probe';
 import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
 
 /** What the members that answered say together; one that differs differs from this. */
@@ -13,18 +13,10 @@ export interface Consensus {
   readonly furthest: number;
 }
 
-/** The members that answered. */
-export function answersOf(seen: ClusterSeen): readonly MemberFacts[] {
-  return seen.members.flatMap(({ answer }) => (answer.kind === 'answered' ? [answer] : []));
-}
-
 /** What the members have in common. */
 export function consensusOf(seen: ClusterSeen): Consensus {
   const facts = answersOf(seen);
   const leader = leaderAmong(facts);
-  const lists = facts
-    .map(({ members }) => members.map(({ name }) => name).sort())
-    .sort((a, b) => b.length - a.length);
   const timelines = (leader === null ? facts : [leader]).map(({ database }) => database.timeline);
   return {
     leader,
@@ -32,7 +24,7 @@ export function consensusOf(seen: ClusterSeen): Consensus {
       facts.map(({ database }) => database.system),
       (id) => id,
     ),
-    voters: mostFrequent(lists, (list) => list.join(' ')) ?? [],
+    voters: majorityVoters(facts.map(({ members }) => members.map(({ name }) => name).sort())),
     timeline: timelines.length === 0 ? null : Math.max(...timelines),
     furthest: Math.max(0, ...facts.map(({ database }) => database.position)),
   };

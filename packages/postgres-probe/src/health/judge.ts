@@ -1,44 +1,29 @@
-import { membersAskedTwice, quorumReasons } from '@moult/member-probe';
-import { quorumOf } from '@moult/rolling-upgrade';
+import { answersOf, judgeCluster, membersAskedTwice } from '@moult/member-probe';
 import type { ClusterSettings } from '../client/patroni.js';
 import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
-import { answersOf, type Consensus, consensusOf } from './consensus.js';
+import { type Consensus, consensusOf } from './consensus.js';
 import { type ClusterHealth, defaultBounds, type HealthBounds } from './health.js';
 import { isSynchronous, judgeMember } from './judge-member.js';
 import type { ClusterReason } from './reason.js';
 
 /**
- * Judges a look at a cluster. Pure: the same look gives the same judgement. Every member must have been asked, must have
- * answered for itself, and must agree with the others; whatever is not known counts against.
+ * Judges an observation of a cluster. Pure. Every voter must have been queried, must have responded itself, and must agree with the
+ * others. Anything unknown counts as unhealthy.
  */
 export function judge(seen: ClusterSeen, bounds: HealthBounds = defaultBounds): ClusterHealth {
   const consensus = consensusOf(seen);
   const members = seen.members.map((report) => judgeMember(report, { at: seen.at, consensus, bounds }));
   const healthy = members.filter(({ kind }) => kind === 'healthy').map(({ member }) => member);
-  const healthyVoters = new Set(healthy.filter((member) => consensus.voters.includes(member))).size;
-  const reasons: readonly ClusterReason[] = [
-    ...(members.length === 0 ? [{ kind: 'nobody-asked' } as const] : []),
-    ...members.flatMap(({ member, reasons: own }) =>
-      own.map((reason) => ({ kind: 'member', member, reason }) as const),
-    ),
-    ...membersAskedTwice(members),
-    ...unasked(seen),
-    ...quorumReasons(healthyVoters, consensus.voters.length),
-    ...takeover(consensus, healthy),
-  ];
-  return {
-    kind: reasons.length === 0 ? 'healthy' : 'unhealthy',
+  return judgeCluster(members, {
     at: seen.at,
-    reasons,
-    members,
-    healthyVoters,
-    failureTolerance: healthyVoters - quorumOf(consensus.voters.length),
     leader: consensus.leader?.patroni.name ?? null,
     term: consensus.timeline,
     voters: consensus.voters,
-    versions: [...new Set(answersOf(seen).map(({ database }) => database.version))].sort(),
-    ...notesOf(seen, consensus),
-  };
+    versions: answersOf(seen).map(({ database }) => database.version),
+    notes: notesOf(seen, consensus),
+    membership: [...membersAskedTwice(members), ...unasked(seen)],
+    others: takeover(consensus, healthy),
+  });
 }
 
 /** Whether another member takes over, with every acknowledged commit, if the leader is lost now. */
@@ -73,22 +58,22 @@ export function synchronousMode(settings: ClusterSettings): 'off' | 'on' | 'stri
   return isOn(settings['synchronous_mode_strict']) ? 'strict' : 'on';
 }
 
-/** A member nobody asked is unknown, and unknown is never healthy. */
+/** A member that was not queried is never healthy. */
 function unasked(seen: ClusterSeen): readonly ClusterReason[] {
   const facts = answersOf(seen);
   const answered = new Set(facts.map(({ patroni }) => patroni.name));
   const listed = new Map(facts.flatMap(({ members }) => members.map((one) => [one.name, one] as const)));
   const missing = [...listed.values()].filter(({ name }) => !answered.has(name));
-  // Members that were asked and stayed silent have not said who they are; they may be the missing ones.
+  // Unreachable members have not identified themselves, so they may be the missing ones.
   if (missing.length <= seen.members.length - facts.length) return [];
   return missing.map(({ name, address }) => ({ kind: 'unasked', member: name, address }));
 }
 
-/** What no member is the worse for, and an operator should know. */
-function notesOf(seen: ClusterSeen, { leader }: Consensus): Pick<ClusterHealth, 'notes'> {
+/** Information for the operator that does not affect health. */
+function notesOf(seen: ClusterSeen, { leader }: Consensus): readonly string[] {
   const written = answersOf(seen).filter(({ database }) => database.collations.length > 0);
   const bare = answersOf(seen).filter(({ database }) => database.checksums === 'off');
-  const notes = [
+  return [
     ...(leader !== null && synchronousMode(leader.settings) === 'off'
       ? ['replication is asynchronous: a leader that is lost takes its last acknowledged commits with it']
       : []),
@@ -100,5 +85,4 @@ function notesOf(seen: ClusterSeen, { leader }: Consensus): Pick<ClusterHealth, 
     }),
     ...(bare.length === 0 ? [] : ['data checksums are off: damage by a disk stays unnoticed']),
   ];
-  return notes.length === 0 ? {} : { notes };
 }

@@ -1,0 +1,109 @@
+import { type Call, done, type Outcome, type ServiceDriver } from '@moult/rolling-upgrade';
+import type { Answered } from '../health/judge-report.js';
+import { atLeader, type Limits } from './at-leader.js';
+import { findLeader, type LeaderFound } from './find-leader.js';
+import { observe } from './observe.js';
+import type { BackupVerdict, LeaderClaim, Leadership, MemberOperations } from './operations.js';
+import type { DriverContext } from './options.js';
+import { outcomeOfError } from './outcome.js';
+import { Saves } from './saves.js';
+
+type Context<Client> = Omit<DriverContext<Client>, 'snapshots'>;
+
+/**
+ * Builds a driver from a service's operations. It adds the rules that hold for every service: deadlines, the lease check, the check of a
+ * member's identity, and the verification of a leadership transfer. `context` comes from `contextOf`.
+ */
+export function driverFrom<Client, Facts extends Answered, Sentinels, Claim extends LeaderClaim>(
+  context: Context<Client>,
+  operations: MemberOperations<Client, Facts, Sentinels, Claim>,
+): ServiceDriver {
+  const { observer, leadership, removalGuard: guard, backup, isTransient } = operations;
+  const saves = new Saves<BackupVerdict>();
+
+  const change = (
+    call: Call,
+    act: (leader: LeaderFound<Client, Claim>, limits: Limits) => Promise<Outcome>,
+  ): Promise<Outcome> =>
+    atLeader(
+      context,
+      call,
+      {
+        find: (signal) => currentLeader(context, leadership, signal),
+        outcomeOf: (error) => outcomeOfError(error, isTransient),
+      },
+      (leader, limits) => {
+        // The lease may have expired during the search for the leader.
+        limits.beforeSend();
+        return act(leader, limits);
+      },
+    );
+
+  return {
+    rules: context.rules,
+    look: (nodes) => observe(context, observer, nodes),
+    transferLeadership: async (from, to, call) => {
+      if (context.rules.traits.leadership === 'election')
+        return { kind: 'refused', because: leadership.unsupported ?? 'leadership cannot be transferred' };
+      return change(call, async (leader, limits) => {
+        if (leader.node !== from) return done({ leader: leader.node });
+        const transfer = await leadership.transfer(leader, to, limits);
+        return transfer === 'requested'
+          ? verifyTransfer(context, leadership, { leader, to }, limits)
+          : transfer;
+      });
+    },
+    saveSnapshot: (plan, node, call) =>
+      change(call, async ({ client }, limits) => {
+        const entry = { key: `${context.prefix}${plan}/${node}`, value: `${plan} ${node}` };
+        const sentinel = await operations.writeSentinel(client, entry, limits);
+        if (typeof sentinel !== 'number') return sentinel;
+        if (backup === undefined) return done({ index: sentinel, sentinel });
+        const name = `${plan}-${node}`;
+        // Without the call's deadline: a large download continues, and a later call collects it.
+        const begin = (): Promise<BackupVerdict> =>
+          backup(client, { name, atLeast: sentinel }, { beforeSend: limits.beforeSend });
+        return backupOutcome(await saves.next(name, begin, limits.signal), sentinel);
+      }),
+    setGuard: async (found, call) =>
+      guard === undefined ? done() : change(call, (leader, limits) => guard.set(leader, found, limits)),
+    restoreGuard: async (settings, call) =>
+      guard === undefined
+        ? done()
+        : change(call, (leader, limits) => guard.restore(leader, settings, limits)),
+  };
+}
+
+/** A claim counts only under the node's own name, because a tunnel can lead to the wrong machine. */
+function currentLeader<Client, Claim extends LeaderClaim>(
+  context: Context<Client>,
+  leadership: Leadership<Client, Claim>,
+  signal: AbortSignal,
+): Promise<LeaderFound<Client, Claim> | null> {
+  return findLeader(context, signal, async (client, limits, node) => {
+    const claim = await leadership.claim(client, limits);
+    return claim?.name === node ? claim : null;
+  });
+}
+
+/** A service may acknowledge a transfer that does not happen, so only an observed one is done. */
+async function verifyTransfer<Client, Claim extends LeaderClaim>(
+  context: Context<Client>,
+  leadership: Leadership<Client, Claim>,
+  { leader, to }: { readonly leader: LeaderFound<Client, Claim>; readonly to: string },
+  limits: Limits,
+): Promise<Outcome> {
+  if (leadership.confirmedBy === 'old-leader') {
+    const claim = await leadership.claim(leader.client, limits);
+    return claim === null ? done({ leader: to }) : { kind: 'again', because: `${leader.node} still leads` };
+  }
+  const current = await currentLeader(context, leadership, limits.signal);
+  if (current?.node === to) return done({ leader: to });
+  return { kind: 'again', because: `${current?.node ?? 'nobody'} leads, not ${to}` };
+}
+
+function backupOutcome(verdict: BackupVerdict | null, sentinel: number): Outcome {
+  if (verdict === null) return { kind: 'again', because: 'the snapshot is still on its way' };
+  if (verdict.kind === 'bad') return done({ inspected: verdict.because, index: sentinel });
+  return done({ inspected: 'yes', index: verdict.index, sentinel, ...verdict.details });
+}

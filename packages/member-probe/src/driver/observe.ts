@@ -1,0 +1,84 @@
+import type { MemberAnswer, MemberSilence, ServiceSeen } from '@moult/rolling-upgrade';
+import { silenceOf } from '../ask/errors.js';
+import { linkedSignal } from '../ask/linked-signal.js';
+import { untilAborted } from '../ask/within-deadline.js';
+import type { MemberHealth, MemberNumbers } from '../health/health.js';
+import { type Answered, reportOf } from '../health/judge-report.js';
+import type { Observer, QueriedMember } from './operations.js';
+import type { DriverContext } from './options.js';
+
+type Context<Client> = Pick<DriverContext<Client>, 'connect' | 'now' | 'questionMs'>;
+
+/** Queries all nodes in parallel. Each is reported: an unreachable member is silent, never omitted or filled in from others. */
+export async function observe<Client, Facts extends Answered, Sentinels>(
+  context: Context<Client>,
+  observer: Observer<Client, Facts, Sentinels>,
+  nodes: readonly string[],
+): Promise<ServiceSeen> {
+  const query = (node: string): Promise<QueriedMember<Client, Facts, Sentinels>> =>
+    queryNode(context, observer, node);
+  const first = await Promise.all(nodes.map(query));
+  const members = (await observer.requery?.(first, query)) ?? first;
+  const at = Math.min(context.now(), ...members.map((member) => member.at));
+  const { answerOf, ...cluster } = await observer.assess({ at, members });
+  return {
+    members: members.map((member, index) => ({
+      node: member.label,
+      at: member.at,
+      answer: 'sentinels' in member ? answerOf(member, index) : member.answer,
+    })),
+    ...cluster,
+  };
+}
+
+async function queryNode<Client, Facts extends Answered, Sentinels>(
+  { connect, now, questionMs }: Context<Client>,
+  observer: Observer<Client, Facts, Sentinels>,
+  label: string,
+): Promise<QueriedMember<Client, Facts, Sentinels>> {
+  const began = now();
+  const { signal, release } = linkedSignal(undefined, questionMs);
+  const limits = { signal, deadlineMs: questionMs };
+  try {
+    // Not cut off at the deadline: the error of a slow tunnel says more than a timeout.
+    const client = await connect(label, signal);
+    const queries = Promise.all([
+      reportOf(label, { now, signal }, () => observer.status(client, limits)),
+      observer.readSentinels(client, limits),
+    ]);
+    const [{ at, answer }, sentinels] = await untilAborted(queries, signal);
+    if (answer.kind === 'silent') return { label, at, answer, client: null };
+    const name = observer.nameOf(answer);
+    if (name === label) return { label, at, answer, client, sentinels };
+    // The tunnel leads to the wrong machine, so nothing is known about this node.
+    return { label, at, answer: { kind: 'silent', because: `${name} answers in its place` }, client: null };
+  } catch (error) {
+    return { label, at: began, answer: silenceOf(error), client: null };
+  } finally {
+    release();
+  }
+}
+
+/** A member's answer for the engine, from its judged health and the evidence about its data. */
+export function memberAnswer(
+  health: MemberHealth<unknown, MemberNumbers> | undefined,
+  evidence: Pick<MemberAnswer, 'sentinel' | 'digest'> &
+    Partial<Pick<MemberAnswer, 'member' | 'mayLead' | 'appliedIndex'>>,
+): MemberAnswer | MemberSilence {
+  if (!health?.numbers) return { kind: 'silent', because: 'its answer came too late' };
+  const { version, term, leader, voters, appliedIndex } = health.numbers;
+  const healthy = health.kind === 'healthy';
+  return { kind: 'answered', healthy, version, term, leader, voters, appliedIndex, ...evidence };
+}
+
+/**
+ * Whether a member has all of the cluster's sentinels, given the state of each on that member. `unread`: the member is behind, or the
+ * cluster's list could not be read (null).
+ */
+export function sentinelState(
+  each: readonly ('readable' | 'behind' | 'missing' | 'different')[] | null,
+): MemberAnswer['sentinel'] {
+  if (each === null) return 'unread';
+  if (each.length === 0 || each.includes('missing') || each.includes('different')) return 'missing';
+  return each.includes('behind') ? 'unread' : 'readable';
+}

@@ -1,0 +1,110 @@
+import type { MemberAnswer, MemberSilence, Outcome, ServiceSeen } from '@moult/rolling-upgrade';
+import type { MemberRefused, Silence } from '../ask/errors.js';
+import type { CallOptions } from '../ask/within-deadline.js';
+import type { Answered } from '../health/judge-report.js';
+import type { Limits } from './at-leader.js';
+import type { LeaderFound } from './find-leader.js';
+
+/** An outcome other than `done`. */
+export type NotDone = Exclude<Outcome, { readonly kind: 'done' }>;
+
+/** The limits of one query. A client must stop when the signal aborts. */
+export interface QueryLimits {
+  readonly signal: AbortSignal;
+  readonly deadlineMs: number;
+}
+
+/** A member that responded under its node's name. */
+export interface RespondingMember<Client, Facts, Sentinels> {
+  /** The node's name. */
+  readonly label: string;
+  /** Time of the query, in milliseconds since the epoch. */
+  readonly at: number;
+  readonly answer: Facts;
+  readonly client: Client;
+  readonly sentinels: Sentinels;
+}
+
+/** The result of querying one node. `client` is null if its member is unreachable. */
+export type QueriedMember<Client, Facts, Sentinels> =
+  | RespondingMember<Client, Facts, Sentinels>
+  | { readonly label: string; readonly at: number; readonly answer: Silence; readonly client: null };
+
+/** A service's interpretation of one observation. */
+export interface Assessment<Member> extends Omit<ServiceSeen, 'members'> {
+  /** Called only for members that responded. `index` is the member's position in the observation. */
+  readonly answerOf: (member: Member, index: number) => MemberAnswer | MemberSilence;
+}
+
+/** How members are observed. */
+export interface Observer<Client, Facts extends Answered, Sentinels> {
+  /** The member's own state, never forwarded from another member. Rejects if it does not respond. */
+  status(client: Client, limits: QueryLimits): Promise<Facts>;
+  /** The name that the member reports for itself. */
+  nameOf(facts: Facts): string;
+  /** The keys under the sentinel prefix, from the member's own copy of the data. */
+  readSentinels(client: Client, limits: QueryLimits): Promise<Sentinels>;
+  /** Repeats the queries of members whose first result is doubtful. Must keep the order. */
+  requery?(
+    members: readonly QueriedMember<Client, Facts, Sentinels>[],
+    query: (node: string) => Promise<QueriedMember<Client, Facts, Sentinels>>,
+  ): Promise<readonly QueriedMember<Client, Facts, Sentinels>[]>;
+  /** Judges health and settings; may query members again. No result is older than `at`. */
+  assess(seen: {
+    readonly at: number;
+    readonly members: readonly QueriedMember<Client, Facts, Sentinels>[];
+  }): Promise<Assessment<RespondingMember<Client, Facts, Sentinels>>>;
+}
+
+/** A member's statement that it is the leader. */
+export interface LeaderClaim {
+  /** The name that the member reports for itself. */
+  readonly name: string;
+  /** Of several claims, the one with the highest term counts. */
+  readonly term: number;
+}
+
+/** How the leader is found and changed. */
+export interface Leadership<Client, Claim extends LeaderClaim> {
+  /** Null unless this member reports that it is the leader. */
+  claim(client: Client, limits: CallOptions): Promise<Claim | null>;
+  /** Requests the transfer. The driver then verifies it. */
+  transfer(leader: LeaderFound<Client, Claim>, to: string, limits: Limits): Promise<'requested' | NotDone>;
+  /** The evidence of a transfer: the old leader gives up its claim, or the new one makes its own. */
+  readonly confirmedBy: 'old-leader' | 'new-leader';
+  /** The reason for refusing a transfer under rules with `leadership: 'election'`. */
+  readonly unsupported?: string;
+}
+
+/** An inspected backup that includes all writes up to `index`, or its defect. `details` go into the journal. */
+export type BackupVerdict =
+  | { readonly kind: 'good'; readonly index: number; readonly details?: Record<string, string | number> }
+  | { readonly kind: 'bad'; readonly because: string };
+
+/** Keeps a service from removing an absent member. Both functions must be idempotent. */
+export interface RemovalGuard<Leader> {
+  set(leader: Leader, found: Readonly<Record<string, string>>, limits: Limits): Promise<Outcome>;
+  restore(leader: Leader, settings: Readonly<Record<string, string>>, limits: Limits): Promise<Outcome>;
+}
+
+/** The service-specific part of a driver. Pass `limits` to every request: they carry the deadline and the lease check. */
+export interface MemberOperations<Client, Facts extends Answered, Sentinels, Claim extends LeaderClaim> {
+  readonly observer: Observer<Client, Facts, Sentinels>;
+  readonly leadership: Leadership<Client, Claim>;
+  /** Writes the key unless it exists, and returns the position of the first write. */
+  writeSentinel(
+    leader: Client,
+    sentinel: { readonly key: string; readonly value: string },
+    limits: Limits,
+  ): Promise<number | NotDone>;
+  /** Saves and inspects a backup; may take longer than one call. Omit if the rules say `snapshot: 'volume'`. */
+  readonly backup?: (
+    leader: Client,
+    wanted: { readonly name: string; readonly atLeast: number },
+    limits: CallOptions,
+  ) => Promise<BackupVerdict>;
+  /** Omit if the service never removes an absent member. */
+  readonly removalGuard?: RemovalGuard<LeaderFound<Client, Claim>>;
+  /** Whether a retry can succeed, as during an election. Any other refusal halts the run. */
+  readonly isTransient: (refusal: MemberRefused) => boolean;
+}

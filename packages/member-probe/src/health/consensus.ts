@@ -1,0 +1,63 @@
+import { mostFrequent } from './most-frequent.js';
+import type { MemberReason } from './reason.js';
+
+/** The majority view of the members that responded. Each member is judged against it. */
+export interface Consensus {
+  readonly leader: string | null;
+  readonly voters: readonly string[];
+  /** The highest term among members that know a leader, or among all if none does. */
+  readonly term: number | null;
+  /** The highest log index of any member. */
+  readonly furthest: number;
+}
+
+/** One member's view of the cluster. `term` is null if it takes no part in elections. */
+export interface MemberView {
+  readonly leader: string | null;
+  /** Sorted. */
+  readonly voters: readonly string[];
+  readonly term: number | null;
+  readonly index: number;
+}
+
+/** The majority view of a Raft-like cluster. */
+export function consensusAmong(views: readonly MemberView[]): Consensus {
+  const servers = views.filter(({ term }) => term !== null);
+  // A partitioned member starts one election after another, so its high term means nothing.
+  const led = servers.filter(({ leader }) => leader !== null);
+  const terms = (led.length > 0 ? led : servers).flatMap(({ term }) => term ?? []);
+  const leaders = views.flatMap(({ leader }) => leader ?? []);
+  return {
+    leader: mostFrequent(leaders, (name) => name),
+    voters: majorityVoters(views.map(({ voters }) => voters)),
+    term: terms.length === 0 ? null : Math.max(...terms),
+    furthest: Math.max(0, ...views.map(({ index }) => index)),
+  };
+}
+
+/** The most frequent of sorted voter lists. A tie goes to the longer list, so that a partial view cannot lower the quorum. */
+export function majorityVoters(lists: readonly (readonly string[])[]): readonly string[] {
+  const longestFirst = lists.toSorted((a, b) => b.length - a.length);
+  return mostFrequent(longestFirst, (list) => list.join(' ')) ?? [];
+}
+
+/** A member must follow the leader that the majority follows. */
+export function leaderReasons(leader: string | null, consensus: Consensus): readonly MemberReason[] {
+  if (leader === null) return [{ kind: 'no-leader' }];
+  const most = consensus.leader ?? leader;
+  return leader === most ? [] : [{ kind: 'other-leader', names: leader, most }];
+}
+
+/** A member must be in the current term and at most `maxLag` entries behind. */
+export function progressReasons(
+  { term, appliedIndex }: { readonly term: number; readonly appliedIndex: number },
+  consensus: Consensus,
+  maxLag: number,
+): readonly MemberReason[] {
+  const highest = consensus.term ?? 0;
+  const entries = consensus.furthest - appliedIndex;
+  return [
+    ...(term < highest ? [{ kind: 'old-term', term, highest } as const] : []),
+    ...(entries > maxLag ? [{ kind: 'behind', entries, allowed: maxLag } as const] : []),
+  ];
+}

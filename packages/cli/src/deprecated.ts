@@ -5,10 +5,12 @@ export {
   type RunTarget as Access,
   /** @deprecated Use `openForObservation`. */
   openForObservation as openToLook,
-  /** @deprecated Use `ObservedCluster`. */
-  type ObservedCluster as SeenCluster,
   /** @deprecated Use `ClusterTarget`. */
   type ClusterTarget as Way,
+} from './compat/commands.js';
+export {
+  /** @deprecated Use `ObservedCluster`. */
+  type ObservedCluster as SeenCluster,
 } from './engine/open-cluster.js';
 export {
   /** @deprecated Use `machineDescription`. */
@@ -37,7 +39,7 @@ export {
 export {
   /** @deprecated Use `ClusterSession`. */
   type ClusterSession as Ground,
-} from './session/cluster-session.js';
+} from './compat/commands.js';
 export {
   /** @deprecated Use `SshRouteRequest`. */
   type SshRouteRequest as WayAsked,
@@ -51,7 +53,7 @@ export {
   type SessionOptions as GroundParts,
   /** @deprecated Use `openSession`. */
   openSession as openGround,
-} from './session/open-session.js';
+} from './compat/commands.js';
 export {
   /** @deprecated Use `resourceLines`. */
   resourceLines as linesOf,

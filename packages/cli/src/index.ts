@@ -2,14 +2,7 @@ export { forbiddenChanges, type Forbidden } from './terraform/guard.js';
 export { findTerraform } from './terraform/find-terraform.js';
 export type { TerraformSettings } from './terraform/settings.js';
 export { Terraform, TerraformFailed } from './terraform/terraform.js';
-export {
-  type RunTarget,
-  openCluster,
-  type OpenCluster,
-  openForObservation,
-  type ObservedCluster,
-  type ClusterTarget,
-} from './engine/open-cluster.js';
+export { type OpenCluster, type ObservedCluster } from './engine/open-cluster.js';
 export { releaseOf, type ReleaseParts } from './engine/release-of.js';
 export { machineDescription, toolVersions } from './report/environment.js';
 export { withAppliedChanges } from './report/applied-changes.js';
@@ -23,45 +16,65 @@ export { shellWord } from './render/shell-word.js';
 export type { Config } from './config/config.js';
 export { ConfigUnreadable, loadConfigFile } from './config/load.js';
 export { type Layers, mergeConfig, type Merged } from './config/merge.js';
-export type { Members, Service, ServiceReach } from './service/service.js';
-export { consulForClients, consulClientPorts } from './service/consul-for-clients.js';
-export { consulAgentPorts, consulMember, consulService } from './service/consul-service.js';
-export { etcdClientPorts, etcdMember, etcdService } from './service/etcd-service.js';
-export { postgresClientPorts, postgresMember, postgresService } from './service/postgres-service.js';
-export { callerOf as consulCaller } from './service/consul-api.js';
-export type { InfraRelease } from './release/infra-release.js';
+export {
+  access,
+  create,
+  destroy,
+  operatorSecrets,
+  plan,
+  policy,
+  preflight,
+  rollback,
+  status,
+  testCreate,
+  testUpgrade,
+  upgrade,
+  openSession,
+  openThrowaway,
+  openCluster,
+  openForObservation,
+  type ClusterSession,
+  type SessionOptions,
+  type ClusterTarget,
+  type RunTarget,
+  type OpenThrowaway,
+  type Throwaway,
+} from './compat/commands.js';
+export { serviceDefinition } from './compat/adapter.js';
+export type { InfraRelease } from './compat/release.js';
+export {
+  consulAgentPorts,
+  consulCaller,
+  consulClientPorts,
+  consulForClients,
+  consulMember,
+  consulService,
+  etcdClientPorts,
+  etcdMember,
+  etcdService,
+  postgresClientPorts,
+  postgresMember,
+  postgresService,
+} from './compat/services.js';
+export type { Members, Service, ServiceReach } from './compat/service.js';
 export { packageOf } from './release/package-of.js';
 export { accessFrom, accessTo, type CloudAccess, type LocalEndpoint } from './session/cloud-access.js';
 export { type KeyFile, readKeyFile } from './session/key-file.js';
 export { type SshKeyPaths, sshKeyPaths } from './session/ssh-config.js';
-export type { ClusterSession } from './session/cluster-session.js';
 export { type SshRouteRequest, type SshRoute, sshRoute } from './session/ssh-route.js';
 export { defaultStateBucket } from './session/default-state-bucket.js';
-export { type SessionOptions, openSession } from './session/open-session.js';
-export { create, type Created } from './commands/create.js';
-export { destroy, type DestroyRequest } from './commands/destroy.js';
-export { plan } from './commands/plan.js';
-export { policy, type PolicyRequest } from './commands/policy.js';
-export { preflight } from './commands/preflight.js';
+export { type Created } from './commands/create.js';
+export { type DestroyRequest } from './commands/destroy.js';
+export { type PolicyRequest } from './commands/policy.js';
 export { resourceLines, type ClusterResources, listClusterResources } from './commands/cluster-resources.js';
 export { type RemovalTarget, removeEnvironment } from './commands/remove-environment.js';
-export { rollback } from './commands/rollback.js';
 export { setup, type SetupParts } from './commands/setup.js';
-export { status, type Status } from './commands/status.js';
+export { type Status } from './commands/status.js';
 export { sweep, type SweptEnvironment } from './commands/sweep.js';
-export { testCreate, type ThrowawayOptions } from './commands/test-create.js';
-export { testUpgrade } from './commands/test-upgrade.js';
-export {
-  type KeptEnvironment,
-  type OpenThrowaway,
-  openThrowaway,
-  type Throwaway,
-  throwawayName,
-} from './commands/throwaway.js';
-export { access, type AccessDialog } from './commands/access.js';
+export { type ThrowawayOptions } from './commands/test-create.js';
+export { type KeptEnvironment, throwawayName } from './commands/throwaway.js';
+export { type AccessDialog } from './commands/access.js';
 export type { AccessRequest } from './commands/access-request.js';
-export { operatorSecrets } from './stack/cluster-secrets.js';
-export { upgrade } from './commands/upgrade.js';
 export { type Finding, findingLine } from './preflight/finding.js';
 export { confirmer, type Terminal, terminalOf } from './program/confirm.js';
 export { childEnvironment, type ChildProgram } from './program/child-environment.js';

@@ -71,7 +71,7 @@ test('docs/reference/configuration.md names every variable that the commands and
 });
 
 test('every message in docs/reference/messages.md is one that the code says', async () => {
-  const code = (await sources(['cli', 'aws', 'rolling-upgrade', 'consul-probe', 'etcd-probe'])).join('\n');
+  const code = (await sources(await readdir(new URL('../../', import.meta.url)))).join('\n');
   const cells = (await pageOf('messages')).matchAll(/^\| (`.+?`) +\|/gm);
   const parts = [...cells].flatMap(([, cell = '']) =>
     [...cell.matchAll(/`([^`]+)`/g)].flatMap(([, message = '']) => message.split('…')),

@@ -26,4 +26,6 @@ export interface SecretStore {
   read(names: readonly string[]): Promise<ReadonlyMap<string, string>>;
   /** Ignores names that do not exist. */
   delete(names: readonly string[]): Promise<void>;
+  /** Deletes every secret of this folder. */
+  deleteAll(): Promise<unknown>;
 }

@@ -1,7 +1,7 @@
 import type { Plan, Ports, RunEnd, ServiceRules } from '@moult/rolling-upgrade';
 import { executeRun, newRun, rulesForRun } from '../rollout/run-rollout.js';
 import { type RunRecords, type RunSeen, runToResume } from '../rollout/current-run.js';
-import type { TrialMember } from '../service/service.js';
+import type { KeyValueClient } from '@moult/service';
 import type { Account } from './cluster/account.js';
 import { rulesFor } from './cluster/members.js';
 import { areAllNodesBack, withGroupsSuspended } from './suspended-groups.js';
@@ -60,7 +60,7 @@ async function executeAdoptedRun(
     const { members } = await opened.look.driver.look(nodes);
     return members.every(({ answer }) => answer.kind === 'answered' && answer.healthy);
   };
-  const writer = (node: string): Promise<TrialMember> => opened.writer(node);
+  const writer = (node: string): Promise<Pick<KeyValueClient, 'delete' | 'write'>> => opened.writer(node);
   return withGroupsSuspended(account, cluster, {
     work: () => executeRun(account, { ...ports, guests }, { ...what, writes, nodes, writer }),
     isOver: (end) => areAllNodesBack(end, allHealthy),

@@ -1,15 +1,15 @@
-import { consulService } from '../service/consul-service.js';
-import { etcdService } from '../service/etcd-service.js';
-import type { ClientSettings, ServiceClient } from '../service/service.js';
+import { consulLoopback } from '@moult/consul-probe/service';
+import { etcd as etcdDefinition } from '@moult/etcd-probe/service';
+import type { ClientSettings, ClientSupport } from '@moult/service';
 import { withTunnel, type ConnectRequest } from '../tunnel/with-tunnel.js';
 import { dialMember } from '../tunnel/dial-member.js';
 import type { Account } from './cluster/account.js';
 import { openAdopted } from './open-adopted.js';
 import type { AdoptedCluster } from './cluster/record.js';
 
-const clients: Readonly<Record<AdoptedCluster['service'], ServiceClient | undefined>> = {
-  consul: consulService.client,
-  etcd: etcdService.client,
+const clients: Readonly<Record<AdoptedCluster['service'], ClientSupport | undefined>> = {
+  consul: consulLoopback.client,
+  etcd: etcdDefinition.client,
 };
 
 /**

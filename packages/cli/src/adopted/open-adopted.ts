@@ -11,7 +11,7 @@ import {
 } from '@moult/aws';
 import type { LookPorts, Machines, Outcome, Ports, ServiceRules, ServiceSeen } from '@moult/rolling-upgrade';
 import { journalAt } from '../rollout/current-run.js';
-import type { TrialMember } from '../service/service.js';
+import type { KeyValueClient } from '@moult/service';
 import { memoize } from '../engine/memoize.js';
 import { runnerClock } from '../engine/runner-clock.js';
 import type { Account } from './cluster/account.js';
@@ -32,7 +32,7 @@ export interface SeenAdopted extends AsyncDisposable {
   readonly look: LookPorts;
   /** The ports of a run of this name. `rules`: what its plan says of the service. */
   ports(run: string, rules: ServiceRules): Ports;
-  writer(node: string): Promise<TrialMember>;
+  writer(node: string): Promise<Pick<KeyValueClient, 'delete' | 'write'>>;
   /** SSH sessions to its machines. */
   readonly sessions: RootSshPool;
   /** As for `MemberReach`. */
@@ -96,7 +96,13 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
       lease: new S3Lease(s3, { ...place, name: 'lease.json' }, now),
     }),
     forward: (node, to) => reach.forward(node, to),
-    writer: (node) => (service === 'etcd' ? etcdMember(reach, node) : consulMember(reach, node)),
+    writer: async (node) => {
+      const member = await (service === 'etcd' ? etcdMember(reach, node) : consulMember(reach, node));
+      return {
+        write: async (key, value, limits) => void (await member.writeKey({ key, value }, limits)),
+        delete: (key, limits) => member.deleteKey(key, limits),
+      };
+    },
     sessions: sshPool,
     [Symbol.asyncDispose]: () => sshPool[Symbol.asyncDispose](),
   };

@@ -34,7 +34,7 @@ async function removeKeys(account: Account, cluster: AdoptedCluster, keys: reado
   for (const { name } of cluster.nodes) {
     try {
       const member = await opened.writer(name);
-      for (const key of keys) await member.deleteKey(key);
+      for (const key of keys) await member.delete(key);
       return;
     } catch (error) {
       why = error;

@@ -1,17 +1,18 @@
 import { Command } from 'commander';
-import type { InfraRelease } from '../release/infra-release.js';
+import type { InfraRelease } from '../compat/release.js';
+import type { ClusterRelease } from '../release/infra-release.js';
 import { withConfigFlags } from '../config/flags.js';
 import { releaseCommands } from './release-commands.js';
 import { runProgram } from './run-program.js';
 
 /** A release that is loaded when there is something to do: a help text is there at once without it. */
-export interface ReleaseToLoad extends Pick<InfraRelease, 'image' | 'name' | 'package'> {
-  readonly load: () => Promise<InfraRelease>;
+export interface ReleaseToLoad extends Pick<ClusterRelease, 'image' | 'name' | 'package'> {
+  readonly load: () => Promise<ClusterRelease | InfraRelease>;
 }
 
 /** The command of one release: `infra-v1 create`, `infra-v2 upgrade`. Gives the exit code. */
 export async function releaseProgram(
-  release: InfraRelease | ReleaseToLoad,
+  release: ClusterRelease | InfraRelease | ReleaseToLoad,
   args: readonly string[],
   environment: NodeJS.ProcessEnv = process.env,
 ): Promise<number> {
@@ -31,11 +32,20 @@ export async function releaseProgram(
       command.action(async () => {
         const { args: operands } = command;
         const options: Readonly<Record<string, unknown>> = command.opts();
-        const [loaded, { runReleaseCommand: work }] = await Promise.all([
+        const [loaded, { runReleaseCommand: work }, { clusterRelease }] = await Promise.all([
           'load' in release ? release.load() : release,
           import('./run-release-command.js'),
+          import('../compat/release.js'),
         ]);
-        ended(await work(one.name, { release: loaded, args: args.slice(1), environment, options, operands }));
+        ended(
+          await work(one.name, {
+            release: clusterRelease(loaded),
+            args: args.slice(1),
+            environment,
+            options,
+            operands,
+          }),
+        );
       });
     }
     return top;

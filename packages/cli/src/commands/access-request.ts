@@ -1,5 +1,4 @@
-import { CommandFailed } from '@moult/service';
-import type { AccessWanted } from '../service/access.js';
+import { CommandFailed, type AccessWanted } from '@moult/service';
 
 /** What `access` is asked to do. */
 export type AccessRequest =

@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
 import { expect, test } from 'vitest';
 import type { ClusterSession } from '../session/cluster-session.js';
-import type { ServiceAccess } from '../service/access.js';
-import { consulForClients } from '../service/consul-for-clients.js';
+import type { ApplicationAccess } from '@moult/service';
+import { consul } from '@moult/consul-probe/service';
 import { account, testSession, description, instances } from '../testing/test-session.js';
 import { access } from './access.js';
 
 const ends = '2027-03-21T12:00:00.000Z';
 
 /** Access to a service that keeps a list in memory. */
-function given(isAsked: boolean): { readonly access: ServiceAccess; readonly names: string[] } {
+function given(isAsked: boolean): { readonly access: ApplicationAccess; readonly names: string[] } {
   const names: string[] = [];
   const grant = (name: string) => ({ name, may: `use ${name}/`, ends });
   return {
@@ -42,7 +42,7 @@ function given(isAsked: boolean): { readonly access: ServiceAccess; readonly nam
   };
 }
 
-function groundWith(service: ServiceAccess): {
+function groundWith(service: ApplicationAccess): {
   readonly session: ClusterSession;
   readonly said: readonly string[];
 } {
@@ -103,7 +103,7 @@ test('where members ask nobody for a login, it is asked first whether the applic
 test('while the port is closed to applications, the command that opens it is named', async () => {
   const { session, said } = groundWith(given(true).access);
   const { service } = session.release;
-  const client = { ...consulForClients.client, served: { port: 8501, authority: 'authority' } };
+  const client = { ...consul.client, served: { port: 8501, authority: 'authority' } };
   const served = {
     ...session,
     release: { ...session.release, service: { ...service, client } },
@@ -128,12 +128,12 @@ test('while the port is closed to applications, the command that opens it is nam
 test('a service without access says so', async () => {
   const { session } = testSession(account({}));
   await expect(access(session, { does: 'list' }, yes)).rejects.toThrow(
-    'issues nothing to applications of consul',
+    'consul lacks the capability "access"',
   );
 });
 
 test('what is to be done after an access has ended is said with its commands', async () => {
-  const service: ServiceAccess = {
+  const service: ApplicationAccess = {
     ...given(true).access,
     end: () =>
       Promise.resolve({

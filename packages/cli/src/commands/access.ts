@@ -1,19 +1,21 @@
+import {
+  requireCapability,
+  CommandFailed,
+  type ExitCode,
+  sayReasons,
+  type AccessIssued,
+  type AccessRefused,
+  type AccessStep,
+  type ApplicationAccess,
+} from '@moult/service';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
-import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
 import { columnLines } from '../render/column-lines.js';
 import { observeSituation } from '../rollout/observe-situation.js';
 import { openObservedCluster } from '../rollout/open-run.js';
-import type {
-  AccessIssued,
-  AccessPlace,
-  AccessRefused,
-  AccessStep,
-  ServiceAccess,
-} from '../service/access.js';
 import { accessPlace, operatorSecrets } from '../stack/cluster-secrets.js';
 import type { AccessRequest } from './access-request.js';
 import { isPortOpen } from './outputs.js';
@@ -28,8 +30,8 @@ export interface AccessDialog {
 /** Where something is done, and by which service. */
 interface At {
   readonly session: ClusterSession;
-  readonly given: ServiceAccess;
-  readonly place: AccessPlace;
+  readonly given: ApplicationAccess;
+  readonly place: ReturnType<typeof accessPlace>;
 }
 
 /** Gives applications access to a cluster, lists who has it, and ends it. */
@@ -38,15 +40,7 @@ export async function access(
   request: AccessRequest,
   talk: AccessDialog,
 ): Promise<ExitCode> {
-  const { service } = session.release;
-  const given = service.access;
-  if (given === undefined) {
-    throw CommandFailed.of(
-      'not-supported',
-      1,
-      `Moult issues nothing to applications of ${service.name} yet.`,
-    );
-  }
+  const given = requireCapability(session.release.service, 'access');
   if (request.does === 'list') return list(session, given, talk);
   const { situation } = await observeSituation(session);
   if (!('description' in situation) || situation.kind === 'no-machines') {
@@ -134,7 +128,7 @@ async function intoNewFolder(
 
 async function list(
   session: ClusterSession,
-  given: ServiceAccess,
+  given: ApplicationAccess,
   { answer }: AccessDialog,
 ): Promise<ExitCode> {
   const grants = await given.list(operatorSecrets(session));

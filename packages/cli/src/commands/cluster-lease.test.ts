@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { SecretsRenewal } from '../service/service.js';
+import type { Rotation } from '@moult/service';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { ensureSecrets } from '../stack/ensure-secrets.js';
 import { readSecretsNote } from '../stack/secrets-note.js';
@@ -12,6 +12,7 @@ import { applyStack, planStack } from './apply-stack.js';
 import { destroy } from './destroy.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
 import { writeSecrets } from './write-secrets.js';
+import { provisioningOf } from '../release/infra-release.js';
 
 const keepData = { deleteData: false, confirm: () => Promise.resolve(true) };
 const template = { LaunchTemplateId: 'lt-0a', Tags: clusterTags() };
@@ -19,12 +20,14 @@ const lastRun = { run: 'run-a', intent: 'upgrade', release: 'infra-v2', by: 'ada
 
 function restoreGossipKey(session: ClusterSession): Promise<void> {
   const ask = () => Promise.resolve({ kind: 'told', value: 'b2xk' } as const);
-  const service = { ...session.release.service, sharedSecret: { name: 'gossip-key', byHand: '', ask } };
+  const sharedSecret = { name: 'gossip-key', byHand: '', ask };
+  const provisioning = { ...provisioningOf(session.release), sharedSecret };
+  const service = { ...session.release.service, provisioning };
   return restoreSharedSecret({ ...session, release: { ...session.release, service } }, description);
 }
 
 async function rotateSecrets(session: ClusterSession): Promise<unknown> {
-  const renewal = { next: () => null, write: () => Promise.resolve('changed') } as unknown as SecretsRenewal;
+  const renewal = { next: () => null, write: () => Promise.resolve('changed') } as unknown as Rotation;
   return writeSecrets(session, { renewal, note: await readSecretsNote(session), direction: 'forward' });
 }
 

@@ -1,10 +1,9 @@
+import { requireCapability, CommandFailed, type ClusterConnection } from '@moult/service';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { readStackState } from '../session/stack-state.js';
 import { type ClusterSession, stateLocation, clusterId } from '../session/cluster-session.js';
-import { CommandFailed } from '@moult/service';
 import { openObservedCluster } from '../rollout/open-run.js';
-import type { ServiceReach } from '../service/service.js';
 import { accessPlace } from '../stack/cluster-secrets.js';
 import { withTunnel, type ConnectRequest } from '../tunnel/with-tunnel.js';
 import { dialMember } from '../tunnel/dial-member.js';
@@ -21,9 +20,8 @@ export async function connect(
   request: Omit<ConnectRequest, 'say' | 'stop'>,
 ): Promise<number> {
   const { release, clients, typed, say, interrupts } = session;
-  const { client, name } = release.service;
-  if (client === undefined)
-    throw CommandFailed.of('not-supported', 1, `${name} has no command line that connect knows.`);
+  const { name } = release.service;
+  const client = requireCapability(release.service, 'client');
   if (request.page === 'shown' && client.page === undefined)
     throw CommandFailed.of('not-supported', 1, `${name} has no page for a browser.`);
   const { environment, cluster } = clusterId(session);
@@ -48,7 +46,7 @@ export async function connect(
 async function secretsFor(
   session: ClusterSession,
   description: ClusterDescription,
-  reach: ServiceReach,
+  reach: ClusterConnection,
 ): Promise<ReadonlyMap<string, string>> {
   const { access } = session.release.service;
   const isAsked = (await access?.isAsked(accessPlace(session, description, reach))) === true;
@@ -60,7 +58,7 @@ async function secretsFor(
 
 /** One machine is enough: the others may be about to be replaced. */
 async function enter(
-  reach: ServiceReach,
+  reach: ClusterConnection,
   at: { readonly port: number; readonly description: ClusterDescription; readonly next: string },
 ): Promise<void> {
   let reasons: readonly string[] = [];

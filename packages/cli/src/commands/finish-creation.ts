@@ -7,7 +7,8 @@ import type { ObservedCluster } from '../engine/open-cluster.js';
 import { accessPlace, allowedOperatorSecrets } from '../stack/cluster-secrets.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
 import { type ClusterSummary, observeForSummary, saySummary, summarise } from './summary.js';
-import { readUntilThere, writeUntilTaken } from './trial-value.js';
+import { type ClusterValues, clusterValues } from '../engine/members.js';
+import { type Patience, readUntilThere, writeUntilTaken } from './trial-value.js';
 
 /** The cluster stands: nobody may format or found any more, and a value goes through every member. */
 export async function finishCreation(
@@ -23,22 +24,28 @@ export async function finishCreation(
   // Before a value is written: a look opens the SSH sessions of all members side by side.
   const seen = await observeForSummary(session, description, opened);
   const summary = await summarise(session, description, seen);
-  const members = session.release.service.members(opened.reach);
-  const values = new Map([['moult/created', `written by ${session.holder}`]]);
-  const patience = { clock: opened.eyes.clock, stop: session.interrupts.first };
+  const { service } = session.release;
+  if (service.keyValue !== undefined) {
+    const patience = { clock: opened.eyes.clock, stop: session.interrupts.first };
+    await smokeTest(session, clusterValues(service, opened.reach), patience);
+  }
+  saySummary(session, summary);
+  return summary;
+}
+
+async function smokeTest(
+  { holder, say, typed }: Pick<ClusterSession, 'holder' | 'say' | 'typed'>,
+  members: ClusterValues,
+  patience: Patience,
+): Promise<void> {
+  const values = new Map([['moult/created', `written by ${holder}`]]);
   await writeUntilTaken(members, values, patience);
   const unread = await readUntilThere(members, values, patience);
   if (unread.length > 0) {
-    throw CommandFailed.of(
-      'value-not-readable',
-      3,
-      `A written value cannot be read back: ${unread.join(', ')}.`,
-      session.typed.other('status'),
-    );
+    const because = `A written value cannot be read back: ${unread.join(', ')}.`;
+    throw CommandFailed.of('value-not-readable', 3, because, typed.other('status'));
   }
-  session.say('a value was written and read on every member');
-  saySummary(session, summary);
-  return summary;
+  say('a value was written and read on every member');
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { ClusterSecrets } from '@moult/aws';
 import { expect, test } from 'vitest';
-import { postgresService } from '../service/postgres-service.js';
+import { requireCapability } from '@moult/service';
+import { postgres } from '@moult/postgres-probe/service';
 import { fakeTerraform } from '../testing/fake-terraform.js';
 import { recordedSession } from '../testing/recorded-session.js';
 import { description, instances } from '../testing/test-session.js';
@@ -26,11 +27,11 @@ test('a lost PostgreSQL password is not replaced with a new one', async () => {
       return Promise.resolve('created');
     },
   } as unknown as ClusterSecrets;
-  await postgresService.ensureSecrets(secrets, description, Date.now());
+  await requireCapability(postgres, 'provisioning').ensureSecrets(secrets, description, Date.now());
   expect(stored.delete('superuser-password')).toBe(true);
   const before = new Map(stored);
-  await expect(postgresService.ensureSecrets(secrets, description, Date.now())).rejects.toThrow(
-    'superuser-password',
-  );
+  await expect(
+    requireCapability(postgres, 'provisioning').ensureSecrets(secrets, description, Date.now()),
+  ).rejects.toThrow('superuser-password');
   expect(stored).toEqual(before);
 });

@@ -1,9 +1,8 @@
 import { ClusterSecrets, parameterFolders } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { type ClusterSession, currentStackState, clusterId } from '../session/cluster-session.js';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed, type ExitCode, type ServiceDefinition } from '@moult/service';
 import { columnLines } from '../render/column-lines.js';
-import type { Service } from '../service/service.js';
 
 /** What applications and other stacks need to know of a cluster. It holds no secret. */
 export interface Outputs {
@@ -27,7 +26,7 @@ export interface Outputs {
 /** What a description says to others. `authority`: as the service's secrets have it. Pure. */
 export function outputsOf(
   description: ClusterDescription,
-  { client }: Pick<Service, 'client'>,
+  { client }: Pick<ServiceDefinition, 'client'>,
   authority: string | null,
 ): Outputs {
   const { environment, cluster, release, region, vpcId, nodes, clients, names } = description;

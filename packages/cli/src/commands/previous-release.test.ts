@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { neverInterrupted } from '../program/interrupts.js';
-import type { InfraRelease } from '../release/infra-release.js';
+import type { ClusterRelease } from '../release/infra-release.js';
 import { installRelease } from './previous-release.js';
 
 const release = {
   name: 'infra-v1',
   package: { name: '@moult/infra-v1', version: '0.1.0' },
-} as InfraRelease;
+} as ClusterRelease;
 
 let folder: string;
 beforeEach(async () => {

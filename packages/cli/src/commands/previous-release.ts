@@ -8,7 +8,7 @@ import { sources } from '../config/sources.js';
 import { childEnvironment } from '../program/child-environment.js';
 import { CommandFailed } from '@moult/service';
 import type { Interrupts } from '../program/interrupts.js';
-import type { InfraRelease } from '../release/infra-release.js';
+import type { ClusterRelease } from '../release/infra-release.js';
 
 /** An earlier release as it was published, with the dependencies of its own day. */
 export interface InstalledRelease extends AsyncDisposable {
@@ -30,7 +30,7 @@ const packageSchema = z.object({ bin: z.record(z.string(), z.string()) });
  * @throws {CommandFailed} when it is not to be had.
  */
 export async function installRelease(
-  release: InfraRelease,
+  release: ClusterRelease,
   say: (line: string) => void,
 ): Promise<InstalledRelease> {
   const folder = pathVariable(process.env, 'MOULT_RELEASES');
@@ -39,7 +39,7 @@ export async function installRelease(
 
 /** Releases in a folder are built, and lie there as in their repository. */
 async function fromFolder(
-  { name, package: published }: InfraRelease,
+  { name, package: published }: ClusterRelease,
   folder: string,
   say: (line: string) => void,
 ): Promise<InstalledRelease> {
@@ -65,7 +65,7 @@ async function fromFolder(
 }
 
 async function fromRegistry(
-  { name, package: { name: packageName, version } }: InfraRelease,
+  { name, package: { name: packageName, version } }: ClusterRelease,
   say: (line: string) => void,
 ): Promise<InstalledRelease> {
   const folder = await mkdtemp(join(tmpdir(), 'moult-previous-'));

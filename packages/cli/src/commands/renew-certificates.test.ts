@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { neverInterrupted } from '../program/interrupts.js';
-import { consulForClients } from '../service/consul-for-clients.js';
+import { consul } from '@moult/consul-probe/service';
 import { reread } from '../stack/reread.js';
-import type { RenewalStep, SecretsRenewal } from '../service/service.js';
+import type { RotationStep, Rotation } from '@moult/service';
 import {
   readSecretsNote,
   renewalCautions,
@@ -16,12 +16,12 @@ import { inStages, renewCertificates } from './renew-certificates.js';
 const order = [null, 'prepared', 'a', 'b', 'clean-up', null];
 
 /** A renewal of two stages that nodes read; it is killed at the nth write. */
-function renewalOf(steps: string[], killedAt = Infinity): SecretsRenewal {
+function renewalOf(steps: string[], killedAt = Infinity): Rotation {
   const next = (stage: string | null, direction: RenewalDirection): string | null =>
     order[direction === 'forward' ? order.indexOf(stage) + 1 : Math.max(order.indexOf(stage) - 1, 0)] ?? null;
   return {
     next,
-    write: (_, { from, to }: RenewalStep) => {
+    write: (_, { from, to }: RotationStep) => {
       steps.push(`${from ?? 'none'} → ${to ?? 'none'}`);
       if (steps.length === killedAt) return Promise.reject(new Error('killed'));
       return Promise.resolve(to === 'a' || to === 'b' ? 'changed' : 'unchanged');
@@ -70,7 +70,7 @@ test('nothing is written when not every node could be brought to what is stored'
 test('a stage that was begun is finished first, also when the renewal is to be undone', async () => {
   const { session } = groundHere();
   const steps: string[] = [];
-  const go = async (renewal: SecretsRenewal, direction: RenewalDirection): Promise<SecretsNote> =>
+  const go = async (renewal: Rotation, direction: RenewalDirection): Promise<SecretsNote> =>
     writeSecrets(session, { renewal, note: await readSecretsNote(session), direction });
   await go(renewalOf(steps), 'forward');
   await expect(go(renewalOf([], 1), 'forward')).rejects.toThrow('killed');
@@ -106,7 +106,7 @@ test('a stage that may not begin is not noted, so that the way back stays open',
 test('that applications are ready counts for the stage at which it was said', async () => {
   const { session } = groundHere();
   const told: string[] = [];
-  const renewal: SecretsRenewal = {
+  const renewal: Rotation = {
     ...renewalOf([]),
     check: (_, { from }, { applications }) => {
       told.push(`${from ?? 'none'}: ${String(applications)}`);
@@ -146,7 +146,7 @@ test('nodes read what somebody has stored with an edition of its own, and no ren
 
 test('an authority that is being replaced is said with its stage, and has its own command', async () => {
   const { session: from } = groundHere();
-  const session = { ...from, release: { ...from.release, service: consulForClients } };
+  const session = { ...from, release: { ...from.release, service: consul } };
   await writeSecretsNote(session, { edition: 1, stage: 'authority-trusted', writing: null });
   expect(await renewalCautions(session)).toEqual([
     expect.stringMatching(

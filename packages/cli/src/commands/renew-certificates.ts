@@ -1,9 +1,8 @@
 import type { ClusterSession } from '../session/cluster-session.js';
-import { CommandFailed, type ExitCode } from '@moult/service';
+import { CommandFailed, requireCapability, type ExitCode, type Rotation } from '@moult/service';
 import { withReport } from '../report/with-report.js';
 import { decideAction } from '../rollout/observe-situation.js';
 import { optionOf, renewalUnderWay, reread } from '../stack/reread.js';
-import type { SecretsRenewal } from '../service/service.js';
 import { nodeSecrets } from '../stack/cluster-secrets.js';
 import { isSettled, readSecretsNote, type SecretsNote } from '../stack/secrets-note.js';
 import { writeSecrets } from './write-secrets.js';
@@ -59,7 +58,7 @@ function renewalFor(
   { release, config, typed }: ClusterSession,
   note: SecretsNote,
   what: Exclude<Renewing, 'passwords'>,
-): SecretsRenewal {
+): Rotation {
   const { service } = release;
   const current = renewalUnderWay(service, note);
   // Safety rule: its next stage would be taken for the end, with nodes that trust too little for what follows.
@@ -67,7 +66,7 @@ function renewalFor(
     const because = `A renewal is not finished that ${release.name} does not know: go on with the release that began it.`;
     throw CommandFailed.of('unknown-renewal', 4, because);
   }
-  const { authority, renewal, rpcTls } = service;
+  const { authority, default: renewal, rpc: rpcTls } = requireCapability(service, 'rotations');
   const undone = current === reread ? renewal : (current ?? renewal);
   const wanted = {
     renew: renewal,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { consulService } from '../service/consul-service.js';
-import type { SharedSecretAnswer } from '../service/service.js';
+import { consulLoopback } from '@moult/consul-probe/service';
+import { requireCapability, type SharedSecretAnswer } from '@moult/service';
 import { writeSecretsNote } from '../stack/secrets-note.js';
 import { account, description, instances, testSession } from '../testing/test-session.js';
 import { finishCreation } from './finish-creation.js';
@@ -35,7 +35,10 @@ function standing(key: string | null, machines: readonly object[], answer: Share
       return Promise.resolve(answer);
     },
   };
-  const service = { ...consulService, sharedSecret };
+  const service = {
+    ...consulLoopback,
+    provisioning: { ...requireCapability(consulLoopback, 'provisioning'), sharedSecret },
+  };
   return { session: { ...session, release: { ...session.release, service } }, stored, said, asked };
 }
 

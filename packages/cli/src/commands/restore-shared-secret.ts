@@ -1,12 +1,12 @@
 import { clusterInstances } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { CommandFailed } from '@moult/service';
+import { CommandFailed, type SharedSecret } from '@moult/service';
 import { openObservedCluster } from '../rollout/open-run.js';
-import type { SharedSecret } from '../service/service.js';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 import { nodeSecrets } from '../stack/cluster-secrets.js';
 import { isSettled, readSecretsNote } from '../stack/secrets-note.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
+import { provisioningOf } from '../release/infra-release.js';
 
 /**
  * Stores the secret that members share as they have it, if it is gone or another one: members keep it with their data, so one that was made
@@ -18,7 +18,7 @@ export async function restoreSharedSecret(
   from: ClusterSession,
   description: ClusterDescription,
 ): Promise<void> {
-  const { sharedSecret } = from.release.service;
+  const { sharedSecret } = provisioningOf(from.release);
   if (sharedSecret === undefined) return;
   if ((await clusterInstances(from.clients.ec2Reads, clusterId(from))).length === 0) return;
   if ((await findWrong(from, description, sharedSecret)) === null) return;

@@ -2,7 +2,7 @@ import type { Config } from '../config/config.js';
 import { isLockedOut } from '../stack/choose-spec.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import type { ExitCode } from '@moult/service';
-import type { InfraRelease } from '../release/infra-release.js';
+import type { ClusterRelease } from '../release/infra-release.js';
 import { resumeRollout } from '../rollout/run-rollout.js';
 import type { RunSeen } from '../rollout/current-run.js';
 import type { Run } from '../rollout/situation.js';
@@ -52,7 +52,7 @@ function sessionOf(session: ClusterSession, { intent, release }: Run['record']):
 }
 
 /** The session for the release that a rollback goes to. It ignores `--image-id`, which names the image that is being left. */
-export function sessionOfPrevious(session: ClusterSession, previous: InfraRelease): ClusterSession {
+export function sessionOfPrevious(session: ClusterSession, previous: ClusterRelease): ClusterSession {
   const config: { -readonly [Key in keyof Config]: Config[Key] } = { ...session.config };
   delete config.imageId;
   return { ...session, release: previous, config };

@@ -11,6 +11,7 @@ import { hostOf, type ObservedCluster } from '../engine/open-cluster.js';
 import { nodesOf } from '../engine/release-of.js';
 import { columnLines } from '../render/column-lines.js';
 import { sshCommand } from '../render/ssh-command.js';
+import { provisioningOf } from '../release/infra-release.js';
 
 /** One node as an operator looks for it. */
 interface NodeLine {
@@ -74,7 +75,7 @@ export async function summarise(
     clusterCautions(session),
   ]);
   const leadership = leadershipOf(seen.service);
-  const user = session.release.service.loginUser;
+  const user = provisioningOf(session.release).loginUser;
   const { reachedAt, login } = sshRoute({ ...config, cloud, user, auth: await session.login() });
   const dial = hostOf(reachedAt);
   const lines = description.nodes.map((node) =>
@@ -188,8 +189,8 @@ export function saySummary(
 ): void {
   for (const line of summaryLines(summary)) say(line);
   if (summary.connect === undefined) return;
-  const { byHand, byHandWithLogin = byHand } = release.service;
-  say(`to connect: ${summary.connect}   then: ${summary.login === undefined ? byHand : byHandWithLogin}`);
+  const { anonymous, authenticated = anonymous } = provisioningOf(release).inspectCommand;
+  say(`to connect: ${summary.connect}   then: ${summary.login === undefined ? anonymous : authenticated}`);
 }
 
 const saysNothing: Partial<Record<NodeLine['role'], string>> = {

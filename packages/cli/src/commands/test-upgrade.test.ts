@@ -3,9 +3,9 @@ import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { SessionOptions } from '../session/open-session.js';
 import { neverInterrupted } from '../program/interrupts.js';
-import type { InfraRelease } from '../release/infra-release.js';
+import type { ClusterRelease } from '../release/infra-release.js';
 import { commandHints } from '../render/command-hints.js';
-import { consulService } from '../service/consul-service.js';
+import { consulLoopback } from '@moult/consul-probe/service';
 import { testUpgrade } from './test-upgrade.js';
 
 /** An account with the images of two releases, and what it was asked for. */
@@ -39,11 +39,11 @@ async function accountWith(versions: { readonly v2: string; readonly v3: string 
 
 function partsAt(endpoint: string): SessionOptions {
   const image = (version: string) => ({ name: 'consul', version });
-  const previous = { name: 'infra-v2', service: consulService, image: image('v2'), package: {} };
+  const previous = { name: 'infra-v2', service: consulLoopback, image: image('v2'), package: {} };
   const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
   return {
     config: { environment: 'test', region: 'us-east-1' },
-    release: { name: 'infra-v3', service: consulService, image: image('v3'), previous } as InfraRelease,
+    release: { name: 'infra-v3', service: consulLoopback, image: image('v3'), previous } as ClusterRelease,
     cloud: { kind: 'local', client: { region: 'us-east-1', endpoint, credentials }, env: {}, backend: [] },
     environment: {},
     say: () => undefined,

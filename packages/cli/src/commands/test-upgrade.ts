@@ -1,17 +1,17 @@
+import { requireCapability, CommandFailed, type ExitCode, sayReasons } from '@moult/service';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { callerIdentity, closeClients, newClients } from '@moult/aws';
-import { describeRefusal, type ServiceSeen } from '@moult/rolling-upgrade';
+import { describeRefusal } from '@moult/rolling-upgrade';
 import { chooseImage } from '../session/choose-image.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { credentialsFailed, type SessionOptions } from '../session/open-session.js';
-import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
-import type { InfraRelease } from '../release/infra-release.js';
+import type { ClusterRelease } from '../release/infra-release.js';
 import { observeSituation } from '../rollout/observe-situation.js';
 import { openObservedCluster } from '../rollout/open-run.js';
 import { intermediateVersion } from '../rollout/intermediate-version.js';
-import type { Members } from '../service/service.js';
+import { type ClusterValues, clusterValues, noMembersSeen } from '../engine/members.js';
 import { asVariables, installRelease } from './previous-release.js';
 import { inThrowaway, type ThrowawayOptions } from './test-create.js';
 import type { Throwaway } from './throwaway.js';
@@ -31,6 +31,7 @@ export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptio
   const { previous, name } = parts.release;
   if (previous === undefined)
     throw CommandFailed.of('first-release', 1, `${name} is the first release: there is nothing before it.`);
+  requireCapability(parts.release.service, 'keyValue');
   await refuseUnsupportedVersions(parts, previous);
   await using installed = await installRelease(previous, (line) => parts.say(`  ${previous.name}: ${line}`));
   parts.say(`installed ${installed.what}`);
@@ -60,7 +61,7 @@ export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptio
 }
 
 /** An upgrade that the versions in the two images rule out is refused before a cluster is paid for. */
-async function refuseUnsupportedVersions(parts: SessionOptions, previous: InfraRelease): Promise<void> {
+async function refuseUnsupportedVersions(parts: SessionOptions, previous: ClusterRelease): Promise<void> {
   const { cloud, config, release, typed } = parts;
   const clients = newClients(cloud.client);
   try {
@@ -79,9 +80,6 @@ async function refuseUnsupportedVersions(parts: SessionOptions, previous: InfraR
   }
 }
 
-/** Members that nobody asked: of a cluster that is to be made. */
-const nothingSeen: ServiceSeen = { members: [], guard: { kind: 'unread' }, unsafe: [] };
-
 /** @throws {CommandFailed} (4) when the service does not go from one version to the other in one step. */
 function refuseStep({
   release,
@@ -90,12 +88,12 @@ function refuseStep({
   to,
   typed,
 }: Pick<SessionOptions, 'release' | 'typed'> & {
-  readonly previous: Pick<InfraRelease, 'name' | 'image'>;
+  readonly previous: Pick<ClusterRelease, 'name' | 'image'>;
   readonly from: string;
   readonly to: string;
 }): void {
   const { service } = release;
-  const ruling = service.rules(nothingSeen, to).versionPath(from, to, []);
+  const ruling = service.rules(noMembersSeen, to).versionPath(from, to, []);
   if (ruling.kind === 'allowed') return;
   const node = `A new cluster of ${previous.name}`;
   const refusal = { ...ruling, kind: 'version-path', node, from, to } as const;
@@ -135,11 +133,11 @@ async function createBy(
 
 async function withMembers<Value>(
   session: ClusterSession,
-  work: (members: Members, patience: Patience) => Promise<Value>,
+  work: (members: ClusterValues, patience: Patience) => Promise<Value>,
 ): Promise<Value> {
   const { situation } = await observeSituation(session);
   if (!('description' in situation)) throw new Error(`there are no members: ${situation.kind}`);
   await using opened = await openObservedCluster(session, situation.description);
   const patience = { clock: opened.eyes.clock, stop: session.interrupts.first };
-  return await work(session.release.service.members(opened.reach), patience);
+  return await work(clusterValues(session.release.service, opened.reach), patience);
 }

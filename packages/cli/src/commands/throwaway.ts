@@ -12,6 +12,7 @@ import { lastAnswer } from '../program/last-answer.js';
 import { destroy } from './destroy.js';
 import { resourceLines, listClusterResources } from './cluster-resources.js';
 import { removeEnvironment } from './remove-environment.js';
+import { provisioningOf } from '../release/infra-release.js';
 
 /** A throwaway environment and the key to it. */
 export interface Throwaway {
@@ -32,8 +33,6 @@ export interface KeptEnvironment {
 
 /** A throwaway environment that is there. Whoever opened it ends it, in one of two ways. */
 export interface OpenThrowaway extends Throwaway {
-  /** @deprecated Use `session`. */
-  readonly ground: ClusterSession;
   /** Leaves everything as it is. */
   readonly keep: () => Promise<KeptEnvironment>;
   /** Removes everything, interrupted or not. Rejects with a CommandFailed when something is left. */
@@ -88,8 +87,6 @@ export async function openThrowaway(
   const safePoint = `when everything of ${environment} is removed`;
   const throwaway: OpenThrowaway = {
     session,
-    // oxlint-disable-next-line typescript/no-deprecated -- Programs written for an earlier version read it.
-    ground: session,
     login,
     keep: () => keep({ session, login }).finally(close),
     remove: (how = 'destroy') =>
@@ -126,7 +123,7 @@ async function keep({ session, login }: Throwaway): Promise<KeptEnvironment> {
   return {
     environment,
     identity,
-    loginUser: session.release.service.loginUser,
+    loginUser: provisioningOf(session.release).loginUser,
     commands: { status: typed.other('status'), destroy: typed.other('destroy', '--yes') },
   };
 }

@@ -1,7 +1,7 @@
 import type { PollOptions } from '@moult/aws';
 import type { Clock } from '@moult/rolling-upgrade';
 import { lastAnswer } from '../program/last-answer.js';
-import type { Members } from '../service/service.js';
+import type { ClusterValues } from '../engine/members.js';
 
 /**
  * How long (ms) the members are given. On a busy host a machine lets its operator in seconds after it was asked, and an
@@ -23,7 +23,7 @@ export interface Patience {
  * what stood in the way when the time is over.
  */
 export async function writeUntilTaken(
-  members: Pick<Members, 'write'>,
+  members: Pick<ClusterValues, 'write'>,
   values: ReadonlyMap<string, string>,
   patience: Patience,
 ): Promise<void> {
@@ -36,7 +36,7 @@ export async function writeUntilTaken(
 
 /** Reads values on every member, again until all are there. Gives what is still missing when the time is over. */
 export async function readUntilThere(
-  members: Pick<Members, 'missing'>,
+  members: Pick<ClusterValues, 'missing'>,
   values: ReadonlyMap<string, string>,
   patience: Patience,
 ): Promise<readonly string[]> {

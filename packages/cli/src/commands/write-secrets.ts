@@ -1,18 +1,17 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { type ClusterSession, stateLocation, currentStackState } from '../session/cluster-session.js';
-import { CommandFailed } from '@moult/service';
+import { CommandFailed, type Rotation } from '@moult/service';
 import { openObservedCluster } from '../rollout/open-run.js';
-import type { SecretsRenewal } from '../service/service.js';
 import { allowedOperatorSecrets, nodeSecrets } from '../stack/cluster-secrets.js';
 import { isSettled, readSecretsNote, type SecretsNote, writeSecretsNote } from '../stack/secrets-note.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 
 /** Towards new secrets, or back to those from before the renewal. */
-export type RenewalDirection = Parameters<SecretsRenewal['next']>[1];
+export type RenewalDirection = Parameters<Rotation['next']>[1];
 
 /** What is renewed, and how far it is as the command knows it. */
 interface Renewal {
-  readonly renewal: SecretsRenewal;
+  readonly renewal: Rotation;
   readonly note: SecretsNote;
   readonly direction: RenewalDirection;
   /** The stage at which a person has said that applications have the files that they need for the next one. Absent: nobody has. */

@@ -1,13 +1,13 @@
 import { newClients } from '@moult/aws';
 import { expect, test } from 'vitest';
-import { consulService } from '../service/consul-service.js';
+import { consulLoopback } from '@moult/consul-probe/service';
 import { description } from '../testing/test-session.js';
 import { SshPools, type ClusterTarget } from './open-cluster.js';
 
 const way: ClusterTarget = {
   clients: newClients({ region: 'us-east-1' }),
   description,
-  service: consulService,
+  service: consulLoopback,
   stateBucket: 'moult-state',
   login: { user: 'admin', auth: { kind: 'agent', socket: '/nowhere' } },
   reachedAt: 'private',

@@ -17,15 +17,17 @@ import {
 } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { Clock, LookPorts, Ports, ServiceRules } from '@moult/rolling-upgrade';
-import type { Service, ServiceReach } from '../service/service.js';
+import type { ServiceDefinition, ClusterConnection } from '@moult/service';
+import { observerOf } from './members.js';
 import { memoize } from './memoize.js';
 import { runnerClock } from './runner-clock.js';
+import { provisioningOf } from '../release/infra-release.js';
 
 /** The way to a cluster's machines, before the first look. */
 export interface ClusterTarget {
   readonly clients: Clients;
   readonly description: ClusterDescription;
-  readonly service: Service;
+  readonly service: ServiceDefinition;
   readonly stateBucket: string;
   readonly login: SshLogin;
   /** Whether machines are reached at their private address, or at the public one where they have one. */
@@ -48,13 +50,13 @@ export interface RunTarget extends ClusterTarget {
 /** A cluster that is looked at: nothing of it can be changed from here but what its members are asked to write. */
 export interface ObservedCluster extends AsyncDisposable {
   readonly eyes: LookPorts;
-  readonly reach: ServiceReach;
+  readonly reach: ClusterConnection;
 }
 
 /** A cluster as the engine touches it, and the way to a member of it for everybody else. */
 export interface OpenCluster extends AsyncDisposable {
   readonly ports: Ports;
-  readonly reach: ServiceReach;
+  readonly reach: ClusterConnection;
 }
 
 /** A volume's snapshot is the only way back once the new version has written: kept for two weeks. */
@@ -108,7 +110,7 @@ export function openCluster(access: RunTarget): OpenCluster {
     machines: new Ec2Machines(parts),
     belongings: new Ec2Attachments(parts, { keepSnapshotsMs }),
     guests: new SshGuests(parts, sshPool, service.name),
-    driver: service.driver(access.rules, reach, access.snapshots),
+    driver: service.driver({ connection: reach, rules: access.rules, snapshots: access.snapshots }),
     eyes: observer,
     journal: new S3Journal(clients.s3, { bucket, prefix: `${prefix}journal/${access.run}/` }),
     lease: clusterLease(clients, { bucket, prefix }, clock),
@@ -121,7 +123,7 @@ export function openCluster(access: RunTarget): OpenCluster {
 export function openForObservation(way: ClusterTarget): ObservedCluster {
   const { observer, reach, clock, close } = connectCluster(way);
   return {
-    eyes: { eyes: observer, clock, driver: way.service.looker(reach) },
+    eyes: { eyes: observer, clock, driver: observerOf(way.service, reach) },
     reach,
     [Symbol.asyncDispose]: close,
   };
@@ -133,13 +135,14 @@ function connectCluster(way: ClusterTarget) {
   const { ec2, ec2Reads } = clients;
   const clock = runnerClock();
   const now = (): number => clock.now();
-  const instanceTags = service.instanceTags(description);
+  const provisioning = provisioningOf(way);
+  const instanceTags = provisioning.instanceTags(description);
   const site: ClusterSite = { ...description, tags: way.tags, instanceTags };
   const sshPool = sshPools?.to(way) ?? newPool(way);
   const observer = new AwsObserver({ ec2Reads, site, doors: sshPool, service: service.name, now });
-  const reach: ServiceReach = {
+  const reach: ClusterConnection = {
     nodes: description.nodes.map(({ name }) => name),
-    secrets: memoize(() => new ClusterSecrets(clients.ssm, description).read(service.operatorSecrets)),
+    secrets: memoize(() => new ClusterSecrets(clients.ssm, description).read(provisioning.operatorSecrets)),
     operatorOnly: memoize(() => operatorOnly(way)),
     forward: async (node, port) => forwarding(sshPool, await observer.instanceOf(node, sameMomentMs), port),
     now,
@@ -159,8 +162,9 @@ function newPool({ clients, description, stateBucket: bucket, login, reachedAt }
 async function operatorOnly({
   clients,
   description: { environment, cluster },
-  service: { operatorOnlySecrets = [] },
+  service,
 }: ClusterTarget): Promise<ReadonlyMap<string, string>> {
+  const { operatorOnlySecrets = [] } = provisioningOf({ service });
   const at = { environment, cluster: parameterFolders(cluster).operators };
   const secrets = new ClusterSecrets(clients.ssm, at);
   const names = await secrets.list();

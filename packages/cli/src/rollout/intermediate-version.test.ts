@@ -1,13 +1,13 @@
 import type { Refusal } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
-import type { InfraRelease } from '../release/infra-release.js';
+import type { ClusterRelease } from '../release/infra-release.js';
 import { commandHints } from '../render/command-hints.js';
-import { consulService } from '../service/consul-service.js';
+import { consulLoopback } from '@moult/consul-probe/service';
 import { intermediateVersion } from './intermediate-version.js';
 
 const image = { name: 'consul', version: 'v3' };
 const session = {
-  release: { name: 'infra-v3', service: consulService, image } as InfraRelease,
+  release: { name: 'infra-v3', service: consulLoopback, image } as ClusterRelease,
   typed: commandHints('infra-v3', 'upgrade', 'nx'),
 };
 const step = (node: string, from: string, next?: string): Refusal => ({

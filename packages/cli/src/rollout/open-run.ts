@@ -11,6 +11,7 @@ import {
 } from '../engine/open-cluster.js';
 import { tagKeys } from '@moult/aws';
 import { sshRoute } from '../session/ssh-route.js';
+import { provisioningOf } from '../release/infra-release.js';
 
 /** Opens the cluster for one run. The tags are equal for every run of one plan, because tokens cover them. */
 export async function openRun(
@@ -37,7 +38,7 @@ async function wayTo(session: ClusterSession, description: ClusterDescription): 
     description,
     stateBucket,
     service: release.service,
-    ...sshRoute({ ...config, cloud, user: release.service.loginUser, auth: await session.login() }),
+    ...sshRoute({ ...config, cloud, user: provisioningOf(release).loginUser, auth: await session.login() }),
     tags: { [tagKeys.release]: description.release, ...expires },
     ...(sshPools === undefined ? {} : { sshPools }),
   };

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { create } from '../commands/create.js';
 import { preflightRollout } from '../commands/roll-out.js';
 import type { ClusterSession } from '../session/cluster-session.js';
-import { consulForClients } from '../service/consul-for-clients.js';
+import { consul } from '@moult/consul-probe/service';
 import { account, testSession, description } from '../testing/test-session.js';
 import { refuseWeakerAccess } from './refuse-weaker-access.js';
 
@@ -59,7 +59,7 @@ test('a cluster that was created with tokens and TLS for RPC is refused for its 
 // Safety rule: what is lost would be read as "nobody needs a token", and the older image would be let in.
 test('while it is unknown whether members ask for a token, no image takes a node over', async () => {
   const session = groundWith(null);
-  const release = { ...session.release, service: consulForClients };
+  const release = { ...session.release, service: consul };
   const folders = {
     '/moult/prod/consul': ['gossip-key'],
     '/moult/prod/consul-access': ['https-authority'],
@@ -75,7 +75,7 @@ test('while it is unknown whether members ask for a token, no image takes a node
 
 test('where tokens do not count, or the image knows them, other things decide', async () => {
   const session = groundWith('deny');
-  const release = { ...session.release, service: consulForClients };
+  const release = { ...session.release, service: consul };
   // Here the account has none.
   for (const other of [groundWith(null), groundWith('off'), { ...session, release }])
     await expect(preflightRollout(other, 'upgrade', description)).rejects.toThrow(

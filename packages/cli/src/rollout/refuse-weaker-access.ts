@@ -1,28 +1,30 @@
+import { CommandFailed, type Reason, type SecurityFeature } from '@moult/service';
+import { provisioningOf } from '../release/infra-release.js';
 import type { ClusterSession } from '../session/cluster-session.js';
-import { CommandFailed, type Reason } from '@moult/service';
 import { allowedOperatorSecrets, nodeSecrets } from '../stack/cluster-secrets.js';
 
+const refusals: Readonly<Record<SecurityFeature, { reason: Reason; uses: string; otherwise: string }>> = {
+  authentication: {
+    reason: 'image-lacks-tokens',
+    uses: 'ask for a token',
+    otherwise: 'it would allow access without one',
+  },
+  'rpc-tls': { reason: 'image-lacks-rpc-tls', uses: 'use TLS for RPC', otherwise: 'they would refuse it' },
+};
+
 /**
- * Refuses a release whose image does not ask for the tokens that the cluster asks for, or does not use the TLS that its members use.
+ * Refuses a release whose image lacks the authentication or encryption that the cluster uses.
  * @throws {CommandFailed} (4)
  */
 export async function refuseWeakerAccess(session: ClusterSession): Promise<void> {
-  const { name, service } = session.release;
-  const secrets = nodeSecrets(session);
-  const refuse = (reason: Reason, because: string): never => {
-    throw CommandFailed.of(reason, 4, because, session.typed.other('status'));
-  };
-  if (
-    service.letsEverybodyIn !== undefined &&
-    (await service.letsEverybodyIn(secrets, await allowedOperatorSecrets(session)))
-  )
-    refuse(
-      'image-lacks-tokens',
-      `Members of this cluster ask for a token, which the image of ${name} does not support: it would allow access without one.`,
-    );
-  if ((await service.callsWithoutTls?.(secrets)) ?? false)
-    refuse(
-      'image-lacks-rpc-tls',
-      `Members of this cluster use TLS for RPC, which the image of ${name} does not support: they would refuse it.`,
-    );
+  const { release, typed } = session;
+  const [feature] =
+    (await provisioningOf(release).missingFeatures?.(
+      nodeSecrets(session),
+      await allowedOperatorSecrets(session),
+    )) ?? [];
+  if (feature === undefined) return;
+  const { reason, uses, otherwise } = refusals[feature];
+  const because = `Members of this cluster ${uses}, which the image of ${release.name} does not support: ${otherwise}.`;
+  throw CommandFailed.of(reason, 4, because, typed.other('status'));
 }

@@ -13,7 +13,7 @@ import {
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 import { printedPlan } from '../render/plan-lines.js';
 import { linesFor, nothingShown, type Shown } from '../render/run-lines.js';
-import type { Service, TrialMember } from '../service/service.js';
+import type { ServiceDefinition, KeyValueClient } from '@moult/service';
 import { waitForStaleLease } from '../session/stale-lease.js';
 import { confirmWriteLoss, type Confirm } from './confirm-write-loss.js';
 import type { RolloutRequest } from './plan-rollout.js';
@@ -90,7 +90,7 @@ export function newRun(
 
 /** Rules for a run: what its plan says of the service stays true until its end, whatever its members have become since. */
 export function rulesForRun(
-  service: Pick<Service, 'rules'>,
+  service: Pick<ServiceDefinition, 'rules'>,
   plan: Pick<Plan, 'service' | 'serviceVersion'>,
 ): ServiceRules {
   return { ...service.rules(noMembersSeen, plan.serviceVersion), traits: plan.service };
@@ -111,7 +111,7 @@ async function executeRollout(
   const { service } = release;
   await using cluster = await openRun(session, { description, rules: rulesForRun(service, what.plan), run });
   const { ports, reach } = cluster;
-  const writer = (node: string): Promise<TrialMember> => service.writer(reach, node);
+  const writer = service.keyValue?.bind(service, reach);
   const end = await executeRun(session, journal === undefined ? ports : { ...ports, journal }, {
     ...what,
     writes,
@@ -130,7 +130,7 @@ interface RunToExecute {
   readonly plan: Plan;
   readonly writes: 'tried' | 'left';
   readonly nodes: readonly string[];
-  readonly writer: (node: string) => Promise<TrialMember>;
+  readonly writer: ((node: string) => Promise<Pick<KeyValueClient, 'delete' | 'write'>>) | undefined;
 }
 
 /** Executes a run until it ends or somebody stops it, with writes tried beside it where a cluster stands that people write to. */
@@ -140,7 +140,7 @@ export async function executeRun(who: Runner, ports: Ports, what: RunToExecute):
   const safePoint = forms === 'yes' ? 'after the call under way' : 'when no node is out';
   const work = (): Promise<RunEnd> => who.interrupts.until(safePoint, () => runEngine(who, ports, what));
   const { nodes, writer, writes } = what;
-  return forms === 'no' && writes === 'tried'
+  return forms === 'no' && writes === 'tried' && writer !== undefined
     ? withWriteProbe({ nodes, writer, say: who.say }, work)
     : work();
 }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { WriteTrial, type WritingClient } from '@moult/consul-probe';
-import type { TrialMember } from '../service/service.js';
+import { WriteTrial, type WritingClient } from '@moult/member-probe';
+import type { KeyValueClient } from '@moult/service';
 import { lineOnChange, takenLine, type WritesSaid } from './writes-line.js';
 
 /** Two writes a second notice a gap of half a second, and are no load on a cluster that is being rolled. */
@@ -17,7 +17,7 @@ export async function withWriteProbe<Value>(
   watched: {
     readonly nodes: readonly string[];
     /** The member that embodies a node now. */
-    readonly writer: (node: string) => Promise<TrialMember>;
+    readonly writer: (node: string) => Promise<Pick<KeyValueClient, 'delete' | 'write'>>;
     readonly say: (line: string) => void;
   },
   work: () => Promise<Value>,
@@ -62,16 +62,20 @@ async function writeUntil(over: AbortSignal, trial: WriteTrial, say: (line: stri
  * A member that is looked for again once it has failed: its machine is another by then. The way to it is kept as long as
  * it works, because finding it asks EC2.
  */
-export function retryingWriter(label: string, find: () => Promise<TrialMember>): WritingClient {
-  let found: Promise<TrialMember> | undefined;
-  const member = (): Promise<TrialMember> => (found ??= find());
+export function retryingWriter(
+  label: string,
+  find: () => Promise<Pick<KeyValueClient, 'delete' | 'write'>>,
+): WritingClient {
+  let found: Promise<Pick<KeyValueClient, 'delete' | 'write'>> | undefined;
+  const member = (): Promise<Pick<KeyValueClient, 'delete' | 'write'>> => (found ??= find());
   const forget = (error: unknown): never => {
     found = undefined;
     throw error;
   };
   return {
     label,
-    writeKey: async (write, more) => (await member().catch(forget)).writeKey(write, more).catch(forget),
-    deleteKey: async (gone, more) => (await member().catch(forget)).deleteKey(gone, more).catch(forget),
+    writeKey: async (write, more) =>
+      (await member().catch(forget)).write(write.key, write.value, more).catch(forget),
+    deleteKey: async (gone, more) => (await member().catch(forget)).delete(gone, more).catch(forget),
   };
 }

@@ -39,8 +39,8 @@ test('a member is looked for once, and again when it fails', async () => {
   let [finds, fails] = [0, false];
   const client = retryingWriter('a', () => {
     finds += 1;
-    const writeKey = () => (fails ? Promise.reject(new Error('gone')) : Promise.resolve());
-    return Promise.resolve({ label: 'a', writeKey, deleteKey: () => Promise.resolve() });
+    const write = () => (fails ? Promise.reject(new Error('gone')) : Promise.resolve());
+    return Promise.resolve({ write, delete: () => Promise.resolve() });
   });
   const write = () => client.writeKey({ key: 'k', value: 'v' });
   await write();

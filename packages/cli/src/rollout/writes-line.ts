@@ -1,4 +1,4 @@
-import type { Writes } from '@moult/consul-probe';
+import type { Writes } from '@moult/member-probe';
 import { secondsText } from '@moult/rolling-upgrade';
 
 /** What was said last of whether the cluster takes writes. */

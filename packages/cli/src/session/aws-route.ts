@@ -2,6 +2,7 @@ import { type CalledService, readVpcRoutes, subnetRoute } from '@moult/aws';
 import type { ClusterDescription, ExistingNetwork } from '@moult/cluster-stack';
 import { CommandFailed } from '@moult/service';
 import type { ClusterSession } from './cluster-session.js';
+import { provisioningOf } from '../release/infra-release.js';
 
 /** What machines of any service may call, where the service does not say. */
 const called: readonly CalledService[] = ['ec2', 'ssm'];
@@ -17,7 +18,7 @@ export async function checkAwsRoute(
   has: ClusterDescription | null,
 ): Promise<readonly string[]> {
   const ways = await readVpcRoutes(clients.ec2Reads, vpcId);
-  const call = release.service.calls ?? called;
+  const call = provisioningOf(release).awsCalls ?? called;
   const apart = Object.values(subnets).flatMap((subnet) => {
     const way = subnetRoute(ways, subnet, { call, publicAddress: publicAddresses });
     return way.kind === 'way' ? [] : [{ ...way, subnet }];

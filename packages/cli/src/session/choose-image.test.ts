@@ -1,7 +1,7 @@
 import { EC2Client } from '@aws-sdk/client-ec2';
 import type { Clients } from '@moult/aws';
 import { expect, test } from 'vitest';
-import type { InfraRelease } from '../release/infra-release.js';
+import type { ClusterRelease } from '../release/infra-release.js';
 import { commandHints } from '../render/command-hints.js';
 import { chooseImage } from './choose-image.js';
 
@@ -18,7 +18,7 @@ function emptyEc2(): EC2Client {
 }
 
 test('outside a checkout the next step for a missing image is no target of Nx', async () => {
-  const release = { image: { name: 'consul', version: 'v2' } } as InfraRelease;
+  const release = { image: { name: 'consul', version: 'v2' } } as ClusterRelease;
   const typed = commandHints('infra-v2', 'create', 'bin');
   const clients = { ec2Reads: emptyEc2() } as Clients;
   await expect(chooseImage({ clients, release, typed }, null)).rejects.toMatchObject({

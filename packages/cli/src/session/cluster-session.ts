@@ -4,7 +4,7 @@ import type { Entry, Observation, RunEvent } from '@moult/rolling-upgrade';
 import type { Config } from '../config/config.js';
 import type { Interrupts } from '../program/interrupts.js';
 import type { CommandHints } from '../render/command-hints.js';
-import type { InfraRelease } from '../release/infra-release.js';
+import type { ClusterRelease } from '../release/infra-release.js';
 import { clusterPrefix, type SshPools } from '../engine/open-cluster.js';
 import type { PlannedChange } from '../terraform/messages.js';
 import type { CloudAccess } from './cloud-access.js';
@@ -19,7 +19,7 @@ export type Sight =
 /** Where a command works: one cluster of one environment on one cloud, and who is at work. */
 export interface ClusterSession {
   readonly config: Config;
-  readonly release: InfraRelease;
+  readonly release: ClusterRelease;
   readonly cloud: CloudAccess;
   readonly clients: Clients;
   /** Twelve digits: the account of the credentials. */

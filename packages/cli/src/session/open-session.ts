@@ -18,7 +18,7 @@ import { CommandFailed } from '@moult/service';
 import { holderName } from './stale-lease.js';
 import type { Interrupts } from '../program/interrupts.js';
 import type { CommandHints } from '../render/command-hints.js';
-import type { InfraRelease } from '../release/infra-release.js';
+import { type ClusterRelease, provisioningOf } from '../release/infra-release.js';
 import type { CloudAccess } from './cloud-access.js';
 import { type ClusterSession, clusterId } from './cluster-session.js';
 import { defaultStateBucket } from './default-state-bucket.js';
@@ -32,7 +32,7 @@ import { SshPools } from '../engine/open-cluster.js';
 /** What a session is opened with. */
 export interface SessionOptions {
   readonly config: Config;
-  readonly release: InfraRelease;
+  readonly release: ClusterRelease;
   readonly cloud: CloudAccess;
   /** Given for a new throwaway environment; else the environment's own tags say what it is. */
   readonly lifetime?: Lifetime;
@@ -86,7 +86,7 @@ export async function openSession(parts: SessionOptions): Promise<ClusterSession
       const environment = childEnvironment('ssh', process.env);
       const via = config.via === undefined ? null : readVia(config.via);
       if (via !== null) return viaAddress(via, { ec2: clients.ec2Reads, environment });
-      await refuseJump(environment, { user: parts.release.service.loginUser });
+      await refuseJump(environment, { user: provisioningOf(parts.release).loginUser });
       return egressAddress(process.env);
     }),
     typeSeen: instanceTypeLookup(clients, parts.say),

@@ -8,7 +8,7 @@ import { withKnownExpiry } from './credentials-expiry.js';
 import type { ClusterSession } from './cluster-session.js';
 import { type SessionOptions, openSession } from './open-session.js';
 import { commandHints } from '../render/command-hints.js';
-import type { InfraRelease } from '../release/infra-release.js';
+import type { ClusterRelease } from '../release/infra-release.js';
 import { CommandFailed } from '@moult/service';
 import { lineFrom, terminalOf } from '../program/confirm.js';
 import { configFlags } from '../config/flags.js';
@@ -19,7 +19,7 @@ import { withNext } from './with-next.js';
 
 /** What every command of a release is given. */
 export interface Invocation {
-  readonly release: InfraRelease;
+  readonly release: ClusterRelease;
   /** The command that was typed. */
   readonly command: string;
   readonly environment: NodeJS.ProcessEnv;

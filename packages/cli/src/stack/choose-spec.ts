@@ -17,6 +17,7 @@ import {
   type ResolvedSettings,
 } from '../session/resolve-settings.js';
 import { namesOf, usualDomain } from '../session/resolve-network.js';
+import { provisioningOf } from '../release/infra-release.js';
 
 /** What a command works with: the stack to be, the image in it, and what differs from the cluster that exists. */
 export interface ChosenSpec {
@@ -71,7 +72,7 @@ export async function chooseSpec(
     imageId: image.image.id,
     ...(image.rootDevice === undefined ? {} : { rootDevice: image.rootDevice }),
     operatorCidr: operator.cidr ?? (await newOperator(session, place)),
-    peerPorts: release.service.peerPorts,
+    peerPorts: provisioningOf(release).peerPorts,
     ...clientsIn(settled),
     ...namesIn(session, existing),
     userData: userDataOf(release.userData, await readSecretsNote(session)),

@@ -1,19 +1,23 @@
 import { expect, test } from 'vitest';
-import { consulForClients } from '../service/consul-for-clients.js';
-import { certificateMs, certificatesFrom } from '../service/server-certificates.js';
+import { consul } from '@moult/consul-probe/service';
+import { newKeptAuthority } from '@moult/member-probe/certificates';
 import { account, testSession } from '../testing/test-session.js';
 import { clusterCautions, endingLines, membersLines } from './cluster-cautions.js';
 import { writeSecretsNote } from './secrets-note.js';
 
 const day = 86_400_000;
+const certificateMs = 3_650 * day;
 
 test("Consul's certificates that end soon are said, beside a renewal that is not finished", async () => {
   const { session: from } = testSession(account({}));
   const made = Date.parse('2026-01-01');
-  const Value = await certificatesFrom(made, 'prod').newAuthority();
+  const Value = await newKeptAuthority('test', {
+    notBefore: new Date(made),
+    notAfter: new Date(made + certificateMs),
+  });
   const Parameters = [{ Name: '/moult/prod/consul-access/https-authority', Value }];
   from.clients.ssm.send = () => Promise.resolve({ Parameters });
-  const release = { ...from.release, service: consulForClients };
+  const release = { ...from.release, service: consul };
   const leftDays = (days: number) => ({
     ...from,
     release,

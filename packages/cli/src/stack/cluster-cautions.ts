@@ -1,4 +1,4 @@
-import type { AccessGrant } from '../service/access.js';
+import type { AccessGrant } from '@moult/service';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { allowedOperatorSecrets } from './cluster-secrets.js';
 import { renewalCautions } from './secrets-note.js';

@@ -1,7 +1,6 @@
 import { ClusterSecrets, parameterFolders } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { AccessPlace } from '../service/access.js';
-import type { ServiceReach } from '../service/service.js';
+import type { AccessContext, ClusterConnection } from '@moult/service';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 
 type At = Pick<ClusterSession, 'clients' | 'config' | 'lifetime' | 'release'>;
@@ -37,8 +36,8 @@ export async function allowedOperatorSecrets(session: At): Promise<ClusterSecret
 export function accessPlace(
   session: ClusterSession,
   description: ClusterDescription,
-  reach: ServiceReach,
-): AccessPlace {
+  reach: ClusterConnection,
+): AccessContext & { readonly description: ClusterDescription } {
   const [secrets, operators] = [nodeSecrets(session), operatorSecrets(session)];
   return { description, reach, secrets, operators, now: session.now().getTime() };
 }

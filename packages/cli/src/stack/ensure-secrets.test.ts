@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import type { ClusterSession } from '../session/cluster-session.js';
-import type { OperatorsPart } from '../service/service.js';
+import type { OperatorSecretsInput, Provisioning } from '@moult/service';
 import { account, testSession, description, instances } from '../testing/test-session.js';
-import { etcdService } from '../service/etcd-service.js';
+import { etcd as etcdDefinition } from '@moult/etcd-probe/service';
+import { provisioningOf } from '../release/infra-release.js';
 import { ensureSecrets, restoreSecrets } from './ensure-secrets.js';
 import { writeSecretsNote } from './secrets-note.js';
 
@@ -15,7 +16,7 @@ function groundWith({
   readonly machines?: readonly object[];
 }): {
   readonly session: ClusterSession;
-  readonly parts: (OperatorsPart | undefined)[];
+  readonly parts: (OperatorSecretsInput | undefined)[];
 } {
   const DescribeInstancesCommand = { Reservations: [{ Instances: machines }] };
   const { session } = testSession(account({ DescribeInstancesCommand }));
@@ -24,14 +25,12 @@ function groundWith({
     isDenied && command.input.Path?.endsWith('-access') === true
       ? Promise.reject(Object.assign(new Error('not authorized'), { name: 'AccessDeniedException' }))
       : Promise.resolve({ Parameters: [] });
-  const parts: (OperatorsPart | undefined)[] = [];
-  const service = {
-    ...session.release.service,
-    ensureSecrets: (...[, , , part]: Parameters<ClusterSession['release']['service']['ensureSecrets']>) => {
-      parts.push(part);
-      return Promise.resolve();
-    },
+  const parts: (OperatorSecretsInput | undefined)[] = [];
+  const provisioning: Provisioning = {
+    ...provisioningOf(session.release),
+    ensureSecrets: (...[, , , part]) => Promise.resolve(void parts.push(part)),
   };
+  const service = { ...session.release.service, provisioning };
   const release = { ...session.release, service, access: 'tokens' } as const;
   return { session: { ...session, release }, parts };
 }
@@ -73,7 +72,13 @@ function standing(names: readonly string[], machines: readonly object[]) {
     return Promise.resolve({ Parameters });
   };
   const asked: string[] = [];
-  const service = { ...etcdService, ensureSecrets: () => Promise.resolve(void asked.push('secrets')) };
+  const service = {
+    ...etcdDefinition,
+    provisioning: {
+      ...provisioningOf({ service: etcdDefinition }),
+      ensureSecrets: () => Promise.resolve(void asked.push('secrets')),
+    },
+  };
   return { session: { ...session, release: { ...session.release, service } }, asked };
 }
 

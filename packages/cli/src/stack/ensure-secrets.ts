@@ -5,6 +5,7 @@ import { CommandFailed } from '@moult/service';
 import { allowedOperatorSecrets, nodeSecrets } from './cluster-secrets.js';
 import { isSettled, readSecretsNote } from './secrets-note.js';
 import { withClusterLease } from './with-cluster-lease.js';
+import { provisioningOf } from '../release/infra-release.js';
 
 /**
  * Makes sure that the cluster has the secrets that the release needs, before machines start that read them. Under the lease, because nothing
@@ -12,7 +13,8 @@ import { withClusterLease } from './with-cluster-lease.js';
  */
 export async function ensureSecrets(from: ClusterSession, description: ClusterDescription): Promise<void> {
   await withClusterLease(from, async ({ session }) => {
-    const { service, access } = session.release;
+    const { access } = session.release;
+    const provisioning = provisioningOf(session.release);
     const now = session.now().getTime();
     const secrets = nodeSecrets(session);
     await refuseForgotten(session, secrets);
@@ -21,7 +23,7 @@ export async function ensureSecrets(from: ClusterSession, description: ClusterDe
       const existing = await clusterInstances(session.clients.ec2Reads, clusterId(session));
       const machines = existing.length === 0 ? 'none' : 'running';
       const part = { operators, access: access ?? 'open', machines } as const;
-      await service.ensureSecrets(secrets, description, now, part);
+      await provisioning.ensureSecrets(secrets, description, now, part);
       return;
     }
     // A cluster that exists goes on without; a new one would be open to everybody who gets in.
@@ -29,7 +31,7 @@ export async function ensureSecrets(from: ClusterSession, description: ClusterDe
       const because = `You may not write below ${secrets.path}-access, where the keys and passwords of a new cluster are kept.`;
       throw CommandFailed.of('secrets-access-denied', 1, because, session.typed.other('policy'));
     }
-    await service.ensureSecrets(secrets, description, now);
+    await provisioning.ensureSecrets(secrets, description, now);
   });
 }
 
@@ -41,7 +43,7 @@ export async function restoreSecrets(
   session: ClusterSession,
   description: ClusterDescription,
 ): Promise<void> {
-  const { operatorSecrets } = session.release.service;
+  const { operatorSecrets } = provisioningOf(session.release);
   if (operatorSecrets.length === 0) return;
   const present = await nodeSecrets(session).list();
   if (operatorSecrets.some((name) => !present.includes(name))) await ensureSecrets(session, description);
@@ -52,12 +54,13 @@ async function refuseForgotten(
   session: ClusterSession,
   secrets: ReturnType<typeof nodeSecrets>,
 ): Promise<void> {
-  if (session.release.service.operatorSecrets.length === 0 || (await secrets.list()).length > 0) return;
+  if (provisioningOf(session.release).operatorSecrets.length === 0 || (await secrets.list()).length > 0)
+    return;
   const machines = await clusterInstances(session.clients.ec2Reads, clusterId(session));
   if (machines.length === 0) return;
   throw CommandFailed.of(
     'secret-missing',
     4,
-    `All secrets below ${secrets.path} are gone, and machines run that use them. Each of them has its own in /run/etcd/secrets: store them again from there.`,
+    `All secrets below ${secrets.path} are gone, and machines run that use them. Each of them has a copy below /run/*/secrets: store them again from there.`,
   );
 }

@@ -1,33 +1,34 @@
+import type { Rotation, ServiceDefinition } from '@moult/service';
 import type { SecretsNote } from './secrets-note.js';
-import type { SecretsRenewal, Service } from '../service/service.js';
 
 const stage = 'reread';
 
-/** Renews nothing: every node is replaced once, and reads what somebody has stored for it. */
-export const reread: SecretsRenewal = {
+/** Rotates nothing: every node is replaced once, so that it reads the stored secrets. */
+export const reread: Rotation = {
   next: (from) => (from === null ? stage : null),
   write: (_, { to }) => Promise.resolve(to === null ? 'unchanged' : 'changed'),
   says: () => 'every node is replaced, and reads what is stored',
 };
 
-type Renewals = Pick<Service, 'authority' | 'renewal' | 'rpcTls'>;
+/** The options of `renew-certificates`, by the name of the rotation that they run. */
+const options: Readonly<Record<string, string>> = { rpc: '--rpc-tls', authority: '--authority' };
 
-/** What is under way by a note: one of the service's own renewals, or this one; undefined when nothing is. */
+type Rotations = Pick<ServiceDefinition, 'rotations'>;
+
+/** The unfinished rotation that a note records. Undefined if there is none, or if the service does not have it. */
 export function renewalUnderWay(
-  { authority, renewal, rpcTls }: Renewals,
+  { rotations = {} }: Rotations,
   { stage: at, writing }: Pick<SecretsNote, 'stage' | 'writing'>,
-): SecretsRenewal | undefined {
-  const named = at ?? writing?.to ?? null;
-  if (named === null) return undefined;
-  if (named.startsWith('rpc-')) return rpcTls;
-  if (named.startsWith('authority-')) return authority;
-  return named === stage ? reread : renewal;
+): Rotation | undefined {
+  const current = at ?? writing?.to ?? null;
+  if (current === null) return undefined;
+  if (current === stage) return reread;
+  return rotations[Object.keys(options).find((name) => current.startsWith(`${name}-`)) ?? 'default'];
 }
 
-/** The option by which `renew-certificates` goes on with it. */
-export function optionOf({ authority, rpcTls }: Renewals, renewal: SecretsRenewal | undefined): string {
-  if (renewal === undefined) return '';
-  if (renewal === reread) return '--reread';
-  if (renewal === authority) return '--authority';
-  return renewal === rpcTls ? '--rpc-tls' : '';
+/** The option with which `renew-certificates` continues a rotation. */
+export function optionOf({ rotations = {} }: Rotations, rotation: Rotation | undefined): string {
+  if (rotation === undefined) return '';
+  if (rotation === reread) return '--reread';
+  return Object.entries(options).find(([name]) => rotations[name] === rotation)?.[1] ?? '';
 }

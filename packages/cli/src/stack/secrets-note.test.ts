@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { chooseSpec } from './choose-spec.js';
-import { etcdService } from '../service/etcd-service.js';
+import { etcd as etcdDefinition } from '@moult/etcd-probe/service';
 import { account, testSession, description } from '../testing/test-session.js';
 import {
   isSettled,
@@ -36,7 +36,10 @@ test('the stack of a cluster launches machines for the edition that is noted', a
 
 test('a renewal that is not finished is said with the command that goes on', async () => {
   const { session } = testSession(account({}));
-  const there = { ...session, release: { ...session.release, service: { ...etcdService, name: 'consul' } } };
+  const there = {
+    ...session,
+    release: { ...session.release, service: { ...etcdDefinition, name: 'consul' } },
+  };
   await writeSecretsNote(there, stage);
   expect(await readSecretsNote(there)).toEqual(stage);
   expect(await renewalCautions(there)).toEqual([

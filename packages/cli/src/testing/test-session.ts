@@ -7,7 +7,7 @@ import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
 import { onTestFinished } from 'vitest';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { commandHints } from '../render/command-hints.js';
-import { consulService } from '../service/consul-service.js';
+import { consulLoopback } from '@moult/consul-probe/service';
 import { MemoryObjects } from './memory-objects.js';
 
 /** A cluster of three that Terraform has made. */
@@ -111,7 +111,7 @@ export function testSession(ec2: EC2Client): {
     config: { environment: 'prod', region: 'us-east-1', keyPair: 'operator' },
     release: {
       name: 'infra-v1',
-      service: consulService,
+      service: consulLoopback,
       image: { name: 'consul', version: 'v1' },
       userData: '',
       synthesise: (spec: ClusterSpec) => {

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import { consulForClients } from '../service/consul-for-clients.js';
-import { consulService } from '../service/consul-service.js';
-import { etcdService } from '../service/etcd-service.js';
+import { consul, consulLoopback } from '@moult/consul-probe/service';
+import { etcd as etcdDefinition } from '@moult/etcd-probe/service';
 import { programVariables, shellLines } from './client-variables.js';
 
 const secrets = new Map([
@@ -11,7 +10,7 @@ const secrets = new Map([
 const members = ['127.0.0.1:4001', '127.0.0.1:4002', '127.0.0.1:4003'];
 
 test('etcdctl is told of every member, and of its secrets by path only', () => {
-  const settings = etcdService.client?.settings(members, secrets);
+  const settings = etcdDefinition.client?.settings(members, secrets);
   if (settings === undefined) throw new Error('etcd has a client');
   const lines = shellLines(settings, "/tmp/it's here");
   expect(lines).toEqual([
@@ -33,7 +32,7 @@ test('where members ask for a login etcdctl is told of the one for people, whose
     // Of a cluster from before there was one.
     [root, 'root', 'everything'],
   ] as const) {
-    const settings = etcdService.client?.settings(members, known);
+    const settings = etcdDefinition.client?.settings(members, known);
     if (settings === undefined) throw new Error('etcd has a client');
     expect(shellLines(settings, '/tmp/x').slice(-2)).toEqual([
       `export ETCDCTL_USER=${user}`,
@@ -44,7 +43,7 @@ test('where members ask for a login etcdctl is told of the one for people, whose
 });
 
 test('consul is told of one address, whatever the shell said of another cluster', () => {
-  const settings = consulService.client?.settings(['127.0.0.1:4001'], new Map());
+  const settings = consulLoopback.client?.settings(['127.0.0.1:4001'], new Map());
   if (settings === undefined) throw new Error('Consul has a client');
   expect(programVariables(settings, '/tmp/x')).toEqual({
     CONSUL_HTTP_ADDR: '127.0.0.1:4001',
@@ -57,7 +56,7 @@ test('where servers ask for a token consul has that of people who look, from a f
     ['management-token', 'everything'],
     ['operator-token', 'read everything'],
   ]);
-  const settings = consulForClients.client?.settings(['127.0.0.1:4001'], tokens);
+  const settings = consul.client?.settings(['127.0.0.1:4001'], tokens);
   if (settings === undefined) throw new Error('Consul has a client');
   expect(settings.files).toEqual({ token: 'read everything' });
   expect(shellLines(settings, '/tmp/x')).toEqual([

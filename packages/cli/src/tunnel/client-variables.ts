@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { shellWord } from '../render/shell-word.js';
-import type { ClientSettings } from '../service/service.js';
+import type { ClientSettings } from '@moult/service';
 
 /** Settings as lines that a POSIX shell reads. A secret is in none of them, only the path of its file. Pure. */
 export function shellLines(

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { errorMessage } from '@moult/rolling-upgrade';
-import type { ServiceClient } from '../service/service.js';
+import type { ClientSupport } from '@moult/service';
 import { dialAnyMember, type Dial } from './dial-member.js';
 
 /** The members of a cluster behind addresses of this machine. */
@@ -13,7 +13,7 @@ export interface Tunnels extends AsyncDisposable {
 /** Opens what the service's clients connect to. `say` is told when no member takes a connection, once for the same reason. */
 export async function openTunnels(
   members: readonly Dial[],
-  addresses: ServiceClient['addresses'],
+  addresses: ClientSupport['addresses'],
   say: (line: string) => void,
 ): Promise<Tunnels> {
   let said = '';

@@ -5,7 +5,7 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import type { ServiceClient } from '../service/service.js';
+import type { ClientSupport } from '@moult/service';
 import { withTunnel, type ConnectRequest } from './with-tunnel.js';
 import type { Dial } from './dial-member.js';
 
@@ -27,7 +27,7 @@ async function member(name: string): Promise<Dial> {
   };
 }
 
-const client: ServiceClient = {
+const client: ClientSupport = {
   port: 1,
   addresses: 'each',
   settings: (addresses) => ({

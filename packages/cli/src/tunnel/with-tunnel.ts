@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { openInBrowser } from '../program/open-in-browser.js';
-import type { ServiceClient } from '../service/service.js';
+import type { ClientSupport } from '@moult/service';
 import { programVariables, shellLines } from './client-variables.js';
 import type { Dial } from './dial-member.js';
 import { openTunnels } from './open-tunnels.js';
@@ -12,7 +12,7 @@ import { secretFiles } from './secret-files.js';
 export interface TunnelTarget {
   /** As people call it: `prod/consul`. */
   readonly name: string;
-  readonly client: ServiceClient;
+  readonly client: ClientSupport;
   readonly members: readonly Dial[];
   readonly secrets: ReadonlyMap<string, string>;
   /** The command that opens a shell with all variables. */

@@ -1,0 +1,118 @@
+import type { ClusterSecrets } from '@moult/aws';
+import { type Provisioning, requireCapability, type ServiceDefinition } from '@moult/service';
+import { clusterValues, observerOf } from '../engine/members.js';
+import type { Service } from './service.js';
+
+/** An unchanged built-in service maps back to its definition, with the capabilities that `Service` cannot express. */
+const definitions = new WeakMap<Service, ServiceDefinition>();
+
+/** The definition behind a `Service`. A definition is returned as it is. */
+export function serviceDefinition(service: Service | ServiceDefinition): ServiceDefinition {
+  if ('contractVersion' in service) return service;
+  const definition = definitions.get(service) ?? adapt(service);
+  definitions.set(service, definition);
+  return definition;
+}
+
+function adapt(service: Service): ServiceDefinition {
+  const { name, renewal, rpcTls, authority, access, client } = service;
+  // The casts narrow parameters from the contract's structural types to the classes that the operator passes.
+  const optional = withoutUndefined({
+    rotations: withoutUndefined({ default: renewal, rpc: rpcTls, authority }),
+    access,
+    client,
+  }) as Pick<ServiceDefinition, 'access' | 'client' | 'rotations'>;
+  return {
+    contractVersion: 1,
+    name,
+    rules: (seen, version) => service.rules(seen, version),
+    driver: ({ rules, connection, snapshots }) => service.driver(rules, connection, snapshots),
+    observer: (connection) => service.looker(connection),
+    provisioning: provisioningOf(service),
+    keyValue: async (connection, node) => {
+      const writer = await service.writer(connection, node);
+      return {
+        write: async (key, value, limits) => {
+          await writer.writeKey({ key, value }, limits);
+        },
+        delete: (key, limits) => writer.deleteKey(key, limits),
+        missing: async (values) => {
+          const missing = await service.members(connection).missing(values);
+          return [...values.keys()].filter((key) => missing.includes(`${key} on ${node}`));
+        },
+      };
+    },
+    ...optional,
+  };
+}
+
+function provisioningOf(service: Service): Provisioning {
+  const { loginUser, peerPorts, operatorSecrets, operatorOnlySecrets, sharedSecret } = service;
+  return {
+    loginUser,
+    peerPorts,
+    operatorSecrets,
+    instanceTags: service.instanceTags.bind(service) as Provisioning['instanceTags'],
+    ensureSecrets: service.ensureSecrets.bind(service) as Provisioning['ensureSecrets'],
+    missingFeatures: async (secrets: ClusterSecrets, operators?: ClusterSecrets) => [
+      ...((await service.letsEverybodyIn?.(secrets, operators)) === true ? ['authentication' as const] : []),
+      ...((await service.callsWithoutTls?.(secrets)) === true ? ['rpc-tls' as const] : []),
+    ],
+    inspectCommand: { anonymous: service.byHand, authenticated: service.byHandWithLogin ?? service.byHand },
+    ...withoutUndefined({ awsCalls: service.calls, operatorOnlySecrets, sharedSecret }),
+  };
+}
+
+/** A built-in definition as a `Service`, for the released programs that read or spread one. */
+export function asService(definition: ServiceDefinition): Service {
+  const { name, rotations = {}, access, client } = definition;
+  const provisioning = requireCapability(definition, 'provisioning');
+  const { loginUser, peerPorts, operatorSecrets, operatorOnlySecrets, sharedSecret } = provisioning;
+  const keyValue = requireCapability(definition, 'keyValue');
+  const service: Service = {
+    name,
+    loginUser,
+    peerPorts,
+    operatorSecrets,
+    rules: (seen, version) => definition.rules(seen, version),
+    instanceTags: (description) => provisioning.instanceTags(description),
+    ensureSecrets: (...args) => provisioning.ensureSecrets(...args),
+    letsEverybodyIn: async (...stores) =>
+      (await provisioning.missingFeatures?.(...stores))?.includes('authentication') === true,
+    callsWithoutTls: async (secrets) =>
+      (await provisioning.missingFeatures?.(secrets))?.includes('rpc-tls') === true,
+    driver: (rules, connection, snapshots) => definition.driver({ connection, rules, snapshots }),
+    looker: (connection) => observerOf(definition, connection),
+    members: (connection) => clusterValues(definition, connection),
+    writer: async (connection, node) => {
+      const member = await keyValue(connection, node);
+      return {
+        label: node,
+        writeKey: ({ key, value }, limits) => member.write(key, value, limits),
+        deleteKey: (key, limits) => member.delete(key, limits),
+      };
+    },
+    byHand: provisioning.inspectCommand.anonymous,
+    ...withoutUndefined({
+      byHandWithLogin: provisioning.inspectCommand.authenticated,
+      calls: provisioning.awsCalls,
+      renewal: rotations['default'],
+      rpcTls: rotations['rpc'],
+      authority: rotations['authority'],
+      operatorOnlySecrets,
+      sharedSecret,
+      access,
+      client,
+    }),
+  };
+  definitions.set(service, definition);
+  return service;
+}
+
+type Defined<Values> = { [Key in keyof Values]?: Exclude<Values[Key], undefined> };
+
+function withoutUndefined<Values extends object>(values: Values): Defined<Values> {
+  return Object.fromEntries(
+    Object.entries(values).filter(([, value]) => value !== undefined),
+  ) as Defined<Values>;
+}

@@ -1,0 +1,20 @@
+import type { ClusterRelease } from '../release/infra-release.js';
+import { serviceDefinition } from './adapter.js';
+import type { Service } from './service.js';
+
+/** A release whose service is a `Service`. */
+export interface InfraRelease extends Omit<ClusterRelease, 'previous' | 'service'> {
+  readonly service: Service;
+  /** The release that an upgrade starts from and a rollback returns to. */
+  readonly previous?: InfraRelease;
+}
+
+/** A release and its predecessors with service definitions. */
+export function clusterRelease({
+  service,
+  previous,
+  ...rest
+}: ClusterRelease | InfraRelease): ClusterRelease {
+  const release = { ...rest, service: serviceDefinition(service) };
+  return previous === undefined ? release : { ...release, previous: clusterRelease(previous) };
+}

@@ -1,0 +1,55 @@
+import { tmpdir } from 'node:os';
+import type { ServiceDriver, ServiceSeen } from '@moult/rolling-upgrade';
+import { type ClusterConnection, requireCapability, type ServiceDefinition } from '@moult/service';
+
+/** An observation of no members, for rules that are needed before any member responds. */
+export const noMembersSeen: ServiceSeen = { members: [], guard: { kind: 'unread' }, unsafe: [] };
+
+/** Observes a service's members outside a run. */
+export function observerOf(
+  service: ServiceDefinition,
+  connection: ClusterConnection,
+): Pick<ServiceDriver, 'look'> {
+  // An observation applies no rules and saves no snapshot, so placeholders serve.
+  return (
+    service.observer?.(connection) ??
+    service.driver({ connection, rules: service.rules(noMembersSeen, ''), snapshots: tmpdir() })
+  );
+}
+
+/** Test values in a cluster. */
+export interface ClusterValues {
+  /** Writes through the first member that accepts all values. Rejects with the first member's error if none does. */
+  write(values: ReadonlyMap<string, string>): Promise<void>;
+  /** `KEY on NODE` for each value that a member's own copy lacks. */
+  missing(values: ReadonlyMap<string, string>): Promise<readonly string[]>;
+}
+
+/**
+ * Writes and reads test values.
+ * @throws {CommandFailed} (1) if the service lacks the capability `keyValue`.
+ */
+export function clusterValues(service: ServiceDefinition, connection: ClusterConnection): ClusterValues {
+  const connect = requireCapability(service, 'keyValue').bind(service, connection);
+  return {
+    write: async (values) => {
+      const errors: unknown[] = [];
+      for (const node of connection.nodes) {
+        try {
+          const member = await connect(node);
+          for (const [key, value] of values) await member.write(key, value);
+          return;
+        } catch (error) {
+          errors.push(error);
+        }
+      }
+      throw errors[0];
+    },
+    missing: async (values) => {
+      const perNode = connection.nodes.map(async (node) =>
+        (await (await connect(node)).missing(values)).map((key) => `${key} on ${node}`),
+      );
+      return (await Promise.all(perNode)).flat();
+    },
+  };
+}

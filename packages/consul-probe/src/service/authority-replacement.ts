@@ -1,0 +1,51 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { consulAccess } from '../access/consul-access.js';
+import { CommandFailed, type Rotation } from '@moult/service';
+import { certificatesFrom, operatorsOf } from './server-certificates.js';
+
+/** SSM makes a parameter again only so long after it was deleted (ms). https://docs.aws.amazon.com/systems-manager/latest/APIReference/API_DeleteParameters.html */
+const deletedMs = 30_000;
+
+const { next, outdated, says, write } = consulAccess.replaceAuthority;
+
+/**
+ * Another authority signs the certificates of Consul's servers and of applications. Everybody trusts both before anybody shows a certificate of
+ * the new one, and shows one before the old one is trusted no more. In between every server starts anew.
+ */
+export function replaceAuthority(afterDeletionMs: number = deletedMs): Rotation {
+  return {
+    plan: () =>
+      Promise.resolve([
+        "Consul's certificates get a new authority. Every server is replaced three times, one at a time:",
+        `  1. ${says('authority-trusted')}; then every application needs new files`,
+        `  2. ${says('authority-certified')}`,
+        `  3. ${says('authority-alone')}`,
+      ]),
+    next,
+    check: async (secrets, step, place) => {
+      const [first, ...more] = await outdated(await operatorsOf(secrets, place), step);
+      if (first === undefined) return;
+      throw CommandFailed.of(
+        'applications-not-ready',
+        4,
+        [
+          `These applications have files of the other authority, and would lose the cluster in the next round: ${[first, ...more].join(', ')}.`,
+          'Type access issue for each, and start the application and its agent with the new files. For one that no longer exists, type access end. Moult cannot see which files an application uses.',
+        ],
+        place.typed?.other('access', `issue ${first}`),
+      );
+    },
+    write: async (secrets, step, place) => {
+      const { description, now } = place;
+      const stores = { servers: secrets, operators: await operatorsOf(secrets, place) };
+      return write(stores, step, {
+        servers: description.nodes,
+        certificates: certificatesFrom(now, description.environment),
+        deleted: () => sleep(afterDeletionMs),
+      });
+    },
+    says,
+    afterwards:
+      'Applications trust the old authority, too, until they get new files: type access issue for each once more.',
+  };
+}

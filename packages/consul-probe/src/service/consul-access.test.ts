@@ -1,0 +1,228 @@
+import { X509Certificate } from 'node:crypto';
+import { createServer } from 'node:http';
+import { type AddressInfo, connect } from 'node:net';
+import { text } from 'node:stream/consumers';
+import type { SecretStore, AccessIssued, AccessContext } from '@moult/service';
+import { consulAccess } from '../access/consul-access.js';
+import { excludesDomain, newKeptAuthority } from '@moult/member-probe/certificates';
+import { expect, onTestFinished, test } from 'vitest';
+import { description } from '../test-support/layout.js';
+import { accessToConsul } from './consul-access.js';
+
+function storeOf(kept: Map<string, string>): SecretStore {
+  return {
+    list: () => Promise.resolve([...kept.keys()]),
+    read: (names: readonly string[]) =>
+      Promise.resolve(new Map(names.map((name) => [name, kept.get(name) ?? '']))),
+    ensure: (name: string, make: () => string) => {
+      if (!kept.has(name)) kept.set(name, make());
+      return Promise.resolve('found');
+    },
+    replace: (name: string, value: string) => Promise.resolve(void kept.set(name, value)),
+    delete: (names: readonly string[]) => {
+      for (const name of names) kept.delete(name);
+      return Promise.resolve();
+    },
+  } as unknown as SecretStore;
+}
+
+/** What a server says of itself that requires TLS for RPC. `certifies`: it gives agents certificates. */
+const selfOf = (certifies: boolean): object => {
+  const numbers = ['term', 'applied_index', 'commit_index', 'last_log_index', 'protocol_version'];
+  return {
+    Config: { Datacenter: 'prod', NodeName: 'consul-1', NodeID: 'a', Server: true, Version: '1.8.7' },
+    DebugConfig: {
+      AutoEncryptAllowTLS: certifies,
+      CertFile: '/run/pair',
+      VerifyOutgoing: true,
+      VerifyIncomingRPC: true,
+      VerifyServerHostname: true,
+    },
+    Stats: {
+      raft: { ...Object.fromEntries(numbers.map((name) => [name, '1'])), state: 'Leader', last_contact: '0' },
+    },
+  };
+};
+
+/** What Consul says to one call; without a status it is 200 for whoever has the token. */
+interface Answer {
+  readonly status?: number;
+  readonly json: unknown;
+}
+
+/** Consul's own authority: its certificate, how often it was replaced, and what is said of it before there is one. */
+interface Own {
+  root: string;
+  provider: string;
+  replaced: number;
+  readonly early: Answer[];
+}
+
+/** What Consul says of itself and of its own authority. */
+function answersOf(own: Own, certifies: boolean): Readonly<Record<string, (body: string) => Answer>> {
+  return {
+    'GET /v1/agent/self': () => ({ json: selfOf(certifies) }),
+    'GET /v1/connect/ca/roots': () => {
+      const roots = { TrustDomain: 'a.consul', Roots: [{ Active: true, RootCert: own.root }] };
+      return own.early.shift() ?? { json: roots };
+    },
+    'GET /v1/connect/ca/configuration': () => ({ json: { Provider: own.provider } }),
+    'PUT /v1/connect/ca/configuration': (body) => {
+      own.root = (JSON.parse(body) as { Config: { RootCert: string } }).Config.RootCert;
+      own.replaced += 1;
+      return { json: null };
+    },
+  };
+}
+
+/** A cluster that asks for tokens, in which one was issued to orders; and the tokens that Consul has. */
+async function cluster(
+  rpcTls: string,
+  certifies = false,
+): Promise<{ readonly place: AccessContext; readonly tokens: Set<string>; readonly own: Own }> {
+  const tokens = new Set(['t-orders', 't-shop']);
+  const kept = await newKeptAuthority('servers', { notBefore: new Date(0), notAfter: new Date(1e13) });
+  const own: Own = {
+    root: kept.slice(kept.indexOf('-----BEGIN CERT')),
+    provider: 'consul',
+    replaced: 0,
+    early: [],
+  };
+  const answers = answersOf(own, certifies);
+  const server = createServer((request, response) => {
+    const { method = '', url = '', headers } = request;
+    if (headers['x-consul-token'] !== 'first') response.statusCode = 403;
+    if (method === 'DELETE') tokens.delete(url.split('/').at(-1) ?? '');
+    void text(request).then((body) => {
+      const listed = [...tokens].map((id) => ({ AccessorID: id, Description: `application-${id.slice(2)}` }));
+      const answer = answers[`${method} ${url}`]?.(body) ?? {
+        json: url.startsWith('/v1/acl/tokens') ? listed : [],
+      };
+      response.statusCode = answer.status ?? response.statusCode;
+      response.end(JSON.stringify(answer.json));
+    });
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => void server.close());
+  const { port } = server.address() as AddressInfo;
+  const reach = {
+    nodes: description.nodes.map(({ name }) => name),
+    secrets: () => Promise.resolve(new Map()),
+    operatorOnly: () => Promise.resolve(new Map([['management-token', 'first']])),
+    forward: () => Promise.resolve(() => Promise.resolve(connect(port, '127.0.0.1'))),
+    now: () => 0,
+  };
+  const clients = { securityGroupId: 'sg-0c', ports: [], from: [] };
+  const secrets = new Map([
+    ['first-token', 'first'],
+    ['rpc-tls', rpcTls],
+    ['https-ca', 'the authority'],
+    ['gossip-key', 'key'],
+  ]);
+  const operators = new Map([
+    ['application-orders', JSON.stringify({ prefix: 'orders/', ends: null })],
+    ['https-authority', kept],
+  ]);
+  const place = {
+    description: { ...description, clients },
+    reach,
+    secrets: storeOf(secrets),
+    operators: storeOf(operators),
+    now: 0,
+  };
+  return { place, tokens, own };
+}
+
+const key = [
+  { says: expect.stringContaining('take the security group sg-0c off that machine') as string },
+  { says: 'Then renew the gossip key', next: { command: 'renew-certificates' } },
+];
+
+// Safety rule: who believes that a machine is shut out would leave it with the key to join as a server.
+test('the end of an access names what the machine keeps, and what takes that away', async () => {
+  const { place, tokens } = await cluster('use');
+  expect(await accessToConsul.end(place, 'orders')).toEqual({
+    kind: 'ended',
+    says: expect.stringContaining('its machine still has the gossip key') as string,
+    steps: [
+      ...key,
+      {
+        says: expect.stringContaining('can join as a server') as string,
+        next: { command: 'renew-certificates', args: '--rpc-tls' },
+      },
+    ],
+  });
+  expect([...tokens]).toEqual(['t-shop']);
+  expect(await accessToConsul.list(place.operators)).toEqual([]);
+});
+
+test('where RPC requires TLS, the key is all that is to be renewed', async () => {
+  const { place } = await cluster('require');
+  expect(await accessToConsul.end(place, 'orders')).toMatchObject({ steps: key });
+});
+
+const wanted = { name: 'till', prefix: null, days: 90 };
+
+/** What is issued under a new name. */
+async function issue(place: AccessContext, more: object = {}): Promise<AccessIssued> {
+  const issued = await accessToConsul.issue(place, { ...wanted, ...more });
+  if (issued.kind === 'refused') throw new Error(issued.because);
+  return issued;
+}
+
+test('where servers certify agents, an application is given a token, and no certificate that outlives it', async () => {
+  const { place } = await cluster('require', true);
+  const { files, grant } = await issue(place);
+  expect(grant.ends).toBe(null);
+  expect(Object.keys(files)).toEqual(['ca.pem', 'token', 'agent.json']);
+  expect(JSON.parse(files['agent.json'] ?? '')).toMatchObject({ auto_encrypt: { tls: true } });
+  await expect(issue(place, { daysSaid: true })).rejects.toThrow('does not end by itself');
+});
+
+test('where they do not, the certificate of an agent ends after the days that were named', async () => {
+  const { place, own } = await cluster('require');
+  const { files, grant } = await issue(place, { days: 30, daysSaid: true });
+  expect(grant.ends).toBe('1970-01-31T00:00:00.000Z');
+  expect(new Date(new X509Certificate(files['cert.pem'] ?? '').validTo).toISOString()).toBe(grant.ends);
+  expect(files['agent.json']).not.toContain('auto_encrypt');
+  expect(files['token']).toBeDefined();
+  expect(own.replaced).toBe(0);
+});
+
+// Safety rule: an agent with the name of a server would be taken for one.
+test('before anybody has a token, Consul’s authority is replaced by one that cannot name a server, and only once', async () => {
+  const { place, own } = await cluster('require', true);
+  own.early.push({ status: 500, json: 'No cluster leader' }, { status: 200, json: { Roots: null } });
+  await accessToConsul.enable(place, 'if-wanted');
+  expect(excludesDomain(own.root, 'prod.consul')).toBe(true);
+  expect(new X509Certificate(own.root).subjectAltName).toBe('URI:spiffe://a.consul');
+  own.root = own.root.trim();
+  await issue(place);
+  expect(own.replaced).toBe(1);
+});
+
+// Safety rule: with its token an application would get a certificate by which it is taken for a server.
+test('no token is issued under an authority that somebody has configured, and that may name a server', async () => {
+  const { place, own } = await cluster('require', true);
+  own.provider = 'vault';
+  await accessToConsul.enable(place, 'if-wanted');
+  await expect(issue(place)).rejects.toThrow('excludes names below prod.consul');
+  expect(own.replaced).toBe(0);
+  expect((await accessToConsul.list(place.operators)).map(({ name }) => name)).toEqual(['orders']);
+});
+
+test('what is wrong with the right to replace it is said at once', async () => {
+  const { place, own } = await cluster('require', true);
+  own.early.push({ status: 403, json: 'Permission denied' });
+  await expect(issue(place)).rejects.toThrow('403');
+});
+
+test('enabling access control on Consul 1.8 is refused with the minimum version', async () => {
+  const { place } = await cluster('use');
+  await place.secrets.replace(consulAccess.secretNames.servers.mode, 'off');
+  expect(await accessToConsul.enable(place, 'now')).toMatchObject({
+    kind: 'refused',
+    because:
+      'While servers begin to ask for tokens, Consul 1.8.7 refuses everybody who has none, and Moult as well. It needs 1.15 or later: upgrade it first, or create a new cluster.',
+  });
+});

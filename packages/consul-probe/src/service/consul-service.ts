@@ -1,0 +1,133 @@
+import type {
+  ClientPort,
+  ClientSupport,
+  Port,
+  Provisioning,
+  Rotation,
+  ServiceDefinition,
+} from '@moult/service';
+import { consulAccess } from '../access/consul-access.js';
+import { consulKeyring } from '../client/keyring.js';
+import { consulDriver } from '../driver/driver.js';
+import { consulRules } from '../driver/rules.js';
+import { traitsOf } from '../driver/traits.js';
+import { snapshotFolder } from '../snapshot/store.js';
+import {
+  apiPort,
+  callerOf,
+  consulMember,
+  consulTransport,
+  operatorTokens,
+  tokenOfPeople,
+} from '../access/consul-api.js';
+import { gossipKeyName, newGossipKey } from './gossip-key.js';
+import { gossipStageSays, nextGossipStage, writeGossipStage } from './gossip-renewal.js';
+import { sharedGossipKey } from './shared-gossip-key.js';
+
+/** Raft's election timeout with `raft_multiplier` 1, which the images set (ms). Used until members report their own. */
+const electionTimeoutMs = 1_000;
+
+/** Deadline of a local read (ms). A healthy member responds at once. */
+const readMs = 10_000;
+
+/** Server RPC and gossip (Consul, "Required ports"). The HTTP API listens on loopback and is reached through SSH. */
+const peerPorts: readonly Port[] = [
+  { name: 'rpc', port: 8300, protocol: 'tcp' },
+  { name: 'gossip-tcp', port: 8301, protocol: 'tcp' },
+  { name: 'gossip-udp', port: 8301, protocol: 'udp' },
+];
+
+/** The ports of client agents: RPC to the servers, and gossip in both directions. */
+export const consulAgentPorts: readonly ClientPort[] = peerPorts.map((port) =>
+  port.name === 'rpc' ? port : { ...port, ways: 'both' },
+);
+
+/** Provisioning for images that have a gossip key and neither ACLs nor TLS. */
+export const loopbackProvisioning: Provisioning = {
+  loginUser: 'admin',
+  peerPorts,
+  instanceTags: () => ({ 'consul-type': 'server', 'moult:secrets': gossipKeyName }),
+  ensureSecrets: async (secrets) => {
+    await secrets.ensure(gossipKeyName, newGossipKey);
+  },
+  sharedSecret: sharedGossipKey,
+  operatorSecrets: [],
+  operatorOnlySecrets: operatorTokens,
+  missingFeatures: async (secrets, operators) => [
+    ...((await consulAccess.readMode(secrets, operators)) === 'off' ? [] : ['authentication' as const]),
+    ...((await consulAccess.readRpcTls(secrets)) === 'accept' ? [] : ['rpc-tls' as const]),
+  ],
+  inspectCommand: { anonymous: 'consul members' },
+};
+
+/** Rotates the gossip key through Consul's keyring, without replacing a node. */
+export const gossipRotation: Rotation = {
+  next: nextGossipStage,
+  write: async (secrets, step, { reach }) => {
+    const transports = await Promise.all(reach.nodes.map((node) => consulTransport(reach, node)));
+    const [first = ''] = reach.nodes;
+    const member = await consulMember(reach, first);
+    const caller = await callerOf(reach);
+    await writeGossipStage(secrets, step, {
+      keyrings: transports.map((one) => consulKeyring(one, caller)),
+      members: () => member.agentMembers(),
+    });
+    return 'unchanged';
+  },
+  says: gossipStageSays,
+};
+
+/** Configures the `consul` command for a tunnel. */
+export const consulCommandLine: ClientSupport = {
+  port: apiPort,
+  addresses: 'one',
+  settings: ([address = ''], secrets) => {
+    const token = tokenOfPeople(secrets);
+    return {
+      variables: {
+        CONSUL_HTTP_ADDR: address,
+        CONSUL_HTTP_SSL: null,
+        CONSUL_HTTP_TOKEN: token === undefined ? null : { file: 'token', as: 'text' },
+      },
+      files: token === undefined ? {} : { token },
+    };
+  },
+  page: '/ui/',
+  example: 'consul members',
+};
+
+/** Consul on the images v1 and v2, whose API listens on loopback only. */
+export const consulLoopback: ServiceDefinition = {
+  contractVersion: 1,
+  name: 'consul',
+  rules: (seen, version) => consulRules(traitsOf(seen, { version, electionTimeoutMs })),
+  driver: ({ connection, rules, snapshots }) =>
+    consulDriver({
+      rules,
+      nodes: connection.nodes,
+      connect: (node) => consulMember(connection, node),
+      snapshots: snapshotFolder(snapshots),
+      now: connection.now,
+    }),
+  provisioning: loopbackProvisioning,
+  rotations: { default: gossipRotation },
+  client: consulCommandLine,
+  workload: async () => (await import('../workload/index.js')).workload,
+  keyValue: async (connection, node) => {
+    const member = await consulMember(connection, node);
+    return {
+      write: async (key, value, limits) => {
+        if ((await member.writeKey({ key, value }, limits)) !== 'written')
+          throw new Error(`${key} was not written`);
+      },
+      delete: (key, limits) => member.deleteKey(key, limits),
+      missing: async (values) => {
+        const reads = [...values].map(async ([key, value]) => {
+          const { entries } = await member.readKey(key, 'stale', { deadlineMs: readMs });
+          return entries.some((entry) => Buffer.from(entry.value).toString('utf8') === value) ? [] : [key];
+        });
+        return (await Promise.all(reads)).flat();
+      },
+    };
+  },
+};

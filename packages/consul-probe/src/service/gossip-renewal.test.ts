@@ -1,0 +1,136 @@
+import type { ConsulKeyring } from '../client/keyring.js';
+import type { GossipMember } from '../client/agent.js';
+import { expect, test } from 'vitest';
+import { type Gossip, nextGossipStage, writeGossipStage } from './gossip-renewal.js';
+import type { RotationStep } from '@moult/service';
+
+/** An agent: the keys that it takes messages with, and the one it sends with. */
+interface Agent {
+  readonly keys: Set<string>;
+  sends: string;
+}
+
+const old = 'b2xk';
+
+/** A cluster of agents and its parameter store, killed at the nth change of either. */
+class Cluster {
+  readonly agents: Agent[] = [1, 2, 3, 4].map(() => ({ keys: new Set([old]), sends: old }));
+  readonly kept: Map<string, string> = new Map([['gossip-key', old]]);
+  members: readonly Pick<GossipMember, 'name' | 'status'>[] = [];
+  /** Pairs that did not understand each other after a change. */
+  readonly deaf: string[] = [];
+  changes = 0;
+  killedAt = Infinity;
+  #kill: () => void = () => undefined;
+  readonly killed: Promise<'killed'> = new Promise((resolve) => {
+    this.#kill = () => resolve('killed');
+  });
+
+  /** An agent that boots now and knows nothing but the stored key. */
+  join(): void {
+    const key = this.kept.get('gossip-key') ?? '';
+    this.agents.push({ keys: new Set([key]), sends: key });
+  }
+
+  readonly secrets: Parameters<typeof writeGossipStage>[0] = {
+    list: () => Promise.resolve([...this.kept.keys()]),
+    read: (names) => Promise.resolve(new Map(names.map((name) => [name, this.kept.get(name) ?? '']))),
+    replace: (name, value) => this.#change(() => void this.kept.set(name, value)),
+    delete: (names) => this.#change(() => names.forEach((name) => this.kept.delete(name))),
+  };
+
+  get gossip(): Gossip {
+    const keyring: ConsulKeyring = {
+      rings: () => {
+        const count = (key: string): number => this.agents.filter(({ keys }) => keys.has(key)).length;
+        const known = new Set(this.agents.flatMap(({ keys }) => [...keys]));
+        const keys = new Map([...known].map((key) => [key, count(key)]));
+        return Promise.resolve([{ name: 'LAN of prod', agents: this.agents.length, keys }]);
+      },
+      install: (key) => this.#change(() => this.agents.forEach(({ keys }) => keys.add(key))),
+      use: (key) => this.#change(() => this.agents.forEach((one) => (one.sends = key))),
+      remove: (key) => this.#change(() => this.agents.forEach(({ keys }) => keys.delete(key))),
+    };
+    const members = () => Promise.resolve(this.members as readonly GossipMember[]);
+    return { keyrings: [keyring, keyring], members, joinsWithinMs: 0 };
+  }
+
+  async #change(does: () => void): Promise<void> {
+    await Promise.resolve();
+    does();
+    this.changes += 1;
+    for (const one of this.agents) {
+      for (const other of this.agents) if (!other.keys.has(one.sends)) this.deaf.push(String(this.changes));
+    }
+    if (this.changes !== this.killedAt) return;
+    this.#kill();
+    // Nobody is there any more who would hear an answer.
+    await new Promise(() => undefined);
+  }
+}
+
+async function renew(
+  cluster: Cluster,
+  { from, to }: RotationStep = { from: null, to: nextGossipStage(null, 'forward') },
+  direction: 'forward' | 'back' = 'forward',
+): Promise<RotationStep | null> {
+  for (let step = { from, to }; ; step = { from: step.to, to: nextGossipStage(step.to, direction) }) {
+    const written = writeGossipStage(cluster.secrets, step, cluster.gossip);
+    const killed = cluster.killedAt === Infinity ? [] : [cluster.killed];
+    if ((await Promise.race([written, ...killed])) === 'killed') return step;
+    if (step.to === null) return null;
+  }
+}
+
+test('killed at any change, a gossip key is renewed by the next attempt, and every agent hears every other one', async () => {
+  const whole = new Cluster();
+  expect(await renew(whole)).toBeNull();
+  expect(whole.changes).toBeGreaterThan(10);
+  for (let killedAt = 1; killedAt <= whole.changes; killedAt += 1) {
+    for (const direction of ['forward', 'back'] as const) {
+      const cluster = new Cluster();
+      cluster.killedAt = killedAt;
+      const stopped = await renew(cluster);
+      if (stopped === null) throw new Error('it was to be killed');
+      cluster.killedAt = Infinity;
+      expect(await renew(cluster, stopped, direction)).toBeNull();
+      const where = `killed at change ${String(killedAt)}, then ${direction}`;
+      expect(cluster.deaf, where).toEqual([]);
+      expect([...cluster.kept.keys()], where).toEqual(['gossip-key']);
+      const key = cluster.kept.get('gossip-key') ?? '';
+      for (const agent of cluster.agents) expect(agent, where).toEqual({ keys: new Set([key]), sends: key });
+      if (direction === 'forward') expect(key, where).not.toBe(old);
+    }
+  }
+});
+
+// Safety rule: whoever has read the key just before it was replaced in SSM joins while the old one is still in use.
+test('an agent that comes with the old key while the new one is stored is given the new one before it is used', async () => {
+  const cluster = new Cluster();
+  await writeGossipStage(cluster.secrets, { from: null, to: 'both-keys' }, cluster.gossip);
+  const { secrets } = cluster;
+  const late = {
+    ...secrets,
+    replace: async (name: string, value: string) => {
+      if (name === 'gossip-key') cluster.join();
+      await secrets.replace(name, value);
+    },
+  };
+  await writeGossipStage(late, { from: 'both-keys', to: 'new-key' }, cluster.gossip);
+  expect(cluster.agents).toHaveLength(5);
+  const key = cluster.kept.get('gossip-key') ?? '';
+  for (const { keys, sends } of cluster.agents) expect([sends, keys.has(key)]).toEqual([key, true]);
+});
+
+// Safety rule: an agent that is away would come back with a key that nobody takes any more.
+test('nothing is changed while an agent is away', async () => {
+  const cluster = new Cluster();
+  cluster.members = [
+    { name: 'consul-1', status: 'alive' },
+    { name: 'app-1', status: 'failed' },
+    { name: 'app-2', status: 'left' },
+  ];
+  const begun = writeGossipStage(cluster.secrets, { from: null, to: 'both-keys' }, cluster.gossip);
+  await expect(begun).rejects.toThrow('consul force-leave app-1');
+  expect(cluster.changes).toBe(0);
+});

@@ -1,0 +1,103 @@
+import { consulAccess } from '../access/consul-access.js';
+import type { RpcTls } from '../access/rpc-tls.js';
+import { CommandFailed, type RotationContext, type Rotation } from '@moult/service';
+import { consulMember } from '../access/consul-api.js';
+import { operatorsOf, renewServerCertificates } from './server-certificates.js';
+
+type Stage = 'rpc-accept' | 'rpc-use' | 'rpc-require';
+
+/** What servers are told at a stage. */
+const told: Readonly<Record<Stage, RpcTls>> = {
+  'rpc-accept': 'accept',
+  'rpc-use': 'use',
+  'rpc-require': 'require',
+};
+
+const says: Readonly<Record<RpcTls, string>> = {
+  accept: 'servers call each other without TLS',
+  use: 'servers call each other by TLS, and still answer agents without it',
+  require: 'servers refuse calls without TLS',
+};
+
+const forward: Readonly<Record<string, Stage | null>> = {
+  none: 'rpc-use',
+  'rpc-accept': 'rpc-use',
+  'rpc-use': 'rpc-require',
+};
+const back: Readonly<Record<string, Stage | null>> = { 'rpc-require': 'rpc-use', 'rpc-use': 'rpc-accept' };
+
+const { rpcTls: secretName } = consulAccess.secretNames.servers;
+
+/**
+ * Has servers and agents of Consul use TLS for RPC, in an order in which nobody refuses anybody: a server answers with and without TLS as soon as
+ * it has a certificate, then all of them call by TLS, then none answers without it. In between every server starts anew.
+ */
+export const rpcTls: Rotation = {
+  plan: async (secrets) =>
+    (await consulAccess.readRpcTls(secrets)) === 'require'
+      ? null
+      : [
+          'Consul will use TLS for RPC. Every server is replaced twice, one at a time:',
+          `  1. ${says.use}`,
+          `  2. ${says.require}`,
+        ],
+  next: (stage, direction) => (direction === 'forward' ? forward : back)[stage ?? 'none'] ?? null,
+  check: async (secrets, { from, to }, place) => {
+    if (to === null) return;
+    await refuseUnread(from === null ? 'accept' : told[stageNamed(from)], place);
+    // On the way back they are let in again.
+    if (to !== 'rpc-accept' && from !== 'rpc-require') await refuseAgents(secrets, place);
+  },
+  write: async (secrets, { from, to }, place) => {
+    if (to === null) return 'unchanged';
+    // Older certificates do not have the name by which agents know a server. Every server reads the new ones before anybody asks for it.
+    if (from === null) await renewServerCertificates(secrets, place);
+    await secrets.replace(secretName, told[stageNamed(to)]);
+    return 'changed';
+  },
+  says: (stage) => says[told[stageNamed(stage)]],
+};
+
+function stageNamed(name: string): Stage {
+  if (name === 'rpc-accept' || name === 'rpc-use' || name === 'rpc-require') return name;
+  throw new Error(`"${name}" is no stage of TLS for RPC: a newer version of Moult has begun it`);
+}
+
+/** A server that does not do what it was told would be refused by the others after the next stage, or refuse them. */
+async function refuseUnread(wanted: RpcTls, { reach }: RotationContext): Promise<void> {
+  const asked = reach.nodes.map(async (node) => {
+    const does = consulAccess.rpcTlsOf(await (await consulMember(reach, node)).agentSelf());
+    return does === wanted ? [] : [{ node, does }];
+  });
+  const unfit = (await Promise.all(asked)).flat();
+  if (unfit.length === 0) return;
+  const silent = unfit.filter(({ does }) => does === 'not-told').map(({ node }) => node);
+  if (silent.length > 0)
+    throw CommandFailed.of(
+      'rpc-tls-unknown',
+      4,
+      `Consul on ${silent.join(', ')} does not say how it uses TLS for RPC, so the other servers may refuse it. This version of Moult does not know that version of Consul: use a newer one of Moult.`,
+    );
+  const others = unfit.map(({ node }) => node);
+  throw CommandFailed.of(
+    'image-lacks-rpc-tls',
+    4,
+    `The image of ${others.join(', ')} does not know TLS for RPC: build the image of this release again, then type this command again.`,
+  );
+}
+
+async function refuseAgents(
+  secrets: Parameters<Rotation['write']>[0],
+  place: RotationContext,
+): Promise<void> {
+  const [first = ''] = place.reach.nodes;
+  const members = await (await consulMember(place.reach, first)).agentMembers();
+  const applications = await consulAccess.list(await operatorsOf(secrets, place));
+  const [one, ...more] = consulAccess.agentsWithoutCertificate(members, applications, place.now);
+  if (one === undefined) return;
+  throw CommandFailed.of(
+    'agent-without-certificate',
+    4,
+    `Servers would refuse these agents, which have no certificate: ${[one, ...more].join(', ')}. Type access issue for their applications, and start each agent with the new files; or stop the agents.`,
+  );
+}

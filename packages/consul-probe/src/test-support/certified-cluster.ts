@@ -1,0 +1,201 @@
+import { X509Certificate } from 'node:crypto';
+import { type SecretStore, CommandFailed, type RotationContext, type Rotation } from '@moult/service';
+import { consulAccess } from '../access/consul-access.js';
+import { readAuthority } from '@moult/member-probe/certificates';
+import { replaceAuthority } from '../service/authority-replacement.js';
+import { certificatesFrom } from '../service/server-certificates.js';
+import { description } from './layout.js';
+
+/** When certificates are made here (ms since the epoch). */
+export const now: number = Date.parse('2026-06-01');
+
+const { nodes } = description;
+const { authority, pair } = consulAccess.secretNames.servers;
+
+const issueShop = 'npx infra-v3 access issue shop';
+
+/** It waits for nothing. */
+export const replacement: Rotation = replaceAuthority(0);
+
+type Direction = 'forward' | 'back';
+
+class Killed extends Error {}
+
+/** Secrets with everything that can still be read of them, and somebody who is called after every write. */
+export class Store {
+  readonly path = '/moult/prod/consul';
+  readonly versions: Map<string, readonly string[]>;
+  onWrite: () => void = () => undefined;
+
+  constructor(kept: ReadonlyMap<string, readonly string[]> = new Map<string, readonly string[]>()) {
+    this.versions = new Map(kept);
+  }
+
+  get(name: string): string {
+    return this.versions.get(name)?.at(-1) ?? '';
+  }
+
+  list(): Promise<readonly string[]> {
+    return Promise.resolve([...this.versions.keys()].sort());
+  }
+
+  read(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
+    const absent = names.filter((name) => !this.versions.has(name));
+    if (absent.length > 0) return Promise.reject(new Error(`there is no secret ${absent.join(', ')}`));
+    return Promise.resolve(new Map(names.map((name) => [name, this.get(name)])));
+  }
+
+  async ensure(name: string, make: () => string): Promise<'created' | 'found'> {
+    if (this.versions.has(name)) return 'found';
+    await this.replace(name, make());
+    return 'created';
+  }
+
+  async replace(name: string, value: string): Promise<void> {
+    this.versions.set(name, [...(this.versions.get(name) ?? []), value]);
+    await Promise.resolve().then(this.onWrite);
+  }
+
+  async delete(names: readonly string[]): Promise<void> {
+    for (const name of names) this.versions.delete(name);
+    await Promise.resolve().then(this.onWrite);
+  }
+}
+
+/** What a server or an application has read: whom it trusts, and its own certificate. */
+interface Files {
+  readonly trusts: string;
+  readonly shows: string;
+}
+
+const answers = new Map<string, boolean>();
+
+/** Whether one of the authorities in the first text has signed the certificate in the second. */
+export function accepts({ trusts }: Files, { shows }: Files): boolean {
+  const known = answers.get(trusts + shows);
+  if (known !== undefined) return known;
+  const shown = new X509Certificate(shows.slice(shows.indexOf('-----BEGIN CERTIFICATE')));
+  const each = trusts.match(/-----BEGIN CERTIFICATE-----[^]*?-----END CERTIFICATE-----/g) ?? [];
+  const isSigned = each
+    .map((one) => new X509Certificate(one))
+    .some((one) => shown.checkIssued(one) && shown.verify(one.publicKey));
+  answers.set(trusts + shows, isSigned);
+  return isSigned;
+}
+
+/** How far the replacement is, as the command notes it. */
+interface Noted {
+  readonly stage: string | null;
+  readonly writing: { readonly to: string | null } | null;
+}
+
+/** A cluster whose servers may start at any moment, and its application. */
+export class CertifiedCluster {
+  readonly servers: Store;
+  readonly operators: Store;
+  readonly has: Map<string, Files> = new Map<string, Files>();
+  readonly refused: Set<string> = new Set<string>();
+  /** How often the application was given new files. */
+  issued = 0;
+  writes = 0;
+  killedAt = Infinity;
+  noted: Noted = { stage: null, writing: null };
+  #before: string;
+
+  constructor(from: { readonly servers: Store; readonly operators: Store }) {
+    this.servers = new Store(from.servers.versions);
+    this.operators = new Store(from.operators.versions);
+    this.#before = this.servers.get(authority);
+    this.everyServerStarts();
+    for (const store of [this.servers, this.operators]) store.onWrite = () => this.#written();
+  }
+
+  get place(): RotationContext {
+    const operators = this.operators as unknown as SecretStore;
+    const typed = { other: (command: string, args = '') => `npx infra-v3 ${command} ${args}`.trim() };
+    return {
+      description,
+      now,
+      typed,
+      operators: () => Promise.resolve(operators),
+    } as unknown as RotationContext;
+  }
+
+  get secrets(): SecretStore {
+    return this.servers as unknown as SecretStore;
+  }
+
+  everyServerStarts(): void {
+    for (const { name } of nodes) {
+      this.#start(name, this.servers.get(authority));
+      this.#look();
+    }
+  }
+
+  #start(name: string, trusts: string): void {
+    this.has.set(name, { trusts, shows: this.servers.get(pair(name)) });
+  }
+
+  /** One server starts right now, and another one that has read the authorities just before. */
+  #written(): void {
+    this.writes += 1;
+    const [one, other] = [nodes[this.writes % 3], nodes[(this.writes + 1) % 3]];
+    this.#start(one?.name ?? '', this.servers.get(authority));
+    this.#start(other?.name ?? '', this.#before);
+    this.#before = this.servers.get(authority);
+    this.#look();
+    if (this.writes === this.killedAt) throw new Killed();
+  }
+
+  #look(): void {
+    for (const [one, files] of this.has)
+      for (const [other, theirs] of this.has)
+        if (!accepts(files, theirs)) this.refused.add(`${one} refuses ${other} after write ${this.writes}`);
+  }
+
+  /** What `access issue` does for it, and the application starts with the new files. */
+  async issue(): Promise<void> {
+    const at = { secrets: this.secrets, operators: this.operators };
+    const { signing, name: by, trusted } = await consulAccess.issuingAuthority(at);
+    const onWrite = this.operators.onWrite;
+    this.operators.onWrite = () => undefined;
+    await consulAccess.keep(this.operators, { name: 'shop', prefix: 'shop/', ends: null, authority: by });
+    this.operators.onWrite = onWrite;
+    const subject = { name: 'shop', dns: [], ips: [], uses: ['client'] } as const;
+    this.has.set('shop', { trusts: trusted, shows: await (await readAuthority(signing)).issue(subject) });
+    this.issued += 1;
+    this.#look();
+  }
+
+  /** The stages in their order, as the command takes them; somebody does what it asks for. */
+  async replace(direction: Direction): Promise<void> {
+    do {
+      this.everyServerStarts();
+      const { stage: from, writing } = this.noted;
+      const to = writing === null ? replacement.next(from, direction) : writing.to;
+      const step = { from, to };
+      if (writing === null)
+        await replacement.check?.(this.secrets, step, this.place).catch(async (error: unknown) => {
+          if (!(error instanceof CommandFailed) || error.next !== issueShop) throw error;
+          await this.issue();
+          await replacement.check?.(this.secrets, step, this.place);
+        });
+      this.noted = { stage: from, writing: { to } };
+      await replacement.write(this.secrets, step, this.place);
+      this.noted = { stage: to, writing: null };
+    } while (this.noted.stage !== null);
+    this.everyServerStarts();
+  }
+
+  /** Killed at the nth write, it is begun again where it was noted to be; `meanwhile`, somebody does something else. */
+  async killed(write: number, then: Direction, meanwhile?: () => Promise<void>): Promise<void> {
+    this.killedAt = write;
+    await this.replace('forward').catch(async (error: unknown) => {
+      if (!(error instanceof Killed)) throw error;
+      await meanwhile?.();
+      // As `create` and `upgrade` do.
+      await consulAccess.ensureSecrets(this, { servers: nodes, mode: 'off' }, certificatesFrom(now, 'prod'));
+      await this.replace(then);
+    });
+  }
+}

@@ -1,0 +1,96 @@
+import { type Grant, endOfGrant } from '../access/grant.js';
+import { etcdAccess } from '../access/etcd-access.js';
+import type { EtcdAccessRefusal } from '../access/place.js';
+import { dateText } from '@moult/rolling-upgrade';
+import type { AccessGrant, AccessContext, AccessRefused, ApplicationAccess } from '@moult/service';
+
+/** Access to etcd: by a certificate, and to a prefix where members ask for a login. */
+export const accessToEtcd: ApplicationAccess = {
+  isAsked: ({ reach }) => etcdAccess.isAsked(reach),
+  issue: async (place, wanted) => {
+    const issued = await etcdAccess.issue(placeOf(place), wanted);
+    if (issued.kind !== 'issued') return refused(issued);
+    const { files, endpoints, ends } = issued;
+    const grant = { ...grantOf(issued.grant), ends: new Date(ends).toISOString() };
+    return { kind: 'issued', grant, files, addresses: endpoints };
+  },
+  list: async (operators) => (await etcdAccess.list(operators)).map(grantOf),
+  end: async (place, name) => {
+    const ended = await etcdAccess.end(placeOf(place), name);
+    if (ended.kind !== 'ended') return refused(ended);
+    // etcd looks at rights when a watch begins, and not again.
+    return { kind: 'ended', but: 'A watch that it has open goes on until its connection ends.' };
+  },
+  enable: async (place, when) => {
+    const answer = await etcdAccess.demandLogin(placeOf(place), when);
+    if (answer.kind === 'switched-on') return { kind: 'enabled' };
+    if (answer.kind === 'was-on' || answer.kind === 'not-wanted') return { kind: 'unchanged' };
+    return refused(answer);
+  },
+  renewPasswords: async (place) => {
+    const answer = await etcdAccess.renewPasswords(placeOf(place));
+    return answer.kind === 'renewed' ? answer : refused(answer);
+  },
+};
+
+function placeOf({
+  description,
+  reach,
+  secrets,
+  operators,
+}: AccessContext): Parameters<typeof etcdAccess.issue>[0] {
+  return { reach, nodes: description.nodes, secrets, operators };
+}
+
+function grantOf(kept: Grant): AccessGrant {
+  const { name, prefix } = kept;
+  const may = `read and write keys that begin with ${prefix}`;
+  return { name, may, ends: new Date(endOfGrant(kept)).toISOString() };
+}
+
+function refused(refusal: EtcdAccessRefusal): AccessRefused {
+  return { kind: 'refused', ...reasonOf(refusal) };
+}
+
+function reasonOf(refusal: EtcdAccessRefusal): Omit<AccessRefused, 'kind'> {
+  switch (refusal.kind) {
+    case 'not-read':
+      return {
+        because: `${refusal.nodes.join(', ')} started before there was an authority for applications, and would refuse the certificate: every node has to be replaced once.`,
+        next: { command: 'renew-certificates', args: '--reread' },
+      };
+    case 'name-taken':
+      return {
+        because:
+          'The name belongs to a member, to an operator, or to a user that somebody else has made: choose another one.',
+      };
+    case 'unknown':
+      return { because: 'Nothing was issued under this name.', next: { command: 'access', args: 'list' } };
+    case 'open-to-all':
+      return {
+        because: `etcd requires no login here, so this certificate opens every key until ${dateText(refusal.ends)}. It can be ended once members ask for a login.`,
+        next: { command: 'access', args: 'enable' },
+      };
+    case 'named-operator':
+      return {
+        because:
+          "With a login, etcd would refuse the operator's certificate, which has a common name: it has to be renewed first.",
+        next: { command: 'renew-certificates' },
+      };
+    case 'old-version':
+      return {
+        because: `etcd ${refusal.version} loses passwords beside 3.5, so a cluster that asks for a login cannot be upgraded from it: upgrade it first.`,
+        next: { command: 'status' },
+      };
+    case 'asks-nobody':
+      return {
+        because: 'etcd requires no login here, so no user has a password.',
+        next: { command: 'access', args: 'enable' },
+      };
+    case 'foreign-root':
+      return {
+        because:
+          'Somebody else has switched the login on, and Moult does not know the password of root: change it with etcdctl user passwd.',
+      };
+  }
+}

@@ -1,0 +1,113 @@
+import type {
+  ClientPort,
+  ClientSupport,
+  ClusterConnection,
+  Provisioning,
+  ServiceDefinition,
+} from '@moult/service';
+import { memberOf } from '../access/reach.js';
+import type { EtcdClient } from '../client/client.js';
+import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
+import { accessToEtcd } from './application-access.js';
+import { etcdService } from './etcd-service.js';
+
+/** Deadline of a local read (ms). A healthy member responds at once. */
+const readMs = 10_000;
+
+/** The port of applications, with mutual TLS. */
+export const etcdClientPorts: readonly ClientPort[] = [{ name: 'client', port: 2379, protocol: 'tcp' }];
+
+/** A client of a node's member. */
+export function etcdMember(reach: ClusterConnection, node: string): Promise<EtcdClient> {
+  return memberOf(reach, node);
+}
+
+/** The members' certificates are also valid for loopback, where the tunnels end. */
+const client: ClientSupport = {
+  port: 2379,
+  addresses: 'each',
+  settings: (addresses, secrets) => {
+    const login = etcdService.loginOfPeople(secrets);
+    return {
+      variables: {
+        // Before 3.4, etcdctl defaults to the v2 API.
+        ETCDCTL_API: '3',
+        ETCDCTL_ENDPOINTS: addresses.map((address) => `https://${address}`).join(','),
+        ETCDCTL_CACERT: { file: 'ca.pem', as: 'path' },
+        ETCDCTL_CERT: { file: 'operator.pem', as: 'path' },
+        ETCDCTL_KEY: { file: 'operator.pem', as: 'path' },
+        ETCDCTL_USER: login?.name ?? null,
+        ETCDCTL_PASSWORD: login === null ? null : { file: 'password', as: 'text' },
+      },
+      files: {
+        ...(login === null ? {} : { password: login.password }),
+        'ca.pem': secrets.get(etcdSecretNames.clientAuthority) ?? '',
+        // Key and certificate in one.
+        'operator.pem': secrets.get(etcdSecretNames.operator) ?? '',
+      },
+    };
+  },
+  example: 'etcdctl member list',
+  served: { port: 2379, authority: etcdSecretNames.clientAuthority },
+};
+
+const provisioning: Provisioning = {
+  loginUser: etcdService.loginUser,
+  peerPorts: etcdService.peerPorts.map((port) => ({ name: 'peers', port, protocol: 'tcp' })),
+  // Instance tags list the members, so no EC2 call is needed.
+  awsCalls: ['ssm'],
+  instanceTags: ({ nodes }) => etcdService.instanceTags(nodes),
+  ensureSecrets: async (secrets, { nodes }, now, restricted) => {
+    if (restricted === undefined) await etcdService.ensureSecrets(secrets, nodes, now);
+    else {
+      const stores = { nodes: secrets, operators: restricted.operators };
+      const login = restricted.access === 'tokens' ? 'wanted' : 'not-wanted';
+      await etcdService.ensureSecretsAndAuthority(stores, { nodes, login }, now);
+    }
+  },
+  operatorSecrets: etcdService.operatorSecrets,
+  operatorOnlySecrets: etcdService.operatorOnlySecrets,
+  // Only root can read the keys, so root's shell has to expand their names.
+  inspectCommand: {
+    anonymous: `sudo sh -c "${etcdService.byHand}"`,
+    authenticated: `sudo sh -c "${etcdService.byHand} --user operator"`,
+  },
+};
+
+/** etcd, on images whose members authenticate peers and clients by certificate. */
+export const etcd: ServiceDefinition = {
+  contractVersion: 1,
+  name: etcdService.name,
+  rules: () => etcdService.rules(),
+  driver: ({ connection, rules, snapshots }) => etcdService.driver(rules, connection, snapshots),
+  provisioning,
+  rotations: {
+    default: {
+      ...etcdService.renewal,
+      write: async (secrets, step, { description: { nodes }, now, operators }) =>
+        etcdService.renewal.write(secrets, step, { nodes, now, operators: await operators?.() }),
+    },
+  },
+  access: accessToEtcd,
+  client,
+  workload: async () => (await import('../workload/index.js')).workload,
+  keyValue: async (connection, node) => {
+    const member = await etcdMember(connection, node);
+    return {
+      write: async (key, value, limits) => {
+        await member.writeKey({ key, value }, limits);
+      },
+      delete: (key, limits) => member.deleteKey(key, limits),
+      missing: async (values) => {
+        const reads = [...values].map(async ([key, value]) => {
+          // A linearizable read would prove nothing about this member's own data.
+          const { entries } = await member.readKey(key, 'serializable', { deadlineMs: readMs });
+          return entries.some((entry) => Buffer.from(entry.value).toString('utf8') === value) ? [] : [key];
+        });
+        return (await Promise.all(reads)).flat();
+      },
+    };
+  },
+};
+
+export { etcd as service };

@@ -1,0 +1,96 @@
+import { randomBytes } from 'node:crypto';
+import { tmpdir } from 'node:os';
+import { etcdSecretNames, etcdService as etcd } from '@moult/etcd-probe';
+import type { ClientPort, ClientSupport, Provisioning, ServiceDefinition } from '@moult/service';
+import { databasePort, passwordNames, patroniPort, postgresMember } from '../client/member.js';
+import { postgresDriver } from '../driver/driver.js';
+import { postgresRules } from '../driver/rules.js';
+import { postgresRenewal } from './postgres-renewal.js';
+
+/** Where applications reach PostgreSQL, over TLS and with a password. */
+export const postgresClientPorts: readonly ClientPort[] = [
+  { name: 'client', port: databasePort, protocol: 'tcp' },
+];
+
+const newPassword = (): string => randomBytes(24).toString('base64url');
+
+/** `psql` gets the addresses of all members and picks the primary. */
+const client: ClientSupport = {
+  port: databasePort,
+  addresses: 'each',
+  settings: (addresses, secrets) => {
+    const parts = addresses.map((address) => address.split(':'));
+    return {
+      variables: {
+        PGHOST: parts.map(([host]) => host).join(','),
+        PGPORT: parts.map(([, port]) => port).join(','),
+        PGTARGETSESSIONATTRS: 'read-write',
+        PGUSER: 'postgres',
+        PGDATABASE: 'postgres',
+        PGPASSWORD: { file: 'password', as: 'text' },
+        PGSSLMODE: 'verify-ca',
+        PGSSLROOTCERT: { file: 'ca.pem', as: 'path' },
+      },
+      files: {
+        password: secrets.get(passwordNames.superuser) ?? '',
+        'ca.pem': secrets.get(etcdSecretNames.clientAuthority) ?? '',
+      },
+    };
+  },
+  example: 'psql',
+  served: { port: databasePort, authority: etcdSecretNames.clientAuthority },
+};
+
+const provisioning: Provisioning = {
+  loginUser: 'admin',
+  peerPorts: [
+    { name: 'etcd', port: 2379, protocol: 'tcp' },
+    { name: 'etcd-peers', port: 2380, protocol: 'tcp' },
+    { name: 'postgres', port: databasePort, protocol: 'tcp' },
+    { name: 'patroni', port: patroniPort, protocol: 'tcp' },
+  ],
+  awsCalls: ['ssm'],
+  instanceTags: ({ nodes }) => etcd.instanceTags(nodes),
+  ensureSecrets: async (secrets, { nodes }, now) => {
+    // Safety rule: a lost password is never regenerated, because the database has the old one.
+    const beside = { names: Object.values(passwordNames), make: newPassword };
+    await etcd.ensureSecrets(secrets, nodes, now, beside);
+  },
+  operatorSecrets: [...etcd.operatorSecrets, passwordNames.superuser, passwordNames.api],
+  inspectCommand: { anonymous: 'sudo -u postgres patronictl -c /run/postgres/patroni.json list' },
+};
+
+/** PostgreSQL under Patroni, with an etcd for the leader lock on the same nodes. */
+export const postgres: ServiceDefinition = {
+  contractVersion: 1,
+  name: 'postgres',
+  rules: () => postgresRules,
+  driver: ({ connection, rules }) =>
+    postgresDriver({
+      rules,
+      nodes: connection.nodes,
+      connect: (node) => postgresMember(connection, node),
+      now: connection.now,
+      // This etcd is only observed, so nothing is written to the folder.
+      vote: etcd.driver(etcd.rules(), connection, tmpdir()),
+    }),
+  provisioning,
+  rotations: { default: postgresRenewal },
+  client,
+  workload: async () => (await import('../workload/index.js')).workload,
+  keyValue: async (connection, node) => {
+    const member = await postgresMember(connection, node);
+    return {
+      write: async (key, value, limits) => {
+        await member.writeKey({ key, value }, limits);
+      },
+      delete: (key, limits) => member.deleteKey(key, limits),
+      missing: async (values) => {
+        const found = new Map((await member.readKeys('')).map(({ key, value }) => [key, value]));
+        return [...values].filter(([key, value]) => found.get(key) !== value).map(([key]) => key);
+      },
+    };
+  },
+};
+
+export { postgres as service, postgresMember };

@@ -1,0 +1,52 @@
+import { etcdService as etcd } from '@moult/etcd-probe';
+import { CommandFailed, type RotationContext, type RotationStep, type Rotation } from '@moult/service';
+
+const { next, says, write } = etcd.renewal;
+
+/**
+ * PostgreSQL, Patroni and the etcd beside them share their certificates, which are renewed as etcd's are. Applications know PostgreSQL by the
+ * same authority and have it in a file of their own, so the second round waits until somebody says that they have the new one, too.
+ */
+export const postgresRenewal: Rotation = {
+  plan: () =>
+    Promise.resolve([
+      'PostgreSQL gets new certificates of new authorities. Every node is replaced three times, one at a time:',
+      `  1. ${says('both-trusted')}; then every application needs a new ca.pem, and the command stops`,
+      `  2. ${says('new-certificates')}`,
+      `  3. ${says('new-trusted')}`,
+    ]),
+  next,
+  // Two safety rules: with an authority in its file that did not sign the leader's certificate, an application is locked out.
+  check: (secrets, step, place) => {
+    const refused = whyNot(secrets.path, step, place);
+    return refused === null ? Promise.resolve() : Promise.reject(refused);
+  },
+  write: (secrets, step, { description, now }) => write(secrets, step, { nodes: description.nodes, now }),
+  says,
+  afterwards:
+    'Applications trust the old authority, too, until they get new files: give each of them the new ca.pem once more.',
+};
+
+function whyNot(folder: string, step: RotationStep, place: RotationContext): CommandFailed | null {
+  const { applications, typed } = place;
+  const file = `${folder}-outputs/authority`;
+  if (step.from === 'both-trusted' && step.to === 'new-certificates' && applications !== 'ready')
+    return CommandFailed.of(
+      'applications-not-ready',
+      4,
+      [
+        'Applications that know only the old authority would lose the cluster in the next round.',
+        `Give each of them the new ca.pem, with both authorities, from the SSM parameter ${file}. Moult cannot see which file an application uses: type the next command only when all of them use the new one.`,
+      ],
+      typed?.other('renew-certificates', '--applications-ready'),
+    );
+  // From the third round on `outputs` names the new authority alone.
+  if (step.from === 'new-trusted' && step.to === 'new-certificates')
+    return CommandFailed.of(
+      'too-late-to-undo',
+      4,
+      'The last round has begun, and applications may know only the new authority: there is no way back to the old one.',
+      typed?.other('renew-certificates'),
+    );
+  return null;
+}

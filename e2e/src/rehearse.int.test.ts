@@ -12,9 +12,11 @@ import { readRequest } from './request/request.js';
 import type { JudgedResult } from './rehearse/result.js';
 import { verdictLines } from './rehearse/verdict-lines.js';
 import { plainUpgrade } from './scenario/upgrade.js';
-import { consul } from './service/consul.js';
+import { loadRehearsal } from './service/rehearsals.js';
 import { Screen } from './show/screen.js';
 import { lookAt } from './test-support/look-at.js';
+
+const consul = await loadRehearsal('consul');
 
 let folder: string;
 let result: JudgedResult;

@@ -28,9 +28,11 @@ import { provideImage } from '../cloud/images.js';
 import { sourcesEnvironment } from '../cloud/started-with.js';
 import { imageStore, workspace } from '../cloud/workspace.js';
 import { outcomeSchema } from '../rehearse/outcome-schema.js';
-import { consul } from '../service/consul.js';
+import { loadRehearsal } from '../service/rehearsals.js';
 import { markBaked } from './mark-baked.js';
 import { readRecords, type RunRecord } from './run-record.js';
+
+const consul = await loadRehearsal('consul');
 
 // The very command that is typed for an account, with an endpoint that speaks like AWS: nothing here knows that it is the local cloud.
 let cloud: LocalCloud;

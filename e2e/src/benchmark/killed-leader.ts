@@ -10,11 +10,10 @@ import {
 } from '@moult/cli';
 import type { LocalCloud } from '@moult/local-cloud';
 import { secondsText } from '@moult/rolling-upgrade';
-import { launchClientsMachine } from '../clients/clients-machine.js';
 import { startClients } from '../clients/start-clients.js';
 import { provideImage } from '../cloud/images.js';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
-import { watchCluster, type WatchedCluster } from '../cluster/watched-cluster.js';
+import { watchWithClients, type WatchedCluster } from '../cluster/watched-cluster.js';
 import type { RehearsedService } from '../rehearsed-service.js';
 import { configOf } from '../request/config-of.js';
 import { withinOneStep } from '../service/one-step.js';
@@ -77,11 +76,7 @@ export async function compareWithKilledLeader(options: KilledLeaderOptions): Pro
       environment: session.config.environment,
       cluster: session.release.service.name,
     });
-    await service.admit?.(session, description);
-    await using machine =
-      service.admit === undefined ? null : await launchClientsMachine(session, description);
-    const from = { listedAs: service.listedAs ?? service.name, place: machine?.place ?? null };
-    await using cluster = await watchCluster(session, description, from);
+    await using cluster = await watchWithClients(session, description, service);
     const upgradeMs = await measureUpgrade(options, session, cluster);
     return { upgradeMs, killedLeaderMs: await measureKill(options, place.local, cluster) };
   } finally {

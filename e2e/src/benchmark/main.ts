@@ -5,8 +5,7 @@ import { errorMessage } from '@moult/rolling-upgrade';
 import { Command, Option } from 'commander';
 import { openCloud, type RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { provideImage } from '../cloud/images.js';
-import { consul } from '../service/consul.js';
-import { services } from '../service/services.js';
+import { defaultRehearsal, loadRehearsal, rehearsalNames } from '../service/rehearsals.js';
 import { compareWithKilledLeader, pauseTable } from './killed-leader.js';
 import { measure } from './measure.js';
 import { replaceRootVolumes } from './replace-root-volumes.js';
@@ -33,7 +32,7 @@ const flags: {
       '--killed-leader <service>',
       "instead, compare an upgrade's write pause with a killed leader's",
     )
-      .choices(Object.keys(services))
+      .choices(rehearsalNames)
       .conflicts(['only', 'rolls']),
   )
   .parse()
@@ -48,13 +47,12 @@ const request = { cloud: 'local', region: 'us-east-1' } as const;
 try {
   const seed = Number(flags.seed);
   await using place = await openCloud({ ...request, latency, seed, say });
-  const { killedLeader: name = '' } = flags;
-  const service = services[name];
-  if (service === undefined) await compareProcedures(place);
+  const { killedLeader: name } = flags;
+  if (name === undefined) await compareProcedures(place);
   else {
     const pauses = await compareWithKilledLeader({
       place,
-      service,
+      service: await loadRehearsal(name),
       region: request.region,
       seed,
       folder,
@@ -67,10 +65,11 @@ try {
 }
 
 async function compareProcedures(place: RehearsalCloud): Promise<void> {
+  const service = await loadRehearsal(defaultRehearsal);
   const baking = { clients: place.clients, watch: () => undefined, signal: new AbortController().signal };
-  await provideImage(await consul.definition(consul.from.image.version), baking);
-  const to = await provideImage(await consul.definition(consul.to.image.version), baking);
-  const parts = { place, service: consul, latency, say };
+  await provideImage(await service.definition(service.from.image.version), baking);
+  const to = await provideImage(await service.definition(service.to.image.version), baking);
+  const parts = { place, service, latency, say };
   const measureOne = (procedure: ProcedureName, roll: string): Promise<Measurement> =>
     procedure === 'replace-root-volume'
       ? replaceRootVolumes({ ...parts, name: `kv-${roll}` })

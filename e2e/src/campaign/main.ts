@@ -5,6 +5,7 @@ import { execa } from 'execa';
 import { toolEnvironment } from '../cloud/started-with.js';
 import { workspace } from '../cloud/workspace.js';
 import { scenarios } from '../scenario/scenarios.js';
+import { defaultRehearsal } from '../service/rehearsals.js';
 import type { CampaignRun } from './outcome.js';
 import { runRehearsal } from './run-rehearsal.js';
 import { withStory } from './table.js';
@@ -30,7 +31,7 @@ const flags: Flags = new Command('campaign')
   .description(
     'rehearses every scenario in both latency profiles, and replaces its row in docs/benchmarks.md',
   )
-  .option('--service <name>', 'service of the cluster', 'consul')
+  .option('--service <name>', 'service of the cluster', defaultRehearsal)
   .addOption(new Option('--only <names...>', 'only these scenarios').choices(names).default(names, 'all'))
   .addOption(
     new Option('--latency <profiles...>', 'only these latency profiles')

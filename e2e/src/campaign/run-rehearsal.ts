@@ -3,6 +3,7 @@ import { execa } from 'execa';
 import { sourcesEnvironment } from '../cloud/started-with.js';
 import { workspace } from '../cloud/workspace.js';
 import { outcomeSchema } from '../rehearse/outcome-schema.js';
+import { withReleasedImages } from '../service/rehearsals.js';
 import { type CampaignRun, runOf, withoutReport } from './outcome.js';
 
 /** The first rehearsal builds the images, and five nodes with EC2's delays take a quarter of an hour (ms). */
@@ -17,7 +18,7 @@ export async function runRehearsal(flags: {
 }): Promise<CampaignRun> {
   const main = join(workspace, 'e2e/src/rehearse/main.ts');
   // Campaigns use the released images, so that all scenarios compare and no result depends on one more download.
-  const service = flags.service === 'consul' ? 'consul-os' : flags.service;
+  const service = withReleasedImages(flags.service);
   const given = Object.entries({ ...flags, service });
   const options = given.flatMap(([name, value]) => [`--${name}`, String(value)]);
   const node = ['--conditions=@moult/source', '--import', 'tsx', main, ...options, '--json', '--quiet'];

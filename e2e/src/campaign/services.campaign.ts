@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { services } from '../service/services.js';
+import { rehearsalNames } from '../service/rehearsals.js';
 import { rehearsalDeadlineMs, runRehearsal } from './run-rehearsal.js';
 
 // The scenarios campaign covers plain Consul.
-test.each(Object.keys(services).filter((service) => !['consul', 'consul-os'].includes(service)))(
+test.each(rehearsalNames.filter((service) => !['consul', 'consul-os'].includes(service)))(
   'the upgrade of %s passes its rehearsal',
   async (service) => {
     const { verdict, causes } = await runRehearsal({

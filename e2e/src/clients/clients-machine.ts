@@ -19,11 +19,18 @@ import {
 } from '@moult/aws';
 import { type ClusterSession, type SshRouteRequest, sshRoute } from '@moult/cli';
 import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ClientCredentials, ClusterConnection, WorkloadConnection } from '@moult/service';
 
 /** A machine in the clients' group, as whoever works from it gets in. */
-export interface ClientsPlace {
+interface ClientsPlace {
   readonly addresses: { readonly private: string; readonly public: string | null };
   readonly hostKeys: readonly HostKey[];
+}
+
+/** The machine and the credentials of clients that connect as an application. */
+export interface Application {
+  readonly place: ClientsPlace;
+  readonly credentials: ClientCredentials;
 }
 
 /** It ends when it is disposed of, and what let us in with it. */
@@ -105,8 +112,25 @@ async function sshGroup(
 /** A member that runs takes a connection at once. Whose machine is gone never answers, and TCP itself would ask for minutes (ms). */
 const connectMs = 3_000;
 
+/** Adds the application's route to the operator's connection. */
+export function withApplication(
+  connection: ClusterConnection,
+  route: {
+    readonly application: Application | null;
+    readonly asked: SshRouteRequest;
+    readonly description: ClusterDescription;
+  },
+): WorkloadConnection {
+  if (route.application === null) return connection;
+  const { place, credentials } = route.application;
+  return {
+    ...connection,
+    application: { credentials, dial: connectionsFrom(place, route.asked, route.description) },
+  };
+}
+
 /** Connections to the service addresses that begin on that machine, over one session to it, which goes the way of an operator's. */
-export function connectionsFrom(
+function connectionsFrom(
   { addresses, hostKeys }: ClientsPlace,
   asked: SshRouteRequest,
   { nodes }: Pick<ClusterDescription, 'nodes'>,

@@ -5,15 +5,15 @@ import { closeClients, newClients } from '@moult/aws';
 import { openForObservation, type ObservedCluster, sshRoute } from '@moult/cli';
 import { errorMessage } from '@moult/rolling-upgrade';
 import type { Answer, KvTarget, QuorumProbe } from '@moult/service';
-import { withPlace } from './with-place.js';
 import { HostWatch } from '../host/host-watch.js';
 import { nothingMeasured } from '../host/waits.js';
-import { services } from '../service/services.js';
+import { loadRehearsal } from '../service/rehearsals.js';
 import { processClock } from '../traffic/clock.js';
 import { Sampler } from '../traffic/sampler.js';
 import { defaultTraffic } from '../traffic/slots.js';
 import { Traffic } from '../traffic/traffic.js';
 import { LiveWatch } from '../watch/live-status.js';
+import { withApplication } from './clients-machine.js';
 import type { ClientsOrder, FromClients, ToClients } from './messages.js';
 
 /** Between two words of how it goes (ms): for a display, and for who waits for a member to be back. */
@@ -34,8 +34,7 @@ process.on('message', (message: ToClients) => {
 /** Puts clients and a watcher to work until the word comes to stop. */
 async function begin({ way, seed, prefix, host: measured }: ClientsOrder): Promise<void> {
   beforeOthers();
-  const service = services[way.listedAs];
-  if (service === undefined) throw new Error(`there is no service ${way.listedAs}`);
+  const service = await loadRehearsal(way.listedAs);
   const clients = newClients(way.client);
   await using cluster: ObservedCluster = openForObservation({
     ...way,
@@ -43,7 +42,7 @@ async function begin({ way, seed, prefix, host: measured }: ClientsOrder): Promi
     clients,
     service: service.from.service,
   });
-  const reach = withPlace(cluster.reach, way);
+  const reach = withApplication(cluster.reach, way);
   const live = new LiveWatch(processClock);
   let inPlace = reach.nodes;
   const targets = reach.nodes.map((node) => live.feeling(service.target(node, reach)));

@@ -3,7 +3,7 @@ import type { HostOrder } from '../host/host-watch.js';
 import type { HostSeen } from '../host/waits.js';
 import type { QuorumSample } from '../traffic/sampler.js';
 import type { TrafficRecord } from '../traffic/traffic.js';
-import type { ClientsPlace } from './clients-machine.js';
+import type { Application } from './clients-machine.js';
 import type { LiveStatus } from '../watch/live-status.js';
 
 /** Everything clients did and members said meanwhile, and how busy the host was. */
@@ -18,10 +18,10 @@ export interface ClusterRoute extends Omit<ClusterTarget, 'clients' | 'login' | 
   readonly asked: SshRouteRequest;
   /** Name of the service. */
   readonly service: string;
-  /** Its name in `services`. */
+  /** The name of the rehearsal. */
   readonly listedAs: string;
-  /** The machine in the clients' group that clients work from; null: they come as operators do. */
-  readonly place: ClientsPlace | null;
+  /** Null if clients connect as the operator. */
+  readonly application: Application | null;
   readonly client: CloudAccess['client'];
 }
 

@@ -5,6 +5,9 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import type { NodeSeen } from '@moult/report';
 import type { RehearsedService } from '../rehearsed-service.js';
 
+/** A member that has just passed its health checks responds at once (ms). */
+const identifyMs = 10_000;
+
 /** What is asked, and whom. */
 export interface NodeQuestions {
   readonly clients: Clients;
@@ -28,7 +31,9 @@ export async function seeNodes({
     const own = instances.filter(({ Tags = [] }) =>
       Tags.some(({ Key, Value }) => Key === tagKeys.node && Value === node.name),
     );
-    const self = await service.self(node.name, reach).catch(() => ({ nodeId: null, version: null }));
+    const self = await service
+      .identify(node.name, reach, { deadlineMs: identifyMs })
+      .catch(() => ({ nodeId: null, version: null }));
     return [node.name, { ...standsOn(node, own), nodeId: self.nodeId, version: self.version }];
   });
   return new Map(await Promise.all(seen));

@@ -1,24 +1,48 @@
 import { tagKeys } from '@moult/aws';
 import { type ClusterSession, openForObservation, type SshRouteRequest, sshRoute } from '@moult/cli';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { ClientsPlace } from '../clients/clients-machine.js';
+import type { WorkloadConnection } from '@moult/service';
+import { launchClientsMachine, withApplication } from '../clients/clients-machine.js';
 import type { ClusterRoute } from '../clients/messages.js';
-import type { ClientsReach } from '../rehearsed-service.js';
-import { withPlace } from '../clients/with-place.js';
+import type { RehearsedService } from '../rehearsed-service.js';
 
 /** The way to a cluster's members that clients and watchers use: sessions of their own, none of the engine's. */
 export interface WatchedCluster extends AsyncDisposable {
-  readonly reach: ClientsReach;
+  readonly reach: WorkloadConnection;
   /** The same way for another process. */
   readonly way: ClusterRoute;
 }
 
-/** Opens the way to every member of a cluster. `listedAs`: what is rehearsed, by its name in `services`; the service's own unless given.
- * `place`: where clients work. */
+/** Connects to a cluster as the rehearsal's clients do. Clients with their own credentials get a machine, which disposal terminates. */
+export async function watchWithClients(
+  session: ClusterSession,
+  description: ClusterDescription,
+  { listedAs, admit }: Pick<RehearsedService, 'listedAs' | 'admit'>,
+): Promise<WatchedCluster> {
+  const cluster = await watchCluster(session, description);
+  if (admit === undefined) return { ...cluster, way: { ...cluster.way, listedAs } };
+  try {
+    const credentials = await admit(session, cluster.reach);
+    const machine = await launchClientsMachine(session, description);
+    const way = { ...cluster.way, listedAs, application: { place: machine.place, credentials } };
+    const close = async (): Promise<void> => {
+      try {
+        await cluster[Symbol.asyncDispose]();
+      } finally {
+        await machine[Symbol.asyncDispose]();
+      }
+    };
+    return { reach: withApplication(cluster.reach, way), way, [Symbol.asyncDispose]: close };
+  } catch (error) {
+    await cluster[Symbol.asyncDispose]();
+    throw error;
+  }
+}
+
+/** Connects to every member of a cluster as the operator. */
 export async function watchCluster(
   session: ClusterSession,
   description: ClusterDescription,
-  { listedAs, place = null }: { readonly listedAs?: string; readonly place?: ClientsPlace | null } = {},
 ): Promise<WatchedCluster> {
   const { clients, release, stateBucket, cloud, config } = session;
   const { service } = release;
@@ -42,13 +66,13 @@ export async function watchCluster(
     service,
   });
   return {
-    reach: withPlace(reach, { place, asked, description }),
+    reach,
     way: {
       ...there,
       asked,
       service: service.name,
-      listedAs: listedAs ?? service.name,
-      place,
+      listedAs: service.name,
+      application: null,
       client: cloud.client,
     },
     [Symbol.asyncDispose]: close,

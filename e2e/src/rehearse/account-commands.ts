@@ -14,7 +14,7 @@ import {
 import { configOf } from '../request/config-of.js';
 import { commandOf, type RehearsalRequest } from '../request/request.js';
 import { scenarios } from '../scenario/scenarios.js';
-import { services } from '../service/services.js';
+import { loadRehearsal } from '../service/rehearsals.js';
 import { accountParts, type WayToAccount } from '../account/account.js';
 import { estimateLines } from './estimate.js';
 import { removeKilledRuns } from '../account/remove-run.js';
@@ -90,9 +90,9 @@ async function findingsOf(
   request: RehearsalRequest,
   { way, stateBucket, interrupts }: { way: WayToAccount; stateBucket: string; interrupts: Interrupts },
 ): Promise<readonly Finding[]> {
-  const service = services[request.service];
+  const service = await loadRehearsal(request.service);
   const scenario = scenarios.find(({ name }) => name === request.scenario);
-  if (service === undefined || scenario === undefined) throw new Error('a request names what there is');
+  if (scenario === undefined) throw new Error('a request names what there is');
   let found: readonly Finding[] = [];
   const parts = {
     config: { ...configOf(request, scenario), stateBucket },

@@ -7,8 +7,11 @@ import type { RehearsedService } from '../rehearsed-service.js';
 import { badImage } from '../scenario/bad-image.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { plainUpgrade } from '../scenario/upgrade.js';
-import { consul, consulOs } from '../service/consul.js';
+import { loadRehearsal } from '../service/rehearsals.js';
 import { bothImages, type BothImages } from './both-images.js';
+
+const consul = await loadRehearsal('consul');
+const consulOs = await loadRehearsal('consul-os');
 
 /** A builder that builds nothing, and a record of what it was asked for and what was shown. */
 class Builder {

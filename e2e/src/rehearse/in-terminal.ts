@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { onSignals } from '@moult/cli';
 import { reportsFolder } from '../cloud/workspace.js';
 import { scenarios } from '../scenario/scenarios.js';
-import { services } from '../service/services.js';
+import { loadRehearsal } from '../service/rehearsals.js';
 import { Screen } from '../show/screen.js';
 import { rehearse } from './rehearse.js';
 import type { RehearsalRequest } from '../request/request.js';
@@ -12,8 +12,8 @@ import type { RehearsalResult } from './result.js';
 /** Rehearses for whoever sits at a terminal: shows how it goes, listens to Ctrl-C, and leaves the report on disk. */
 export async function rehearseInTerminal(request: RehearsalRequest): Promise<RehearsalResult> {
   const scenario = scenarios.find(({ name }) => name === request.scenario);
-  const service = services[request.service];
-  if (scenario === undefined || service === undefined) throw new Error('a request names what there is');
+  const service = await loadRehearsal(request.service);
+  if (scenario === undefined) throw new Error('a request names what there is');
   const folder = join(reportsFolder, `${stamp(new Date())}-${scenario.name}`);
   const log = join(folder, 'rehearsal.log');
   mkdirSync(folder, { recursive: true });

@@ -1,6 +1,6 @@
 import { Command, CommanderError } from 'commander';
 import { scenarios } from '../scenario/scenarios.js';
-import { services } from '../service/services.js';
+import { rehearsalNames } from '../service/rehearsals.js';
 import { notStarted, type Output, outputOf, refusal } from './exit-code-and-output.js';
 import { commandOf, readRequest, type RehearsalRequest } from '../request/request.js';
 import type { RehearsalResult } from './result.js';
@@ -98,7 +98,7 @@ function rehearseCommand(): Command {
   const listed = scenarios.map(({ name, says }) => `  ${name.padEnd(16)} ${says}`).join('\n');
   return new Command('rehearse')
     .description('create a cluster, upgrade it while clients write, check it, remove it, and write a report')
-    .option('--service <name>', `service of the cluster (${Object.keys(services).join(', ')})`)
+    .option('--service <name>', `service of the cluster (${rehearsalNames.join(', ')})`)
     .option('--scenario <name>', 'one of the scenarios below')
     .option('--nodes <count>', 'number of nodes, 3 or 5')
     .option('--strategy <name>', 'swap: a new machine boots before the old one stops; replace: afterwards')

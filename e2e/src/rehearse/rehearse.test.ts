@@ -6,7 +6,7 @@ import type { LocalCloud } from '@moult/local-cloud';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { plainUpgrade } from '../scenario/upgrade.js';
-import { consul } from '../service/consul.js';
+import { loadRehearsal } from '../service/rehearsals.js';
 import { Screen } from '../show/screen.js';
 import { forced } from '../test-support/judged-result.js';
 import { material } from '../test-support/material.js';
@@ -14,6 +14,8 @@ import type { BothImages } from './both-images.js';
 import { type RehearsalActions, rehearse } from './rehearse.js';
 import { readRequest } from '../request/request.js';
 import type { RehearsalResult } from './result.js';
+
+const consul = await loadRehearsal('consul');
 
 let folder: string;
 

@@ -8,13 +8,12 @@ import {
   withAppliedChanges,
 } from '@moult/cli';
 import type { NodeFacts, NodeSeen } from '@moult/report';
-import { launchClientsMachine } from '../clients/clients-machine.js';
 import type { ClientsResult } from '../clients/messages.js';
 import { type ClientsProcess, forkClients } from '../clients/start-clients.js';
 import { load } from '../cluster/load.js';
 import { type NodeQuestions, seeNodes } from '../cluster/node-facts.js';
 import { readEverything } from '../cluster/read-everything.js';
-import { watchCluster, type WatchedCluster } from '../cluster/watched-cluster.js';
+import { watchWithClients, type WatchedCluster } from '../cluster/watched-cluster.js';
 import { imageFacts } from '../cloud/images.js';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import type { Evidence } from '../checks/evidence.js';
@@ -74,10 +73,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   using clients = forkClients();
   const created = await createCluster(parts, session);
   const { description } = await stackOf(parts, throwaway);
-  await service.admit?.(session, description);
-  await using machine = service.admit === undefined ? null : await launchClientsMachine(session, description);
-  const from = { ...listing(service), place: machine?.place ?? null };
-  await using cluster = await watchCluster(session, description, from);
+  await using cluster = await watchWithClients(session, description, service);
   const { reach } = cluster;
   const targets = reach.nodes.map((node) => service.target(node, reach));
   show.phase('load data');
@@ -122,8 +118,11 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     expected: scenario.expected,
     releaseBefore: service.from.name,
     images: { from: imageFacts(images.from), to: imageFacts(images.to) },
-    maxOutageMs: request.maxOutage * 1000,
-    asked: { outage: request.outageDecides, rest: request.speedDecides },
+    maxOutageMs:
+      request.maxOutage === undefined
+        ? (scenario.maxOutageMs ?? service.maxOutageMs)
+        : request.maxOutage * 1000,
+    asked: { outage: request.maxOutage !== undefined, rest: request.speedDecides },
     environment: await environmentOf(request, session, place),
   };
 }
@@ -144,10 +143,6 @@ async function createCluster({ service, show }: ScenarioParts, session: ClusterS
   const run = await readRun(session);
   if (run === null) throw new NotBegun('it has left no journal');
   return run;
-}
-
-function listing({ listedAs }: RehearsedService): Pick<RehearsedService, 'listedAs'> {
-  return listedAs === undefined ? {} : { listedAs };
 }
 
 /** What stands in for a run where none was begun: nothing was planned, and nothing done. */

@@ -1,8 +1,8 @@
 import { type ClusterSession, machineDescription, toolVersions } from '@moult/cli';
 import { defaultSettings, settingsSchema } from '@moult/rolling-upgrade';
 import type { Environment } from '@moult/report';
+import type { Bakes } from '@moult/service';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
-import type { Bakes } from '../rehearsed-service.js';
 import { commandOf, type RehearsalRequest } from './request.js';
 
 /** Bakes are shortened for a rehearsal: they show the way, not the patience. Milliseconds. */

@@ -10,7 +10,7 @@ function requested(
   throw new Error(read.because.join(' '));
 }
 
-test('without a flag it is the default scenario of Consul, with a drawn seed and five seconds allowed', () => {
+test('without a flag it is the default scenario of Consul, with a drawn seed', () => {
   expect(requested({})).toMatchObject({
     service: 'consul',
     scenario: 'upgrade',
@@ -18,15 +18,15 @@ test('without a flag it is the default scenario of Consul, with a drawn seed and
     strategy: 'swap',
     latency: 'fast',
     seed: 42,
-    maxOutage: 5,
     cloud: 'local',
   });
 });
 
 test('bounds on speed decide where somebody asked for them, and the command that is written down asks for no more', () => {
-  expect(requested({})).toMatchObject({ outageDecides: false, speedDecides: false });
+  expect(requested({})).toMatchObject({ speedDecides: false });
+  expect(requested({})).not.toHaveProperty('maxOutage');
   expect(commandOf(requested({}))).not.toMatch(/max-outage|speed-decides/);
-  expect(requested({ maxOutage: '5' })).toMatchObject({ outageDecides: true, speedDecides: false });
+  expect(requested({ maxOutage: '5' })).toMatchObject({ maxOutage: 5, speedDecides: false });
   expect(commandOf(requested({ maxOutage: '5', speedDecides: true }))).toMatch(
     / --max-outage 5 --speed-decides$/,
   );

@@ -1,6 +1,6 @@
 import { packageCommand } from '@moult/aws';
 import { z } from 'zod';
-import { services } from '../service/services.js';
+import { defaultRehearsal, rehearsalNames } from '../service/rehearsals.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { scenarios } from '../scenario/scenarios.js';
 
@@ -12,11 +12,9 @@ export interface RehearsalRequest {
   readonly strategy: 'swap' | 'replace';
   readonly latency: 'fast' | 'ec2';
   readonly seed: number;
-  /** Seconds without an acknowledged write that are allowed. */
-  readonly maxOutage: number;
-  /** Whether somebody asked for that bound: then it decides, however busy the host is. */
-  readonly outageDecides: boolean;
-  /** The same for every bound on speed, that one included. */
+  /** The allowed time without an acknowledged write (s), even on a busy host. Omit for the limit of the scenario or the workload. */
+  readonly maxOutage?: number | undefined;
+  /** Whether every limit on speed applies even on a busy host. */
   readonly speedDecides: boolean;
   readonly cloud: 'local' | 'aws';
   readonly region: string;
@@ -44,7 +42,7 @@ const numberElse = (message: string): z.ZodType<number> =>
   z.string(message).trim().min(1, message).pipe(z.coerce.number(message));
 
 const schema = z.object({
-  service: oneOf(Object.keys(services)).default('consul'),
+  service: oneOf(rehearsalNames).default(defaultRehearsal),
   scenario: oneOf(scenarios.map(({ name }) => name)).default('upgrade'),
   nodes: z.enum(['3', '5'], 'must be 3 or 5').optional(),
   strategy: z.enum(['swap', 'replace'], 'must be swap or replace').optional(),
@@ -77,14 +75,13 @@ export interface RequestDefaults {
   readonly region: string | null;
 }
 
-/** Reads the flags as they were typed; what nobody chose, the scenario and the service choose. Pure. */
+/** Reads the flags and fills in the scenario's defaults. Pure. */
 export function readRequest(flags: Readonly<Record<string, unknown>>, from: RequestDefaults): RequestRead {
   const parsed = schema.safeParse(flags);
   if (!parsed.success) return { kind: 'refused', because: parsed.error.issues.map(sentence) };
   const given = parsed.data;
   const scenario = scenarios.find(({ name }) => name === given.scenario);
-  const service = services[given.service];
-  if (scenario === undefined || service === undefined) return { kind: 'refused', because: [] };
+  if (scenario === undefined) return { kind: 'refused', because: [] };
   const because = misplaced(given.cloud, {
     scenario,
     latency: flags['latency'],
@@ -100,8 +97,6 @@ export function readRequest(flags: Readonly<Record<string, unknown>>, from: Requ
       strategy: given.strategy ?? scenario.strategy,
       seed: given.seed ?? from.seed,
       region: given.region ?? regionOf(given.cloud, from),
-      maxOutage: given.maxOutage ?? (scenario.maxOutageMs ?? service.maxOutageMs) / 1000,
-      outageDecides: given.maxOutage !== undefined,
     },
   };
 }
@@ -155,11 +150,10 @@ export function rehearseAs({ MOULT_COMMAND: starter }: Readonly<Record<string, s
 export function commandOf(request: RehearsalRequest): string {
   const { service, scenario, nodes, strategy, latency, seed, cloud, region } = request;
   const flags = [
-    ...[`--service ${service}`, `--scenario ${scenario}`, `--nodes ${nodes}`, `--strategy ${strategy}`],
+    `--service ${service} --scenario ${scenario} --nodes ${nodes} --strategy ${strategy}`,
     ...(cloud === 'local' ? [`--latency ${latency}`] : []),
     `--seed ${seed}`,
-    // Typed for somebody who did not ask for it, it would decide.
-    ...(request.outageDecides ? [`--max-outage ${request.maxOutage}`] : []),
+    ...(request.maxOutage === undefined ? [] : [`--max-outage ${request.maxOutage}`]),
     ...(request.speedDecides ? ['--speed-decides'] : []),
     ...(cloud === 'aws' ? ['--cloud aws'] : []),
     // On AWS always: where it is left out, the environment of whoever types it decides.

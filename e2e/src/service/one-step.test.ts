@@ -1,18 +1,11 @@
 import type { BuildResult } from '@moult/image-builder';
 import { expect, test } from 'vitest';
 import { followsAnother, withinOneStep } from './one-step.js';
-import type { RehearsedService } from '../rehearsed-service.js';
-import { services } from './services.js';
-
-function serviceOf(name: string): RehearsedService {
-  const service = services[name];
-  if (service === undefined) throw new Error(`there is no service ${name}`);
-  return service;
-}
+import { loadRehearsal } from './rehearsals.js';
 
 /** The version of the service in the image that a rehearsal upgrades to, where the image before it has this one. */
 async function upgradedTo(name: string, version: string): Promise<string | undefined> {
-  const service = serviceOf(name);
+  const service = await loadRehearsal(name);
   const { to } = service;
   const source = { name: to.service.name, kind: 'url', version, sha256: '', from: '' } as const;
   const older: Pick<BuildResult, 'sources'> = { sources: [source] };
@@ -31,7 +24,7 @@ test.each([
 });
 
 test('an image whose files are pinned stays as it is', async () => {
-  const service = serviceOf('consul');
+  const service = await loadRehearsal('consul');
   expect(followsAnother(await service.definition(service.to.image.version))).toBe(false);
   expect(await upgradedTo('consul', '1.8.7')).toBeUndefined();
 });

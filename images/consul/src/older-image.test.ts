@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { definitionDigest, loadDefinition } from '@moult/image-builder';
 import { expect, test } from 'vitest';
-import { withOlderConsul } from './older-image.js';
+import { olderImage } from './older-image.js';
 
 const v1 = await loadDefinition(join(import.meta.dirname, '../v1'));
 const v2 = await loadDefinition(join(import.meta.dirname, '../v2'));
@@ -9,13 +9,13 @@ const targets = v2.definition.sources.flatMap(({ variants }) => variants.map(({ 
 
 // Safety rule: commands find images by name and exact version, so an image named v1 would be rolled out as the newest v1.
 test.each(targets)('the image that precedes Consul %s does not have the version of a release', (target) => {
-  expect(withOlderConsul(v1, target)?.definition.definition.version).toMatch(/^v1-consul-\d+\.\d+\.\d+$/);
+  expect(olderImage(v1, target)?.definition.definition.version).toMatch(/^v1-consul-\d+\.\d+\.\d+$/);
 });
 
 test.each(targets)(
   'the image that precedes Consul %s has no fallback and can install its source',
   (target) => {
-    const older = withOlderConsul(v1, target);
+    const older = olderImage(v1, target);
     expect(older?.definition.definition.sources).toEqual([{ name: 'consul', variants: [older?.source] }]);
     const script = older?.definition.contents.get('../shared-1/provision/20-consul.sh');
     expect(script?.toString()).toContain(`\n${older?.source.kind ?? 'none'}) `);
@@ -24,7 +24,7 @@ test.each(targets)(
 
 test('image v1 is not changed, and an unknown target has no predecessor', () => {
   const digest = definitionDigest(v1);
-  withOlderConsul(v1, '1.8.7');
+  olderImage(v1, '1.8.7');
   expect(definitionDigest(v1)).toBe(digest);
-  expect(withOlderConsul(v1, '2.1.0')).toBeUndefined();
+  expect(olderImage(v1, '2.1.0')).toBeUndefined();
 });

@@ -30,7 +30,7 @@ const condaBranch =
  * Image v1 with the Consul that precedes `target`; undefined if none is known. The image has a version of its own, so no command that
  * looks for the newest v1 finds it. Pure.
  */
-export function withOlderConsul(
+export function olderImage(
   { definition, contents }: LoadedDefinition,
   target: string,
 ): { readonly definition: LoadedDefinition; readonly source: SourceVariant } | undefined {

@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import type { RequestLimits } from './client.js';
 import type { ClusterConnection } from './connection.js';
 
 /** The stored value of a key. */
@@ -88,5 +89,9 @@ export interface Workload {
   readonly target: (node: string, connection: WorkloadConnection) => KvTarget;
   readonly quorumProbe: (node: string, connection: ClusterConnection) => QuorumProbe;
   /** Rejects if the member does not respond. */
-  readonly identify: (node: string, connection: ClusterConnection) => Promise<MemberIdentity>;
+  readonly identify: (
+    node: string,
+    connection: ClusterConnection,
+    limits: RequestLimits,
+  ) => Promise<MemberIdentity>;
 }

@@ -19,15 +19,23 @@ const rehearsalSchema = z.strictObject({
   maxOutageMs: z.number().positive().optional(),
 });
 
+/** Prefixes of test files, relative to the project, by the name of a group. */
+const groupsSchema = z.record(z.string(), z.array(z.string())).optional();
+
 /** The key `moult` of a package.json. CONTRIBUTING.md describes it. */
 const declarationSchema = z.strictObject({
   service: name.optional(),
+  /** The product's spelling in reports, if it differs from `service`. */
+  title: z.string().optional(),
   /** Services that this one runs beside its own process. */
   runs: z.array(name).default([]),
+  /** The line for its command in `moult --help`. Default: the package's description. */
   summary: z.string().optional(),
   image: z.strictObject({ name, version: name }).optional(),
+  /** The tag of a release's container image. Default: `COMMAND:latest`. */
   container: z.string().optional(),
   rehearsals: z.record(name, rehearsalSchema).default({}),
+  tests: z.strictObject({ machines: groupsSchema, soak: groupsSchema, locks: groupsSchema }).default({}),
 });
 
 const manifestSchema = z.object({
@@ -36,32 +44,24 @@ const manifestSchema = z.object({
   description: z.string().default(''),
   bin: z.record(z.string(), z.string()).default({}),
   dependencies: z.record(z.string(), z.string()).default({}),
-  moult: declarationSchema.optional(),
+  moult: declarationSchema,
 });
 
 /** A project whose package.json has the key `moult`. */
-export interface Project {
+export interface Project extends z.infer<typeof declarationSchema> {
   /** Relative to the repository root. */
   readonly folder: string;
   readonly package: string;
   readonly version: string;
   /** The name of its command, if it has one. */
   readonly command: string | undefined;
-  /** The line for its command in `moult --help`. */
   readonly summary: string;
   readonly dependencies: readonly string[];
-  readonly service: string | undefined;
-  readonly runs: readonly string[];
-  readonly image: { readonly name: string; readonly version: string } | undefined;
-  /** The tag of its container image, if that is not `COMMAND:latest`. */
-  readonly container: string | undefined;
-  readonly rehearsals: Readonly<
-    Record<string, { readonly default?: true | undefined; readonly olderImage?: string | undefined }>
-  >;
 }
 
 /** The services and releases of a workspace. */
 export interface Catalogue {
+  readonly projects: readonly Project[];
   /** Sorted by name. */
   readonly services: readonly (Project & { readonly service: string })[];
   /** The commands under `infra/`, sorted by image. One without an image, such as the account setup, is first. */
@@ -76,8 +76,9 @@ interface TextFile {
 /** The catalogue that the manifests among `files` declare. Throws an Error that names an invalid manifest. */
 export function catalogueOf(files: readonly TextFile[]): Catalogue {
   const projects = files
-    .filter(({ path }) => /^(packages|infra)\/[^/]+\/package\.json$/.test(path))
-    .flatMap(parseProject);
+    .filter(({ path }) => /^(e2e|(images|infra|packages)\/[^/]+)\/package\.json$/.test(path))
+    .flatMap(parseProject)
+    .toSorted((a, b) => a.folder.localeCompare(b.folder, 'en'));
   const services = projects.flatMap(({ service, ...rest }) =>
     service === undefined ? [] : [{ ...rest, service }],
   );
@@ -86,6 +87,7 @@ export function catalogueOf(files: readonly TextFile[]): Catalogue {
   );
   const order = ({ image }: Project): string => (image === undefined ? '' : `${image.name} ${image.version}`);
   return {
+    projects,
     services: services.toSorted((a, b) => a.service.localeCompare(b.service, 'en')),
     releases: releases.toSorted((a, b) => order(a).localeCompare(order(b), 'en', { numeric: true })),
   };
@@ -93,7 +95,7 @@ export function catalogueOf(files: readonly TextFile[]): Catalogue {
 
 /** Reads the catalogue of a workspace, by default this one. */
 export function readCatalogue(root: string = resolve(import.meta.dirname, '../../..')): Catalogue {
-  const paths = globSync('{packages,infra}/*/package.json', { cwd: root });
+  const paths = globSync('{e2e,{images,infra,packages}/*}/package.json', { cwd: root });
   return catalogueOf(paths.map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') })));
 }
 
@@ -108,11 +110,20 @@ export function previousRelease(
 function parseProject({ path, text }: TextFile): readonly Project[] {
   const json = JSON.parse(text) as object;
   if (!('moult' in json)) return [];
-  const parsed = manifestSchema.required({ moult: true }).safeParse(json);
+  const parsed = manifestSchema.safeParse(json);
   if (!parsed.success) throw new Error(`${path}: ${z.prettifyError(parsed.error)}`);
   const { name: packageName, version, description, bin, dependencies, moult } = parsed.data;
-  const { service, runs, summary = description, image, container, rehearsals } = moult;
   const [command] = Object.keys(bin);
-  const own = { folder: dirname(path), package: packageName, version, command, summary };
-  return [{ ...own, dependencies: Object.keys(dependencies), service, runs, image, container, rehearsals }];
+  const summary = moult.summary ?? description;
+  return [
+    {
+      ...moult,
+      folder: dirname(path),
+      package: packageName,
+      version,
+      command,
+      summary,
+      dependencies: Object.keys(dependencies),
+    },
+  ];
 }

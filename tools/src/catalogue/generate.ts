@@ -11,7 +11,9 @@ const literal = JSON.stringify;
 export const generatedModules: Readonly<Record<string, (catalogue: Catalogue) => string>> = {
   'packages/cli/src/built-in.ts': builtInServices,
   'packages/moult/src/built-in.ts': builtInPrograms,
+  'packages/report/src/built-in.ts': serviceTitles,
   'infra/laboratory/src/built-in.ts': releaseScripts,
+  'e2e/src/service/built-in.ts': builtInRehearsals,
 };
 
 /** The files of a workspace that disagree with its manifests, each with the content that it should have. */
@@ -28,6 +30,12 @@ export async function staleFiles(root: string): Promise<ReadonlyMap<string, stri
       section: 'dependencies',
       tsconfig: 'tsconfig.lib.json',
       of: catalogue.services,
+    },
+    {
+      folder: 'e2e',
+      section: 'devDependencies',
+      tsconfig: 'tsconfig.json',
+      of: catalogue.releases.filter(({ rehearsals }) => Object.keys(rehearsals).length > 0),
     },
   ];
   for (const { folder, section, tsconfig, of } of importers) {
@@ -100,6 +108,13 @@ export const releasePrograms: readonly Program[] = ${programs(releases)};
 export const probePrograms: readonly Program[] = ${programs(services)};`;
 }
 
+function serviceTitles({ services }: Catalogue): string {
+  const titles = Object.fromEntries(services.map(({ service, title }) => [service, title]));
+  return `
+/** The product names that are spelled differently from their service's name. */
+export const serviceTitles: Readonly<Partial<Record<string, string>>> = ${literal(titles)};`;
+}
+
 function releaseScripts({ releases }: Catalogue): string {
   const scripts: Record<string, Record<string, string>> = {};
   for (const { image, folder } of releases) {
@@ -108,4 +123,23 @@ function releaseScripts({ releases }: Catalogue): string {
   return `
 /** The command of each release by service and version, relative to the repository root. */
 export const scripts = ${literal(scripts)} as const;`;
+}
+
+function builtInRehearsals({ releases }: Catalogue): string {
+  const entries = releases.flatMap((release) =>
+    Object.entries(release.rehearsals).map(([name, { olderImage, ...options }]) => {
+      // The release `infra-kv-v2` exports `infraKvV2`.
+      const exported = release.command.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+      const members = [
+        literal({ name, release: release.command, ...options }).slice(1, -1),
+        `load: async () => (await import('${release.package}')).${exported}`,
+        olderImage === undefined ? '' : `olderImage: async () => (await import('${olderImage}')).olderImage`,
+      ];
+      return `{${members.join()}}`;
+    }),
+  );
+  return `import type { Rehearsal } from '../rehearsed-service.js';
+
+/** The rehearsals that the releases declare. */
+export const rehearsals: readonly Rehearsal[] = [${entries.join()}];`;
 }

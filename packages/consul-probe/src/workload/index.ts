@@ -1,1 +1,44 @@
-export { type ConnectConsul, consulQuorumProbe, consulTarget } from './traffic.js';
+import { http2Transport, keepAliveTransport, overTls } from '@moult/member-probe/workload';
+import type { ClusterConnection, Workload, WorkloadConnection } from '@moult/service';
+import { consulClient } from '../client/client.js';
+import { apiPort, callerOf, consulMember } from '../access/consul-api.js';
+import { type ConnectConsul, consulQuorumProbe, consulTarget } from './traffic.js';
+
+/** The port of the API for applications, with TLS. */
+const applicationPort = 8501;
+
+function asOperator(connection: ClusterConnection): ConnectConsul {
+  return async (node) =>
+    consulClient(
+      keepAliveTransport(node, await connection.forward(node, apiPort)),
+      await callerOf(connection),
+    );
+}
+
+/** Uses one connection per server. With one per request, a server that is briefly slow gets dozens of TLS handshakes and stays slow. */
+function asApplication({ credentials, dial }: NonNullable<WorkloadConnection['application']>): ConnectConsul {
+  const { token = '', 'ca.pem': ca = '' } = credentials;
+  return async (node) => {
+    const tls = { ca, servername: node, ALPNProtocols: ['h2'] };
+    return consulClient(http2Transport(node, await overTls(await dial(node, applicationPort), tls)), {
+      token,
+    });
+  };
+}
+
+/** The rehearsal workload of Consul. */
+export const workload: Workload = {
+  // Consul before 1.10 cannot transfer leadership, so replacing the leader costs an election: one to two seconds with a Raft multiplier
+  // of 1, and more on a busy host.
+  maxOutageMs: 5_000,
+  target: (node, connection) =>
+    consulTarget(
+      node,
+      connection.application === undefined ? asOperator(connection) : asApplication(connection.application),
+    ),
+  quorumProbe: (node, connection) => consulQuorumProbe(node, asOperator(connection)),
+  identify: async (node, connection, limits) => {
+    const { nodeId, version } = await (await consulMember(connection, node)).agentSelf(limits);
+    return { nodeId, version };
+  },
+};

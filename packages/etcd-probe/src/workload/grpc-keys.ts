@@ -1,10 +1,10 @@
-import { EtcdRefused, EtcdSilent } from '../index.js';
+import { MemberSilent, type Transport } from '@moult/member-probe';
 import protobuf from 'protobufjs';
 import { z } from 'zod';
+import { EtcdRefused } from '../client/refusal.js';
 import type { EtcdKeys } from './traffic.js';
-import type { KeptTransport } from '@moult/member-probe/workload';
 
-/** What is used here of etcd's messages: https://github.com/etcd-io/etcd/blob/main/api/etcdserverpb/rpc.proto */
+/** A subset of etcd's messages: https://github.com/etcd-io/etcd/blob/main/api/etcdserverpb/rpc.proto */
 const { root } = protobuf.parse(`
   syntax = "proto3";
   message Header { int64 revision = 3; }
@@ -19,7 +19,7 @@ const { root } = protobuf.parse(`
   message TxnAnswer { bool succeeded = 2; }
 `);
 
-/** Of a comparison in a transaction: the revision that wrote a key last. */
+/** `Compare.CompareTarget.MOD`: compares the revision of a key's last write. */
 const modRevisionTarget = 2;
 
 const header = z.object({ revision: z.number() });
@@ -38,10 +38,10 @@ const putAnswer = z.object({ header });
 const txnAnswer = z.object({ succeeded: z.boolean() });
 
 /**
- * Keys of etcd over gRPC, as an application's own client asks for them. Only there is a certificate a login: etcd's JSON gateway, which
- * `etcdClient` asks, takes none (https://etcd.io/docs/v3.5/op-guide/authentication/rbac/#using-tls-common-name).
+ * Key operations over gRPC. The JSON gateway, which `etcdClient` uses, does not authenticate by client certificate:
+ * https://etcd.io/docs/v3.5/op-guide/authentication/rbac/#using-tls-common-name
  */
-export function etcdKeys(transport: KeptTransport): EtcdKeys {
+export function etcdKeys(transport: Transport): EtcdKeys {
   const call = calling(transport);
   return {
     readKey: async (key, consistency, { signal } = {}) => {
@@ -65,13 +65,13 @@ export function etcdKeys(transport: KeptTransport): EtcdKeys {
 
 type Call = (method: 'Put' | 'Range' | 'Txn', message: object, signal?: AbortSignal) => Promise<unknown>;
 
-/** Gives the answer as plain values. Rejects with `EtcdRefused`, and with `EtcdSilent` when there is none. */
-function calling(transport: KeptTransport): Call {
+/** Decodes the response. Rejects with `EtcdRefused`, or with `MemberSilent` if there is no response. */
+function calling(transport: Transport): Call {
   return async (method, message, signal = new AbortController().signal) => {
     const path = `/etcdserverpb.KV/${method}`;
     const asked = { member: transport.label, question: path };
     const sent = {
-      method: 'POST',
+      method: 'POST' as const,
       path,
       headers: { 'content-type': 'application/grpc', te: 'trailers' },
       body: framed(root.lookupType(method).encode(message).finish()),
@@ -82,13 +82,13 @@ function calling(transport: KeptTransport): Call {
       .then(async ({ headers, body }) => {
         const chunks: Uint8Array[] = [];
         for await (const chunk of body) chunks.push(chunk);
-        // Read after the body: they may stand behind it.
+        // The status may be a trailer, so it is read after the body.
         const status = headers.get('grpc-status');
         if (status === undefined) throw new Error('the answer is not one of gRPC');
         return [Number(status), headers.get('grpc-message') ?? '', Buffer.concat(chunks)] as const;
       })
       .catch((error: unknown) => {
-        throw new EtcdSilent(asked, 'connection', 0, error);
+        throw new MemberSilent(asked, 'connection', 0, error);
       });
     if (status !== 0) throw new EtcdRefused(asked, status, decodeURIComponent(says));
     const type = root.lookupType(`${method}Answer`);
@@ -96,7 +96,7 @@ function calling(transport: KeptTransport): Call {
   };
 }
 
-/** Whether the message is packed, and its length: https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md */
+/** A compression flag and the message length: https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md */
 const frameHeadBytes = 5;
 
 function framed(message: Uint8Array): Uint8Array {

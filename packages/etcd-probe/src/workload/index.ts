@@ -1,2 +1,55 @@
-export { etcdKeys } from './grpc-keys.js';
-export { type ConnectEtcd, type EtcdKeys, etcdQuorumProbe, etcdTarget } from './traffic.js';
+import { http2Transport, overTls } from '@moult/member-probe/workload';
+import type { ClusterConnection, Workload, WorkloadConnection } from '@moult/service';
+import { clientPort, memberOf } from '../access/reach.js';
+import { etcdClient } from '../client/client.js';
+import { loginWhenAsked } from '../client/login-when-asked.js';
+import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
+import { credentialsOf } from '../secrets/passwords.js';
+import { etcdKeys } from './grpc-keys.js';
+import { type ConnectEtcd, type EtcdKeys, etcdQuorumProbe, etcdTarget } from './traffic.js';
+
+/** Each client authenticates on its own, so that a member that is down cannot delay the clients of the others. */
+function asOperator(connection: ClusterConnection): ConnectEtcd {
+  const login = loginWhenAsked(async () => {
+    const secrets = await connection.operatorOnly?.();
+    return secrets === undefined ? null : credentialsOf('root', secrets);
+  });
+  return async (node) => {
+    const secrets = await connection.secrets();
+    const own = secrets.get(etcdSecretNames.operator) ?? '';
+    const ca = secrets.get(etcdSecretNames.clientAuthority) ?? '';
+    const tls = { ca, cert: own, key: own, servername: node, ALPNProtocols: ['h2'] };
+    const dial = await connection.forward(node, clientPort);
+    const transport = http2Transport(node, await overTls(await dial(), tls));
+    const grpc = (): Promise<never> => Promise.reject(new Error('this client uses only the JSON gateway'));
+    return etcdClient({ ...transport, grpc }, { login });
+  };
+}
+
+/** Uses gRPC with a client certificate over one connection per member, as etcd's own clients do. */
+function asApplication({
+  credentials,
+  dial,
+}: NonNullable<WorkloadConnection['application']>): ConnectEtcd<EtcdKeys> {
+  const { 'ca.pem': ca = '', 'cert.pem': cert = '', 'key.pem': key = '' } = credentials;
+  return async (node) => {
+    const tls = { ca, cert, key, servername: node, ALPNProtocols: ['h2'] };
+    return etcdKeys(http2Transport(node, await overTls(await dial(node, clientPort), tls)));
+  };
+}
+
+/** The rehearsal workload of etcd. */
+export const workload: Workload = {
+  // Leadership is transferred, so there is no election. The second is a margin for a busy host.
+  maxOutageMs: 1_000,
+  target: (node, connection) =>
+    etcdTarget(
+      node,
+      connection.application === undefined ? asOperator(connection) : asApplication(connection.application),
+    ),
+  quorumProbe: (node, connection) => etcdQuorumProbe(node, asOperator(connection)),
+  identify: async (node, connection, limits) => {
+    const { memberId, version } = await (await memberOf(connection, node)).status(limits);
+    return { nodeId: memberId, version };
+  },
+};

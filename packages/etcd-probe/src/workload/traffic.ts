@@ -1,68 +1,66 @@
-import {
-  type EtcdClient,
-  EtcdRefused,
-  EtcdSilent,
-  type KeysRead,
-  type ListedMember,
-  type MemberStatus,
-} from '../index.js';
+import { MemberSilent } from '@moult/member-probe';
 import type { Found, KvTarget, QuorumAnswer, QuorumProbe } from '@moult/service';
-import { MemberAsked, MemberClients, neverSent } from '@moult/member-probe/workload';
+import type { EtcdClient } from '../client/client.js';
+import type { KeysRead } from '../client/kv.js';
+import type { ListedMember } from '../client/members.js';
+import { EtcdRefused } from '../client/refusal.js';
+import type { MemberStatus } from '../client/status.js';
+import { MemberRequests, MemberClients, neverSent } from '@moult/member-probe/workload';
 
-/** How a member of etcd is reached: a client of the machine that embodies the node now. */
+/** Connects to the current instance of a node. */
 export type ConnectEtcd<Client = EtcdClient> = (node: string) => Promise<Client>;
 
-/** What clients do with keys. */
+/** The key operations of a client. */
 export type EtcdKeys = Pick<EtcdClient, 'readKey' | 'writeKey' | 'writeKeyIf'>;
 
-/** One member of an etcd cluster as a client asks it for keys. */
+/** A key-value client of one etcd member. */
 export function etcdTarget(node: string, connect: ConnectEtcd<EtcdKeys>): KvTarget {
-  const members = new MemberAsked(new MemberClients(node, connect), rules);
+  const members = new MemberRequests(new MemberClients(node, connect), rules);
   return {
     member: node,
     put: (key, value, signal) =>
-      members.change(signal, async (client, options) => {
+      members.write(signal, async (client, options) => {
         await client.writeKey({ key, value }, options);
         return null;
       }),
     cas: (key, value, { version }, signal) =>
-      members.change(
+      members.write(
         signal,
         async (client, options) =>
           (await client.writeKeyIf({ key, value, modRevision: version }, options)) === 'written',
       ),
     get: (key, whose, signal) => {
       const consistency = whose === 'own' ? 'serializable' : 'linearizable';
-      return members.look(signal, async (client, options) =>
+      return members.read(signal, async (client, options) =>
         foundIn(await client.readKey(key, consistency, options)),
       );
     },
   };
 }
 
-/** Every so many looks the whole is asked: members and the common version change seldom, and three questions cost a busy host thrice. */
-const wholeEvery = 5;
+/** Only every fifth sample reads the member list and the cluster version: they rarely change, and triple the load. */
+const fullSampleEvery = 5;
 
-/** The same member, asked about the quorum from its own state. */
+/** Samples one member's local Raft state. */
 export function etcdQuorumProbe(node: string, connect: ConnectEtcd): QuorumProbe {
-  const asked = new MemberAsked(new MemberClients(node, connect), rules);
+  const asked = new MemberRequests(new MemberClients(node, connect), rules);
   let known: readonly ListedMember[] = [];
   let looks = 0;
   return {
     node,
     look: (signal) =>
-      asked.look(signal, async (client, options): Promise<QuorumAnswer> => {
-        const isWhole = looks % wholeEvery === 0 || known.length === 0;
+      asked.read(signal, async (client, options): Promise<QuorumAnswer> => {
+        const isFull = looks % fullSampleEvery === 0 || known.length === 0;
         looks += 1;
         const [status, listed, versions] = await Promise.all([
           client.status(options),
-          isWhole ? client.members(options) : null,
-          isWhole ? client.versions(options) : null,
+          isFull ? client.members(options) : null,
+          isFull ? client.versions(options) : null,
         ]);
-        // Names outlive a list: who has which id never changes.
+        // A member's id never changes, so an older list still resolves names.
         known = listed ?? known;
         return {
-          ...ownWord(node, status, known),
+          ...ownStatus(node, status, known),
           configuration: listed?.map(({ id }) => id).sort() ?? null,
           spoken: versions?.cluster ?? null,
         };
@@ -70,14 +68,14 @@ export function etcdQuorumProbe(node: string, connect: ConnectEtcd): QuorumProbe
   };
 }
 
-/** What a member's status says, with the names that its own list has for ids. */
-function ownWord(
+/** A member's status, with ids resolved to node names. */
+function ownStatus(
   node: string,
   status: MemberStatus,
   members: readonly ListedMember[],
 ): Omit<QuorumAnswer, 'configuration' | 'spoken'> {
   const own = members.find(({ id }) => id === status.memberId);
-  // A connection that leads to another machine is no answer of this node.
+  // A response from another member must not count for this node.
   if (own?.name !== node) throw new Error(`${own?.name ?? 'a stranger'} answers in its place`);
   return {
     term: status.term,
@@ -94,17 +92,16 @@ function foundIn({ entries: [entry] }: KeysRead): Found {
 }
 
 /**
- * gRPC's codes with which etcd refuses a request for what it is, before it is proposed: INVALID_ARGUMENT, NOT_FOUND,
- * PERMISSION_DENIED, FAILED_PRECONDITION, UNAUTHENTICATED. UNAVAILABLE is not among them: with it etcd also answers when a
- * leader was lost after the proposal ("request timed out, possibly due to previous leader failure"), which may yet be
- * committed. https://github.com/etcd-io/etcd/blob/main/api/v3rpc/rpctypes/error.go
+ * The gRPC codes with which etcd rejects a request before proposing it: INVALID_ARGUMENT, NOT_FOUND, PERMISSION_DENIED,
+ * FAILED_PRECONDITION and UNAUTHENTICATED. UNAVAILABLE is excluded, because etcd also returns it if the leader fails after the proposal,
+ * which may still be committed. https://github.com/etcd-io/etcd/blob/main/api/v3rpc/rpctypes/error.go
  */
-const refusedForWhatItIs: ReadonlySet<number | null> = new Set([3, 5, 7, 9, 16]);
+const rejectedBeforeProposal: ReadonlySet<number | null> = new Set([3, 5, 7, 9, 16]);
 
 const rules = {
   isRefusal: (error: unknown): boolean => error instanceof EtcdRefused,
   hadNoEffect: (error: unknown): boolean => {
-    if (error instanceof EtcdRefused) return refusedForWhatItIs.has(error.code);
-    return error instanceof EtcdSilent && neverSent(error.cause);
+    if (error instanceof EtcdRefused) return rejectedBeforeProposal.has(error.code);
+    return error instanceof MemberSilent && neverSent(error.cause);
   },
 };

@@ -2,12 +2,12 @@ import { createServer, type Http2Server, type ServerHttp2Session } from 'node:ht
 import { type AddressInfo, connect } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { neverSent } from './member-requests.js';
-import type { KeptTransport } from './keep-alive-transport.js';
-import { oneConnection } from './http2-transport.js';
+import type { Transport } from '../transport/transport.js';
+import { http2Transport } from './http2-transport.js';
 
 let server: Http2Server;
 let sessions: ServerHttp2Session[];
-let transport: KeptTransport;
+let transport: Transport;
 
 beforeEach(async () => {
   sessions = [];
@@ -20,7 +20,7 @@ beforeEach(async () => {
   server.on('session', (session) => sessions.push(session));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
-  transport = oneConnection('kv-1', connect({ host: '127.0.0.1', port }));
+  transport = http2Transport('kv-1', connect({ host: '127.0.0.1', port }));
 });
 
 afterEach(() => {
@@ -31,7 +31,7 @@ afterEach(() => {
 const never = new AbortController().signal;
 
 async function ask(path: string, signal = never): Promise<string> {
-  const asked = { method: 'POST', path, headers: { 'x-a': 'b' }, body: '{}', signal };
+  const asked = { method: 'POST' as const, path, headers: { 'x-a': 'b' }, body: '{}', signal };
   const { status, headers, body } = await transport.request(asked);
   const parts: Uint8Array[] = [];
   for await (const part of body) parts.push(part);

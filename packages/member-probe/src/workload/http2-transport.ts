@@ -1,35 +1,31 @@
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node:http2';
 import type { Duplex } from 'node:stream';
-import type { KeptAnswer, KeptRequest, KeptTransport } from './keep-alive-transport.js';
+import type { TransportAnswer, TransportRequest, Transport } from '../transport/transport.js';
 
-/**
- * HTTP/2 over one connection that is open already, as clients of etcd keep one to each member and send everything through it: a busy
- * moment makes no more connections, and so no more of them. When the connection is gone, so is the transport; who kept it opens
- * another one.
- */
-export function oneConnection(label: string, stream: Duplex): KeptTransport {
-  // The name in the address is for the other side to read; where the connection leads was settled by who opened it.
+/** HTTP/2 over one open connection, so that a burst of requests opens no further ones. If it closes, the caller needs a new transport. */
+export function http2Transport(label: string, stream: Duplex): Transport {
+  // The URL only sets the `:authority` header; the stream is already connected.
   const session = connect('https://localhost', { createConnection: () => stream });
-  // Every request that is under way is told; one that comes later finds the session closed.
+  // Pending requests receive the error themselves, and later ones find the session closed.
   session.on('error', () => undefined);
   session.unref();
   return { label, request: (asked) => exchange(session, asked) };
 }
 
-function exchange(session: ClientHttp2Session, asked: KeptRequest): Promise<KeptAnswer> {
+function exchange(session: ClientHttp2Session, asked: TransportRequest): Promise<TransportAnswer> {
   const { method, path, headers, body, signal } = asked;
   return new Promise((resolve, reject) => {
     const call = session.request({ ':method': method, ':path': path, ...headers }, { signal });
     call.once('response', (head) => {
       const known = new Map(plain(head));
-      // gRPC says behind the body how a call has ended.
+      // gRPC sends the status of a call in the trailers.
       call.once('trailers', (more: IncomingHttpHeaders) => {
         for (const [name, value] of plain(more)) known.set(name, value);
       });
       resolve({ status: Number(head[':status']), headers: known, body: call });
     });
     call.on('error', reject);
-    // A connection that ends gives a call neither an answer nor an error.
+    // A closed connection emits neither a response nor an error.
     call.once('close', () => reject(new Error('the connection ended before an answer')));
     call.end(body ?? undefined);
   });

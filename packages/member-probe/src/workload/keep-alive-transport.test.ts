@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { Duplex } from 'node:stream';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { keptTransport } from './keep-alive-transport.js';
+import { keepAliveTransport } from './keep-alive-transport.js';
 
 let server: Server;
 let connections: number;
@@ -42,7 +42,7 @@ function channel(): Promise<Duplex> {
 
 const asked = { method: 'GET', path: '/v1/kv/a', headers: {}, body: null } as const;
 
-async function ask(transport: ReturnType<typeof keptTransport>): Promise<string> {
+async function ask(transport: ReturnType<typeof keepAliveTransport>): Promise<string> {
   const { body } = await transport.request({ ...asked, signal: AbortSignal.timeout(5_000) });
   let text = '';
   for await (const chunk of body) text += Buffer.from(chunk).toString('utf8');
@@ -50,7 +50,7 @@ async function ask(transport: ReturnType<typeof keptTransport>): Promise<string>
 }
 
 test('a connection that is on its way out is not used once more', async () => {
-  const transport = keptTransport('kv-1', async () => {
+  const transport = keepAliveTransport('kv-1', async () => {
     const stream = await channel();
     const end = stream.destroy.bind(stream);
     // As a channel of SSH does it: the other side has to answer first.
@@ -68,7 +68,7 @@ test('a connection that is on its way out is not used once more', async () => {
 });
 
 test('one request after the other goes over the same connection, a channel of SSH included', async () => {
-  const transport = keptTransport('kv-1', channel);
+  const transport = keepAliveTransport('kv-1', channel);
   expect(await ask(transport)).toBe('there');
   await new Promise((resolve) => setImmediate(resolve));
   expect(await ask(transport)).toBe('there');
@@ -77,7 +77,7 @@ test('one request after the other goes over the same connection, a channel of SS
 
 test('a connection that is used again and again gathers no listeners', async () => {
   const streams: Duplex[] = [];
-  const transport = keptTransport('kv-1', async () => {
+  const transport = keepAliveTransport('kv-1', async () => {
     const stream = await channel();
     streams.push(stream);
     return stream;
@@ -93,7 +93,7 @@ test('a connection that is used again and again gathers no listeners', async () 
 });
 
 test('a connection that nobody uses is closed: a member takes only so many', async () => {
-  await ask(keptTransport('kv-1', channel));
+  await ask(keepAliveTransport('kv-1', channel));
   const open = (): Promise<number> =>
     new Promise((resolve, reject) =>
       server.getConnections((error, count) => (error === null ? resolve(count) : reject(error))),
@@ -103,7 +103,7 @@ test('a connection that nobody uses is closed: a member takes only so many', asy
 });
 
 test('a connection that ends instead of an answer is an error, and the next request opens another', async () => {
-  const transport = keptTransport('kv-1', channel);
+  const transport = keepAliveTransport('kv-1', channel);
   await ask(transport);
   answer = 'hang up';
   await expect(ask(transport)).rejects.toThrow();
@@ -113,6 +113,6 @@ test('a connection that ends instead of an answer is an error, and the next requ
 });
 
 test('no way there is an error that says why', async () => {
-  const transport = keptTransport('kv-1', () => Promise.reject(new Error('its volume is nowhere')));
+  const transport = keepAliveTransport('kv-1', () => Promise.reject(new Error('its volume is nowhere')));
   await expect(ask(transport)).rejects.toThrow('its volume is nowhere');
 });

@@ -1,14 +1,11 @@
 import { untilAborted } from './until-aborted.js';
 
-/** A client, or why there is none: then nothing was sent. */
+/** A client, or the reason why there is none. In that case nothing was sent. */
 export type ClientOrError<Client> =
   | { readonly kind: 'client'; readonly client: Client }
   | { readonly kind: 'none'; readonly because: string };
 
-/**
- * The way to one node's member, kept while it works: finding the machine behind a node costs a question to the cloud, too
- * dear to ask dozens of times a second.
- */
+/** Caches the client of one node while it works, because finding the node's instance costs a call to the cloud API. */
 export class MemberClients<Client> {
   readonly #node: string;
   readonly #connect: (node: string) => Promise<Client>;
@@ -19,7 +16,7 @@ export class MemberClients<Client> {
     this.#connect = connect;
   }
 
-  /** The current client, or a new one; `none` when there is no way, or none before the signal. */
+  /** The current client or a new one; `none` if connecting fails or the signal aborts first. */
   async client(signal: AbortSignal): Promise<ClientOrError<Client>> {
     const current = (this.#current ??= this.#open());
     try {
@@ -29,14 +26,14 @@ export class MemberClients<Client> {
     }
   }
 
-  /** Forgets a client that did not answer: the machine behind the node may be another one by now. */
+  /** Discards a client that got no response, because the node's instance may have been replaced. */
   drop(client: Client): void {
     const current = this.#current;
     current
       ?.then((one) => {
         if (one === client && this.#current === current) this.#current = null;
       })
-      // One that failed to open has been forgotten already.
+      // `#open` has already discarded a client that failed to connect.
       .catch(() => undefined);
   }
 

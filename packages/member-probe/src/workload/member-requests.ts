@@ -2,18 +2,18 @@ import type { Answer } from '@moult/service';
 import { z } from 'zod';
 import type { MemberClients } from './member-clients.js';
 
-/** What an error of a service's client says of the question that it ended. */
+/** Classifies the errors of a service's client. */
 export interface ErrorRules {
-  /** The member answered, and the answer was no: the way to it is good. */
+  /** The member responded with an error, so the connection works. */
   readonly isRefusal: (error: unknown) => boolean;
-  /** The change certainly was not made and never will be. */
+  /** The write certainly did not take effect and never will. */
   readonly hadNoEffect: (error: unknown) => boolean;
 }
 
 type Call<Client, Result> = (client: Client, options: { readonly signal: AbortSignal }) => Promise<Result>;
 
-/** One member as clients of any service ask it: what its errors mean is the service's, what follows from that is not. */
-export class MemberAsked<Client> {
+/** Sends requests to one member, turns errors into outcomes, and reconnects when needed. */
+export class MemberRequests<Client> {
   readonly #members: MemberClients<Client>;
   readonly #rules: ErrorRules;
   #answers = 0;
@@ -23,14 +23,14 @@ export class MemberAsked<Client> {
     this.#rules = rules;
   }
 
-  /** A question changes nothing, so without an answer it has failed; past its deadline nobody asks which. */
-  async look<Result>(signal: AbortSignal, call: Call<Client, Result>): Promise<Answer<Result>> {
-    const answer = await this.change(signal, call);
+  /** A read has no effect, so an error counts as `failed`. Only a timeout stays `unknown`. */
+  async read<Result>(signal: AbortSignal, call: Call<Client, Result>): Promise<Answer<Result>> {
+    const answer = await this.write(signal, call);
     return answer.kind === 'unknown' && !signal.aborted ? { ...answer, kind: 'failed' } : answer;
   }
 
-  /** A change whose answer is lost may have been made, unless it was certainly never sent or was refused for what it is. */
-  async change<Result>(signal: AbortSignal, call: Call<Client, Result>): Promise<Answer<Result>> {
+  /** A write without a response is `unknown`, unless it was never sent or was rejected as invalid. */
+  async write<Result>(signal: AbortSignal, call: Call<Client, Result>): Promise<Answer<Result>> {
     const connection = await this.#members.client(signal);
     if (connection.kind === 'none') return { kind: 'failed', because: connection.because };
     const before = this.#answers;
@@ -41,7 +41,7 @@ export class MemberAsked<Client> {
     } catch (error) {
       const isRefusal = this.#rules.isRefusal(error);
       if (isRefusal) this.#answers += 1;
-      // Late is not gone: as long as the same way brings answers to others, another one would be no faster.
+      // If other requests on this connection got responses meanwhile, reconnecting would not help.
       const isLate = signal.aborted && this.#answers > before;
       if (!isRefusal && !isLate) this.#members.drop(connection.client);
       return { kind: this.#rules.hadNoEffect(error) ? 'failed' : 'unknown', because: String(error) };
@@ -49,10 +49,10 @@ export class MemberAsked<Client> {
   }
 }
 
-// SSH_OPEN_CONNECT_FAILED, RFC 4254 section 5.1: nothing listened where the channel was to lead.
+// SSH_OPEN_CONNECT_FAILED, RFC 4254 section 5.1: the target port refused the connection.
 const refusedChannel = z.object({ reason: z.literal(2) });
 const refusedConnection = z.object({ code: z.literal('ECONNREFUSED') });
-// Node.js's own words for an HTTP/2 connection that takes no more requests: https://nodejs.org/api/errors.html
+// Node.js's codes for an HTTP/2 session that accepts no more requests: https://nodejs.org/api/errors.html
 const closedSession = z.object({
   code: z.enum(['ERR_HTTP2_INVALID_SESSION', 'ERR_HTTP2_GOAWAY_SESSION']),
 });

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 
-/** A member that runs shakes hands in milliseconds; one that is gone never does (ms). */
+/** Handshake timeout (ms). A running member needs milliseconds. */
 const handshakeMs = 3_000;
 
-/** Speaks TLS over a connection. Rejects when the other side does not, or is not who it should be. */
+/** Starts TLS on a connection. Rejects if the handshake or the certificate check fails. */
 export async function overTls(socket: Duplex, options: ConnectionOptions): Promise<TLSSocket> {
   const secured = connect({ ...options, socket });
   try {

@@ -1,4 +1,4 @@
-/** What a promise gives, or the signal's reason when that comes first; the promise itself goes on. */
+/** Rejects with the signal's reason if it aborts first or is already aborted. The promise is not cancelled. */
 export function untilAborted<Value>(promise: Promise<Value>, signal: AbortSignal): Promise<Value> {
   return new Promise((resolve, reject) => {
     const giveUp = (): void => reject(signal.reason as Error);

@@ -1,2 +1,92 @@
-export { poolThrough, PostgresPools } from './pools.js';
-export { postgresQuorumProbe, postgresTarget, table } from './traffic.js';
+import { randomBytes } from 'node:crypto';
+import { etcdSecretNames } from '@moult/etcd-probe';
+import { workload as etcd } from '@moult/etcd-probe/workload';
+import type { ClientCredentials, ClusterConnection, Workload, WorkloadConnection } from '@moult/service';
+import { databasePort, passwordNames, postgresMember } from '../client/member.js';
+import { poolThrough, PostgresPools } from './pools.js';
+import { postgresQuorumProbe, postgresTarget, table } from './traffic.js';
+
+const user = 'rehearsal';
+
+/** Deadline of one statement that prepares the cluster (ms). */
+const prepareMs = 10_000;
+
+async function authorityOf(connection: ClusterConnection): Promise<string> {
+  return (await connection.secrets()).get(etcdSecretNames.clientAuthority) ?? '';
+}
+
+/** Memoizes by connection, so that the clients of all nodes share their pools. */
+function perConnection<Value>(
+  create: (connection: WorkloadConnection) => Value,
+): (connection: WorkloadConnection) => Value {
+  const values = new WeakMap<WorkloadConnection, Value>();
+  return (connection) => {
+    const value = values.get(connection) ?? create(connection);
+    values.set(connection, value);
+    return value;
+  };
+}
+
+const asApplication = perConnection((connection) => {
+  const { application } = connection;
+  if (application === undefined) throw new Error('clients of PostgreSQL must connect as an application');
+  const { password = '' } = application.credentials;
+  return new PostgresPools(connection.nodes, async (node) =>
+    poolThrough(() => application.dial(node, databasePort), {
+      node,
+      ca: await authorityOf(connection),
+      user,
+      password,
+    }),
+  );
+});
+
+const asOperator = perConnection((connection) => ({
+  addresses: new Map<string, string>(),
+  pools: new PostgresPools(connection.nodes, async (node) => {
+    const password = (await connection.secrets()).get(passwordNames.superuser) ?? '';
+    // The tunnel is looked up for each connection, because the node's instance may have been replaced.
+    const dial = async () => (await connection.forward(node, databasePort))();
+    return poolThrough(dial, { node, ca: await authorityOf(connection), user: 'postgres', password });
+  }),
+}));
+
+/** Creates the table, and a user that may read and write only that table. */
+async function prepare(connection: ClusterConnection): Promise<ClientCredentials> {
+  const { pools } = asOperator(connection);
+  const password = randomBytes(24).toString('hex');
+  const [schema = ''] = table.split('.');
+  for (const statement of [
+    `create role ${user} login password '${password}'`,
+    `create schema ${schema}`,
+    `create table ${table} (key text primary key, value text not null)`,
+    `grant usage on schema ${schema} to ${user}`,
+    `grant select, insert, update on ${table} to ${user}`,
+  ]) {
+    const answer = await pools.atLeader([statement], AbortSignal.timeout(prepareMs));
+    if (answer.kind !== 'ok') throw new Error(`cannot create the clients' user and table: ${answer.because}`);
+  }
+  return { password };
+}
+
+/** The rehearsal workload of PostgreSQL. */
+export const workload: Workload = {
+  // A commit waits until a standby follows the new primary.
+  maxOutageMs: 6_000,
+  // Twice the time that a standby takes to report a lost primary.
+  bakes: { bakeMs: 10_000, canaryBakeMs: 10_000 },
+  // A failover starts when the dead primary's lock expires, after 20 s.
+  takeoverMs: 40_000,
+  prepare,
+  target: (node, connection) => postgresTarget(node, asApplication(connection)),
+  quorumProbe: (node, connection) =>
+    postgresQuorumProbe(etcd.quorumProbe(node, connection), asOperator(connection)),
+  identify: async (node, connection, limits) => {
+    const database = await postgresMember(connection, node);
+    const [{ nodeId }, { version }] = await Promise.all([
+      etcd.identify(node, connection, limits),
+      database.status(limits),
+    ]);
+    return { nodeId, version };
+  },
+};

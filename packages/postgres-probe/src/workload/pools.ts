@@ -13,31 +13,28 @@ type Row = Readonly<Record<string, unknown>>;
 
 interface MemberConnection {
   query(text: string, values: unknown[]): Promise<{ readonly rows: readonly Row[] }>;
-  /** With an error it is closed. */
+  /** An error closes the connection instead of returning it to the pool. */
   release(error?: Error): void;
 }
 
-/** Connections to one member: as much of `pg`'s own pool as clients use. */
+/** The subset of `pg`'s pool that clients use. */
 export interface MemberPool {
   connect(): Promise<MemberConnection>;
 }
 
-/** Connections of all clients together to one member, as many as an application keeps. */
-const most = 16;
+/** The pool size per member, shared by all clients. */
+const poolSize = 16;
 
-/** A member that runs takes a connection in milliseconds; one that is gone never does (ms). */
+/** Connection timeout (ms). A running member needs milliseconds. */
 const connectMs = 1_000;
 
-/** A connection whose machine is gone says nothing; so much later it is given up (ms). */
+/** Query timeout (ms). A connection to a terminated instance reports no error. */
 const silentMs = 5_000;
 
-/** Between two looks for the member that takes writes (ms). */
+/** The polling interval of the search for the primary (ms). */
 const lookEveryMs = 50;
 
-/**
- * `pg`'s own pool over connections that are opened in another way: through a port of this machine, as `connect` of a release has it. The
- * member's certificate must name the node.
- */
+/** A `pg` pool that reaches a member through `dial`, by way of a loopback port. The member's certificate must name the node. */
 export async function poolThrough(
   dial: () => Promise<Duplex>,
   {
@@ -66,18 +63,18 @@ export async function poolThrough(
     port: (server.address() as AddressInfo).port,
     database: 'postgres',
     ssl: { ca, servername: node },
-    max: most,
+    max: poolSize,
     connectionTimeoutMillis: connectMs,
     query_timeout: silentMs,
     allowExitOnIdle: true,
   });
-  // Of connections that break while nobody asks anything; who does hears of it.
+  // Ignores errors of idle connections. A running query receives its own error.
   pool.on('error', () => undefined);
   pool.on('connect', (client) => client.on('error', () => undefined));
   return pool;
 }
 
-/** The members of a cluster as one application has them: it knows who takes writes, and looks for another one when that ends. */
+/** The pools of one application. It caches the primary, and searches again when a statement fails there. */
 export class PostgresPools {
   readonly #nodes: readonly string[];
   readonly #connect: (node: string) => Promise<MemberPool>;
@@ -90,7 +87,7 @@ export class PostgresPools {
     this.#connect = connect;
   }
 
-  /** Asks this very member. */
+  /** Runs a statement on one member. */
   async at(
     node: string,
     [text, values = []]: Statement,
@@ -101,24 +98,24 @@ export class PostgresPools {
     try {
       connection = await untilAborted(connecting, signal);
     } catch (error) {
-      // Whoever has no time for it any more gives it back when it comes.
+      // Releases a connection that arrives after the deadline.
       connecting.then((late) => late.release()).catch(() => undefined);
       return { kind: 'failed', because: String(error) };
     }
     const asking = connection.query(text, [...values]);
-    // A commit may wait for a standby for longer than its client: the connection is free when it has been answered.
+    // A commit may wait for a standby beyond the deadline, so the connection is released only when the query ends.
     asking.then(
       () => connection.release(),
-      (error: unknown) => connection.release(undoesOnlyItself(error) ? undefined : (error as Error)),
+      (error: unknown) => connection.release(isRolledBack(error) ? undefined : (error as Error)),
     );
     try {
       return { kind: 'ok', result: (await untilAborted(asking, signal)).rows };
     } catch (error) {
-      return { kind: undoesOnlyItself(error) ? 'failed' : 'unknown', because: String(error) };
+      return { kind: isRolledBack(error) ? 'failed' : 'unknown', because: String(error) };
     }
   }
 
-  /** Asks the member that takes writes, and the next one if that is another by now. */
+  /** Runs a statement on the primary, and retries after a failover if it certainly had no effect. */
   async atLeader(statement: Statement, signal: AbortSignal): Promise<Answer<readonly Row[]>> {
     let because = 'no member takes writes';
     while (!signal.aborted) {
@@ -143,10 +140,7 @@ export class PostgresPools {
     return untilAborted(Promise.any(asked), signal).catch(() => null);
   }
 
-  /**
-   * All statements that wait for a leader share one question to each member. With questions of their own, thousands a second would take the
-   * processor from the members just while these change their leader.
-   */
+  /** All waiting statements share one query per member. Separate queries, thousands per second, would slow down the failover. */
   #leads(node: string): Promise<boolean> {
     const known = this.#looks.get(node);
     if (known !== undefined) return known;
@@ -168,7 +162,7 @@ export class PostgresPools {
   }
 }
 
-/** An error of a statement undoes it. One that ends the session does not: a commit that waited for a standby may have been made. */
-function undoesOnlyItself(error: unknown): boolean {
+/** Severity ERROR rolls the statement back. After FATAL, a commit that waited for a standby may have taken effect. */
+function isRolledBack(error: unknown): boolean {
   return error instanceof DatabaseError && error.severity === 'ERROR';
 }

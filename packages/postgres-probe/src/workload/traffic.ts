@@ -7,10 +7,7 @@ export const table = 'rehearsal.keys';
 
 const found = z.tuple([z.object({ value: z.string().nullable(), version: z.string().nullable() })]);
 
-/**
- * PostgreSQL as an application asks it: writes go to whichever member takes them. What a row was changed by last (`xmin`) counts its changes.
- * `member` is asked for its own data alone.
- */
+/** A key-value client that writes to the current primary and uses a row's `xmin` as its version. Only local reads go to `member`. */
 export function postgresTarget(member: string, pools: PostgresPools): KvTarget {
   return {
     member,
@@ -32,7 +29,7 @@ export function postgresTarget(member: string, pools: PostgresPools): KvTarget {
       if (whose === 'own') {
         return withResult(await pools.at(member, [`select ${columns} from ${row}`, [key]], signal), foundIn);
       }
-      // It is answered when a standby has the message: a leader that was replaced without knowing it gets no such answer.
+      // The message needs a standby's confirmation, which a deposed primary does not get.
       const confirmed = `select ${columns}, pg_logical_emit_message(true, 'read', '') from ${row}`;
       const answer = withResult(await pools.atLeader([confirmed, [key]], signal), foundIn);
       return answer.kind === 'unknown' && !signal.aborted ? { ...answer, kind: 'failed' } : answer;
@@ -49,8 +46,8 @@ function withResult<From, To>(answer: Answer<From>, of: (result: From) => To): A
   return answer.kind === 'ok' ? { kind: 'ok', result: of(answer.result) } : answer;
 }
 
-/** What a member says of itself in one statement. The timeline of a standby is the one that it receives, or else the one that it has. */
-const ownWord = `select
+/** A member's status in one statement. A standby reports the timeline that it receives, or else the one that it has. */
+const ownStatus = `select
   split_part(current_setting('server_version'), ' ', 1) as version,
   split_part(current_setting('listen_addresses'), ',', 1) as address,
   (case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_lsn() end - '0/0')::float8 as position,
@@ -62,7 +59,7 @@ const ownWord = `select
     then (select sender_host from pg_stat_wal_receiver where status = 'streaming')
     else split_part(current_setting('listen_addresses'), ',', 1) end as leader`;
 
-const word = z.tuple([
+const statusRow = z.tuple([
   z.object({
     version: z.string(),
     address: z.string(),
@@ -72,20 +69,17 @@ const word = z.tuple([
   }),
 ]);
 
-/** Of the second that a look has, PostgreSQL may take so much (ms): the vote's answer counts without it. */
-const wordMs = 600;
+/** PostgreSQL's share of a sample's one second (ms). After that, the sample uses etcd's response alone. */
+const statusMs = 600;
 
-/** What the probes of a cluster have in common. */
+/** State that the probes of one cluster share. */
 export interface PostgresProbeOptions {
   readonly pools: PostgresPools;
-  /** Nodes by service address, as members have told them. */
+  /** Node names by service address, as reported by the members. */
   readonly addresses: Map<string, string>;
 }
 
-/**
- * A node asked about the cluster from its own state. `vote` is its member of the store that holds the leader's lock: that one is the voter, and
- * goes on voting while PostgreSQL restarts to follow another leader.
- */
+/** Samples one node's local state. `vote` probes its etcd member, which keeps voting while PostgreSQL restarts to follow a new primary. */
 export function postgresQuorumProbe(
   vote: QuorumProbe,
   { pools, addresses }: PostgresProbeOptions,
@@ -95,12 +89,12 @@ export function postgresQuorumProbe(
   return {
     node,
     look: async (signal) => {
-      // The first word is waited for: it takes a connection, and there is none to stand in for it.
-      const soon = last === null ? signal : AbortSignal.any([signal, AbortSignal.timeout(wordMs)]);
-      const [voted, said] = await Promise.all([vote.look(signal), pools.at(node, [ownWord], soon)]);
+      // The first sample gets the whole deadline: it has to connect, and there is no earlier result to fall back on.
+      const soon = last === null ? signal : AbortSignal.any([signal, AbortSignal.timeout(statusMs)]);
+      const [voted, said] = await Promise.all([vote.look(signal), pools.at(node, [ownStatus], soon)]);
       if (voted.kind !== 'ok') return voted;
       if (said.kind === 'ok') {
-        const [{ version, address, position, timeline, leader }] = word.parse(said.result);
+        const [{ version, address, position, timeline, leader }] = statusRow.parse(said.result);
         addresses.set(address, node);
         const led = leader === null ? null : (addresses.get(leader) ?? null);
         last = { term: timeline, leader: led, lastIndex: position, version, spoken: null };

@@ -1,0 +1,83 @@
+import { join } from 'node:path';
+import { access, type ClusterSession, type InfraRelease, serviceDefinition } from '@moult/cli';
+import { type LoadedDefinition, loadDefinition } from '@moult/image-builder';
+import { type ClientCredentials, requireCapability } from '@moult/service';
+import { workspace } from '../cloud/workspace.js';
+import type { Rehearsal, RehearsedService } from '../rehearsed-service.js';
+import { rehearsals } from './built-in.js';
+import { neverHealthy } from './never-healthy.js';
+
+/** The values of `--service`. */
+export const rehearsalNames: readonly string[] = rehearsals.map(({ name }) => name);
+
+/** The value of `--service` if it is omitted. */
+export const defaultRehearsal: string = rehearsals.find((one) => one.default)?.name ?? '';
+
+/** The rehearsal of the same releases that starts from the released image instead of an older one; `name` itself if there is none. */
+export function withReleasedImages(name: string): string {
+  const { release, olderImage } = rehearsals.find((one) => one.name === name) ?? {};
+  if (olderImage === undefined) return name;
+  return rehearsals.find((one) => one.release === release && one.olderImage === undefined)?.name ?? name;
+}
+
+/** Loads a built-in rehearsal by name. */
+export async function loadRehearsal(name: string): Promise<RehearsedService> {
+  const rehearsal = rehearsals.find((one) => one.name === name);
+  if (rehearsal === undefined) throw new Error(`there is no rehearsal ${name}`);
+  return rehearsedService(rehearsal);
+}
+
+/**
+ * Loads the releases and the workload of a rehearsal.
+ * @throws {CommandFailed} if its service lacks the capability `workload`.
+ */
+export async function rehearsedService(rehearsal: Rehearsal): Promise<RehearsedService> {
+  const release = await rehearsal.load();
+  const { version } = release.image;
+  const [from, to] = rehearsal.rebuild
+    ? [release, withVersion(release, `${version}-next`)]
+    : [release.previous, release];
+  if (from === undefined) throw new Error(`${release.name} has no previous release to start from`);
+  const service = serviceDefinition(release.service);
+  const { prepare, ...workload } = await requireCapability(service, 'workload')();
+  const admit: RehearsedService['admit'] =
+    prepare === undefined ? rehearsal.issueAccess && issueAccess : (_, connection) => prepare(connection);
+  const unhealthy = withVersion(to, `${to.image.version}-never-healthy`);
+  const load = (folder: string): Promise<LoadedDefinition> =>
+    loadDefinition(join(workspace, 'images', release.image.name, folder));
+  return {
+    ...workload,
+    name: service.name,
+    listedAs: rehearsal.name,
+    from,
+    to,
+    neverHealthy: unhealthy,
+    maxOutageMs: rehearsal.maxOutageMs ?? workload.maxOutageMs,
+    definition: async (wanted) => {
+      if (wanted === unhealthy.image.version)
+        return neverHealthy(await load(version), { unit: service.name, version: wanted });
+      if (wanted !== to.image.version) return load(wanted);
+      // After a rebuild, only the version differs from the release's own image.
+      const loaded = await load(version);
+      return { ...loaded, definition: { ...loaded.definition, version: wanted } };
+    },
+    ...(rehearsal.olderImage === undefined ? {} : { olderImage: await rehearsal.olderImage() }),
+    ...(admit === undefined ? {} : { admit }),
+  };
+}
+
+function withVersion(release: InfraRelease, version: string): InfraRelease {
+  return { ...release, image: { ...release.image, version } };
+}
+
+/** Runs `access issue` for the keys of the rehearsal, and returns the issued files by name. */
+async function issueAccess(session: ClusterSession): Promise<ClientCredentials> {
+  const wanted = { name: 'rehearsal', prefix: 'rehearsal/', days: 1 };
+  let issued: unknown;
+  await access(
+    session,
+    { does: 'issue', wanted, folder: undefined },
+    { confirm: () => Promise.resolve(true), answer: (data) => (issued = data) },
+  );
+  return (issued as { readonly files: ClientCredentials }).files;
+}

@@ -1,0 +1,40 @@
+import { httpTransport, type Transport } from '@moult/member-probe';
+import type { ClusterConnection } from '@moult/service';
+import { consulClient, type ConsulClient } from '../client/client.js';
+import { consulAccess } from './consul-access.js';
+
+/** Where the API listens on the loopback of a server's machine. */
+export const apiPort = 8500;
+
+const api = { scheme: 'http', host: '127.0.0.1', port: apiPort } as const;
+
+const { moult, management, operator } = consulAccess.secretNames.operators;
+
+/** Names of the tokens that Moult asks with: its own, and until there is one that of the first leader. */
+const ownTokens: readonly string[] = [moult, management];
+
+/** The same with the token of people who look. */
+export const operatorTokens: readonly string[] = [...ownTokens, operator];
+
+/** A way to the API of a node's member, on the loopback of its machine. */
+export async function consulTransport(reach: ClusterConnection, node: string): Promise<Transport> {
+  const dial = await reach.forward(node, api.port);
+  return httpTransport(api, { label: node, dial });
+}
+
+/** A client of a node's member, with Moult's token if servers require one. */
+export async function consulMember(reach: ClusterConnection, node: string): Promise<ConsulClient> {
+  return consulClient(await consulTransport(reach, node), await callerOf(reach));
+}
+
+/** The token of people who look; undefined where servers ask nobody for one. */
+export function tokenOfPeople(secrets: ReadonlyMap<string, string>): string | undefined {
+  return secrets.get(operator) ?? secrets.get(management);
+}
+
+/** As whom Moult asks: with a token where the cluster has one for it. */
+export async function callerOf(reach: ClusterConnection): Promise<{ readonly token?: string }> {
+  const known = await reach.operatorOnly?.();
+  const token = ownTokens.map((name) => known?.get(name)).find((one) => one !== undefined);
+  return token === undefined ? {} : { token };
+}

@@ -158,6 +158,7 @@ describe.each(['v1', 'v2'])('a cluster of image %s', (version) => {
 
   test('a stopped server does not leave: its place among the peers is kept', async () => {
     // Autopilot takes a failed server from the peers within seconds, unless it is told not to: it must not be what is seen.
+    // not-a-message: a command of Consul.
     await server(0).root('consul operator autopilot set-config -cleanup-dead-servers=false');
     await server(2).root('systemctl stop consul.service moult-data.service');
     await eventually(

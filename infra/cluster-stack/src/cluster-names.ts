@@ -25,7 +25,7 @@ export const hostedZoneSchema: z.ZodType<string, string> = z
 export const domainSchema: z.ZodType<string, string> = z
   .string()
   .max(200)
-  .regex(/^[a-z0-9-]{1,63}(\.[a-z0-9-]{1,63})*$/, 'must be a domain name like consul.prod');
+  .regex(/^[a-z0-9-]{1,63}(\.[a-z0-9-]{1,63})*$/, 'must be a domain name like orders.prod');
 
 const fields = { zoneId: hostedZoneSchema, domain: domainSchema };
 

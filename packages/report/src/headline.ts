@@ -1,3 +1,4 @@
+import { serviceTitles } from './built-in.js';
 import type { ImageFacts } from './model/change.js';
 import type { RunReport } from './model/report.js';
 import { duration, grouped, plural } from './words.js';
@@ -34,10 +35,8 @@ export function headlineOf(report: RunReport): Headline {
   };
 }
 
-const productNames: Readonly<Partial<Record<string, string>>> = { consul: 'Consul', postgres: 'PostgreSQL' };
-
 function versionChange({ plan, nodes, changed, stop }: RunReport): string {
-  const service = productNames[plan.service] ?? plan.service;
+  const service = serviceTitles[plan.service] ?? plan.service;
   const reported = (when: 'before' | 'after'): string =>
     [...new Set(nodes.flatMap(({ version }) => version[when] ?? []))].sort().join(' and ');
   const [before, after] = [reported('before'), reported('after')];

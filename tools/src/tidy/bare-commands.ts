@@ -2,10 +2,10 @@ import { matches, type Rule } from './rule.js';
 
 const own = [
   'infra-setup',
-  'infra-(?:etcd-)?v\\d+',
+  'infra-(?:[a-z0-9-]+-)?v\\d+',
   'moult(?:-image)?',
   'local-cloud',
-  '(?:consul|etcd)-probe',
+  '[a-z0-9-]+-probe',
 ];
 
 /** At the beginning of a line, where only what is in a block of code can be typed; variables may stand in front. */

@@ -11,6 +11,7 @@ import { manifests } from './manifests.js';
 import { places } from './places.js';
 import { quotedMessages } from './quoted-messages.js';
 import type { SourceFile } from './rule.js';
+import { serviceNames } from './service-names.js';
 import { sizes } from './sizes.js';
 import { vocabulary } from './vocabulary.js';
 
@@ -30,6 +31,7 @@ const rules = [
   folderCircles,
   equalCopies,
   quotedMessages,
+  serviceNames,
   places(root),
 ];
 const violations = rules.flatMap((rule) => rule(files));

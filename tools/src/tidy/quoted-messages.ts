@@ -22,13 +22,14 @@ const machineTest = /\.(int\.test|campaign)\.ts$/;
 const notProduct = /\.(test|campaign)\.ts$|\/(testing|test-support|simulator|conformance)\//;
 
 /** The programs that operators run. The local cloud is left out, because its messages imitate those of AWS. */
-const product = /^(packages\/(cli|image-builder|rolling-upgrade|aws|[a-z]+-probe)|e2e)\/src\/.*\.ts$/;
+const product =
+  /^(packages\/(cli|operator|image-builder|rolling-upgrade|aws|[a-z]+-probe)|e2e)\/src\/.*\.ts$/;
 
 /** Steps of an image build: their names are identifiers in the JSON output. */
 const stepNames = new Set(['delete security group', 'delete key pair', 'look for an unchanged image']);
 
 /** Commands, SQL statements and certificate subjects consist of plain words, too. */
-const notProse = /^(etcdctl|consul|npx|moult|create extension) /;
+const notProse = /^([a-z]+ctl|npx|moult|create extension) /;
 
 /** Tests of the developer tools do not run the product. */
 const toolTest = /^tools\/src\/(bootstrap|generators|workspace)\//;

@@ -1,3 +1,4 @@
+import { declaredGroups } from './declared.js';
 import { isUnder, projectOf } from './tiers.js';
 
 /** A job with this lock runs while no other job does. */
@@ -10,11 +11,14 @@ const randomBlock = ['e2e/src/account/', 'e2e/src/interrupted.'];
 export const sharedResources: Readonly<Record<string, readonly string[]>> = {
   // All clouds use the host's routing table.
   'fixed blocks of local-cloud': ['packages/local-cloud/', ...randomBlock],
-  'fixed blocks of other projects': ['packages/aws/', 'packages/cli/', 'e2e/src/leftovers/', ...randomBlock],
+  'fixed blocks of other projects': [
+    'packages/aws/',
+    'packages/operator/',
+    'e2e/src/leftovers/',
+    ...randomBlock,
+  ],
   // These files build or retag the images in the shared image store. The builder refuses a second build of one image.
-  'Consul v3 image': ['images/consul/src/tokens.', 'e2e/src/clients-network/consul.', 'infra/v3/'],
-  'etcd images': ['images/etcd/', 'e2e/src/clients-network/etcd.', 'infra/etcd-'],
-  'PostgreSQL images': ['images/postgres/', 'infra/postgres-'],
+  ...declaredGroups('locks'),
   'images of adopted clusters': ['e2e/src/adopted/'],
   [exclusive]: [
     // Revokes the images that all other files use.

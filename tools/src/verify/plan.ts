@@ -39,11 +39,10 @@ export const startFirst: readonly string[] = [
   'e2e/src/account/',
   'e2e/src/interrupted.',
   'packages/local-cloud/',
-  'images/consul/',
+  'images/',
   'e2e/',
   'infra/',
   'tools/',
-  'images/',
 ];
 
 /** The parts that a command accepts. */

@@ -85,5 +85,5 @@ test.each([
   ['soak', soakParts],
 ])('the workflow %s has a job for every part', (workflow, parts) => {
   const listed = /^ +part:\s+\[([^\]]+)\]/m.exec(read(`.github/workflows/${workflow}.yml`))?.[1];
-  expect(listed?.match(/[\w-]+/g)).toEqual(Object.keys(parts));
+  expect(listed?.match(/[\w-]+/g)?.toSorted()).toEqual(Object.keys(parts).toSorted());
 });

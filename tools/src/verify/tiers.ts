@@ -1,3 +1,5 @@
+import { declaredGroups } from './declared.js';
+
 /** The test tiers. `npm test` runs the first three. */
 export type Tier = 'unit' | 'integration' | 'rehearsal' | 'machines' | 'soak';
 
@@ -35,21 +37,15 @@ export const withoutMachines: readonly string[] = [
   'packages/aws/src/calls/',
   'packages/aws/src/network/',
   'packages/aws/src/ssh/',
-  'packages/cli/src/commands/policy.',
-  'packages/cli/src/terraform/deadlines.',
-  'packages/cli/src/terraform/logged-process.',
+  'packages/operator/src/provisioned/commands/policy.',
+  'packages/operator/src/provisioned/terraform/deadlines.',
+  'packages/operator/src/provisioned/terraform/logged-process.',
   'packages/member-probe/',
 ];
 
 /** Parts of `npm run test:machines`. `.ci/run` runs `core`; GitHub runs each part in a job of its own. */
 export const machineParts: Parts = {
-  core: [
-    'infra/v2/src/life.',
-    'images/etcd/src/cluster.',
-    'packages/consul-probe/src/driver/',
-    'packages/etcd-probe/src/driver/driver.',
-    'packages/postgres-probe/src/driver/',
-  ],
+  ...declaredGroups('machines'),
   e2e: ['e2e/'],
   releases: ['infra/', 'tools/'],
   images: ['images/'],
@@ -61,16 +57,7 @@ export const soakParts: Parts = {
   mutations: [],
   packages: ['packages/'],
   images: ['images/'],
-  'consul-kills': [
-    'infra/v2/src/kills.',
-    'infra/v2/src/remains.',
-    'infra/v2/src/terraform-killed.',
-    'infra/v2/src/two-runners.',
-  ],
-  consul: ['infra/v2/'],
-  'consul-v3': ['infra/v3/'],
-  etcd: ['infra/etcd-'],
-  postgres: ['infra/postgres-'],
+  ...declaredGroups('soak'),
   packaging: ['tools/'],
   scenarios: ['e2e/src/campaign/scenarios.'],
   services: ['e2e/'],

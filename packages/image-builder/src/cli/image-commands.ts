@@ -38,7 +38,7 @@ function clientFor({ environment, screen }: ImageCommandContext): EC2Client {
   return new EC2Client({ ...environmentSettings(environment), maxAttempts: 5 });
 }
 
-const serviceVersion = 'put this version of Consul or etcd into the image, from its publisher';
+const serviceVersion = 'put this version of the service into the image, from its publisher';
 
 function buildCommands(program: Command, context: ImageCommandContext, ec2: () => EC2Client): void {
   const { answer, environment, signal } = context;

@@ -1,0 +1,84 @@
+import ts from 'typescript';
+import { type Catalogue, catalogueOf } from '../catalogue/catalogue.js';
+import { generatedModules } from '../catalogue/generate.js';
+import type { Rule, SourceFile, Violation } from './rule.js';
+
+/** Tests, their fixtures and benchmarks may name any service. */
+const tests: readonly RegExp[] = [
+  /\.(test|campaign|bench)\.ts$/,
+  /\/(test-support|testing)\//,
+  /^e2e\/src\/(adopted|clients-network)\//,
+  /^e2e\/src\/benchmark\/replace-root-volumes\.ts$/,
+  /^infra\/laboratory\//,
+  /^tools\/src\/(released|saved|mutations)\//,
+  /^tools\/src\/workspace\/lint-sins\.ts$/,
+];
+
+/** Path prefixes of the files that name a service to keep released behaviour, each with its reason. */
+export const compatibilityFiles: Readonly<Record<string, string>> = {
+  'packages/cli/src/index.ts': 'exports the services under their released names',
+  'packages/cli/src/deprecated.ts': 'keeps released names',
+  'packages/cli/src/compat/': 'gives the services their released shape',
+  'infra/consul-stack/': 'the released name of cluster-stack',
+  'infra/cluster-stack/src/peer-ports.ts': 'the released default of peerPorts',
+  'infra/cluster-stack/src/cluster-stack.ts': 'applies that default',
+  'infra/cluster-stack/src/index.ts': 'exports that default',
+  'packages/aws/src/ec2/tags.ts': 'released client images read a tag that is named after their service',
+  'tools/src/tidy/service-names.ts': 'contains this list',
+};
+
+/** Identifiers, strings and import paths that name a service outside its package, its images and its releases. Comments may name one. */
+export const serviceNames: Rule = (files) => {
+  const catalogue = catalogueOf(files);
+  const checked = files.filter(({ path }) => /\.(m?ts|mjs)$/.test(path) && !isExempt(path));
+  return catalogue.services.flatMap(({ service }) => {
+    const folders = foldersOf(service, catalogue);
+    return checked
+      .filter(({ path, text }) => !folders.some((one) => path.startsWith(`${one}/`)) && names(text, service))
+      .flatMap((file) => mentions(file, service));
+  });
+};
+
+function isExempt(path: string): boolean {
+  return (
+    path in generatedModules ||
+    tests.some((pattern) => pattern.test(path)) ||
+    Object.keys(compatibilityFiles).some((prefix) => path.startsWith(prefix))
+  );
+}
+
+/** The folders that may name a service: its own, and those of services that run it. */
+function foldersOf(name: string, { services, releases }: Catalogue): readonly string[] {
+  return services
+    .filter(({ service, runs }) => service === name || runs.includes(name))
+    .flatMap(({ service, folder }) => [
+      folder,
+      `images/${service}`,
+      ...releases.filter(({ image }) => image?.name === service).map((release) => release.folder),
+    ]);
+}
+
+/** Whether a word of `text` is the name, in any case: `kvMember`, `KV_PORT`, `kvctl` and `KvQL` name `kv`; `kvetch` does not. */
+function names(text: string, service: string): boolean {
+  return [...text.matchAll(new RegExp(service.replaceAll('-', '[-_]?'), 'gi'))].some(
+    ({ 0: found, index }) => {
+      const before = text.charAt(index - 1);
+      const starts = !/[a-z]/i.test(before) || (/[a-z]/.test(before) && /^[A-Z]/.test(found));
+      return starts && /^(ctl|ql)?(?![a-z])/.test(text.slice(index + found.length, index + found.length + 4));
+    },
+  );
+}
+
+function mentions({ path, text }: SourceFile, service: string): Violation[] {
+  const source = ts.createSourceFile(path, text, ts.ScriptTarget.Latest);
+  const lines = new Set<number>();
+  const visit = (node: ts.Node): void => {
+    const isText = ts.isMemberName(node) || ts.isLiteralExpression(node) || ts.isTemplateLiteralToken(node);
+    if (isText && names(node.text, service))
+      lines.add(source.getLineAndCharacterOfPosition(node.getStart(source)).line + 1);
+    ts.forEachChild(node, visit);
+  };
+  visit(source);
+  const message = `names the service ${service}; use the contract, or move this into the service's package`;
+  return [...lines].map((line) => ({ path, line, message }));
+}

@@ -1,11 +1,10 @@
-import { access, mkdir, writeFile } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
-import { serviceFiles, serviceNameSchema } from './service/service-files.js';
+// Creates packages/NAME-probe and images/NAME in the current workspace. Usage: main.ts service NAME
+import { existsSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { execa } from 'execa';
+import { serviceFiles, serviceFolders, serviceNameSchema } from './service/service-files.js';
 
-// npx tsx tools/src/generators/main.ts service NAME: the driver package of a new service, in packages/NAME-probe of the
-// workspace it is called in.
-
-const root = resolve(process.cwd());
 const [kind, name, ...rest] = process.argv.slice(2);
 process.exitCode = await generate();
 
@@ -13,21 +12,19 @@ async function generate(): Promise<number> {
   if (kind !== 'service' || name === undefined || rest.length > 0)
     return refuse('usage: main.ts service NAME');
   const read = serviceNameSchema.safeParse(name);
-  if (!read.success) return refuse(`service "${name}": ${read.error.issues[0]?.message ?? 'is no name'}`);
-  const files = await serviceFiles(read.data, root);
-  for (const { path } of files) {
-    const there = await access(join(root, path)).then(
-      () => true,
-      () => false,
-    );
-    if (there) return refuse(`${path} exists already: nothing was written`);
-  }
-  for (const { path, text } of files) {
-    await mkdir(dirname(join(root, path)), { recursive: true });
-    await writeFile(join(root, path), text, { flag: 'wx' });
+  if (!read.success) return refuse(`service "${name}": ${read.error.issues[0]?.message ?? 'is invalid'}`);
+  const folders = serviceFolders(name);
+  const taken = folders.find((folder) => existsSync(folder));
+  if (taken !== undefined) return refuse(`${taken} exists already: nothing was written`);
+  for (const { path, text } of await serviceFiles(name, process.cwd())) {
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(path, text, { flag: 'wx', mode: text.startsWith('#!') ? 0o755 : 0o644 });
     process.stdout.write(`${path}\n`);
   }
-  process.stderr.write('Next: npm install, npx nx sync, and docs/guides/add-a-service.md\n');
+  // Line breaks depend on the length of the name.
+  await execa('oxfmt', folders, { preferLocal: true });
+  process.stderr.write('Next: npm run catalogue && npm install && npx nx sync\n');
+  process.stderr.write('Then see docs/guides/add-a-service.md.\n');
   return 0;
 }
 

@@ -1,14 +1,13 @@
 import type { ServiceRules } from '@moult/rolling-upgrade';
 import type { SnapshotStore } from '../snapshot/store.js';
 
-/** What the driver of a service works with. */
+/** The inputs of a driver. */
 export interface DriverOptions<Client> {
   readonly rules: ServiceRules;
   /** The cluster's nodes, by the names their members have. */
   readonly nodes: readonly string[];
   /**
-   * A client of the member that embodies this node now, through whatever leads there. Called again for every use,
-   * since the machine behind a node changes; rejects when there is no way.
+   * A client of the node's current member; rejects if it is unreachable. Called for every use, because the node's instance changes.
    */
   readonly connect: (node: string, signal: AbortSignal) => Promise<Client>;
   readonly snapshots: SnapshotStore;
@@ -20,23 +19,23 @@ export interface DriverOptions<Client> {
   readonly prefix?: string;
 }
 
-/** Limits that a driver works within, with nothing left open. */
+/** A driver's limits, with defaults applied. */
 export interface DriverLimits {
   readonly callMs: number;
   readonly prefix: string;
-  /** Milliseconds one question to one member may take. */
+  /** Deadline of one query to one member, in milliseconds. */
   readonly questionMs: number;
 }
 
-/** The same with nothing left open. */
+/** A driver's inputs and limits. */
 export type DriverContext<Client> = Required<DriverOptions<Client>> & DriverLimits;
 
-/** 15 s: below the engine's 20 s, so that the reason is ours and not the engine's clock. */
+/** 15 s: below the engine's 20 s, so that the driver reports the cause before the engine times out. */
 const defaultCallMs = 15_000;
 
-/** `rounds`: how many a look asks, one after the other. It must stay well inside the call. */
-export function contextOf<Options extends Pick<DriverOptions<never>, 'callMs' | 'prefix'>>(
-  options: Options,
+/** Adds the defaults and the query deadline. `rounds` is the number of consecutive queries in one observation, which must fit into a call. */
+export function contextOf<Options extends object>(
+  options: Options & Pick<DriverOptions<never>, 'callMs' | 'prefix'>,
   rounds: number,
 ): Options & DriverLimits {
   const callMs = options.callMs ?? defaultCallMs;

@@ -2,16 +2,13 @@ import { type CallOptions, linkedSignal, reasonOf, reportOf } from '@moult/membe
 import type { ConsulClient } from '../client/client.js';
 import type { AutopilotReport, ClusterSeen, MemberFacts, MemberReport } from './seen.js';
 
-/** How a look is taken. */
+/** Options of an observation. */
 export interface LookOptions extends CallOptions {
-  /** Milliseconds since the epoch; an argument, so that a look can be repeated in a test. */
+  /** Milliseconds since the epoch. */
   readonly now: () => number;
 }
 
-/**
- * Asks every member itself, side by side, and the one that leads for its report. Rejects only when the caller's own
- * signal ends it; a member that fails in any way is silent, with the reason.
- */
+/** Queries all members in parallel, then the leader for autopilot's report. A member that fails is silent; rejects only if the signal aborts. */
 export async function look(clients: readonly ConsulClient[], options: LookOptions): Promise<ClusterSeen> {
   const at = options.now();
   const link = linkedSignal(options.signal);
@@ -46,10 +43,7 @@ export function leaderAmong<Report extends MemberReport>(members: readonly Repor
   return latest === undefined || termOf(latest) < 0 ? null : latest;
 }
 
-/**
- * Only a member that says it leads is asked: any other would forward the question, and without a leader hold it for
- * seven seconds.
- */
+/** Only the leader is queried: a follower would forward the request, or hold it for seven seconds if there is no leader. */
 async function askLeader(
   clients: readonly ConsulClient[],
   members: readonly MemberReport[],

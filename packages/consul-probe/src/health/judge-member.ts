@@ -10,7 +10,7 @@ import type { HealthBounds, MemberHealth, MemberNumbers } from './health.js';
 import { leaderName, type Names, voterNames } from './names.js';
 import type { MemberReason } from './reason.js';
 
-/** What a member is judged against. */
+/** The reference against which a member is judged. */
 export interface Standard {
   readonly seen: MembersSeen;
   readonly names: Names;
@@ -67,10 +67,7 @@ function contact({ self }: MemberFacts, { bounds }: Standard): readonly MemberRe
   return ms === null || ms > allowedMs ? [{ kind: 'leader-unheard', ms, allowedMs }] : [];
 }
 
-/**
- * Another member that cannot reach this one knows something this one may not. A member without a leader is not heard:
- * cut off, it takes everybody else for failed.
- */
+/** Another member may fail to reach this one. Members without a leader are ignored, because a partitioned member reports all others as failed. */
 function gossip({ self }: MemberFacts, { seen }: Standard): readonly MemberReason[] {
   const sightings = seen.members.flatMap(({ answer }) => {
     if (answer.kind === 'silent' || answer.self.node === self.node || answer.leader === null) return [];

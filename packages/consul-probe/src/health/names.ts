@@ -17,7 +17,7 @@ export function namesOf(seen: MembersSeen): Names {
   return names;
 }
 
-/** What to call a peer: its node's name, or its raft id where nobody knows one. */
+/** A peer's node name, or its Raft ID if the name is unknown. */
 export function nameOf(names: Names, { id }: RaftServer): string {
   return names.get(id) ?? id;
 }

@@ -5,7 +5,7 @@ import { unequalHashes } from '../health/hashes.js';
 import { nameOf } from '../health/names.js';
 import { describeHashes } from '../health/reason.js';
 
-/** What makes a roll unsafe: etcd's own upgrade guides ask for a cluster without learners and without alarms. */
+/** Settings that make an upgrade unsafe. etcd's upgrade guides require a cluster without learners and alarms. */
 export function unsafeSettings(seen: ClusterSeen): readonly UnsafeSetting[] {
   return once([...learners(seen), ...neverStarted(seen), ...alarms(seen), ...differing(seen)]);
 }

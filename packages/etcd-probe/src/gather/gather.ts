@@ -4,18 +4,15 @@ import type { HealthPage, Live } from '../client/status.js';
 import { hashRound } from './hash-round.js';
 import type { ClusterSeen, HashSeen, MemberFacts, MemberReport } from './seen.js';
 
-/** How a look is taken. */
+/** Options of an observation. */
 export interface LookOptions extends CallOptions {
-  /** Milliseconds since the epoch; an argument, so that a look can be repeated in a test. */
+  /** Milliseconds since the epoch. */
   readonly now: () => number;
   /** `no` spares the members a walk through all their data. `yes` unless given. */
   readonly hashes?: 'yes' | 'no';
 }
 
-/**
- * Asks every member itself, side by side, and then each for the hash of its data at one revision that all of them have.
- * Rejects only when the caller's own signal ends it; a member that fails in any way is silent, with the reason.
- */
+/** Queries all members in parallel, then hashes their data at a common revision. A member that fails is silent; rejects only if the signal aborts. */
 export async function look(clients: readonly EtcdClient[], options: LookOptions): Promise<ClusterSeen> {
   const at = options.now();
   const link = linkedSignal(options.signal);
@@ -44,7 +41,7 @@ export async function memberFacts(client: EtcdClient, options: CallOptions): Pro
   return { kind: 'answered', status, members, health, live, hash };
 }
 
-/** The same report with a hash in it. */
+/** Adds the hash to a member's report. */
 export function withHash(report: MemberReport, hash: HashSeen | undefined): MemberReport {
   if (report.answer.kind === 'silent' || hash === undefined) return report;
   return { ...report, answer: { ...report.answer, hash } };

@@ -5,7 +5,7 @@ import type { HealthBounds, MemberHealth, MemberNumbers } from './health.js';
 import { leaderName, ownName, voterNames } from './names.js';
 import type { MemberReason } from './reason.js';
 
-/** What a member is judged against. */
+/** The reference against which a member is judged. */
 export interface Standard {
   readonly seen: ClusterSeen;
   readonly consensus: Consensus;

@@ -1,12 +1,12 @@
 import type { ListedMember } from '../client/members.js';
 import type { MemberFacts } from '../gather/seen.js';
 
-/** What to call a listed member: its name, or its id in the hexadecimal that etcd prints where it never started. */
+/** A member's name, or its hexadecimal ID if it never started. */
 export function nameOf({ id, name }: ListedMember): string {
   return name ?? BigInt(id).toString(16);
 }
 
-/** What the answering member calls itself: the name its own list has for its own id. */
+/** The name that a member's own list has for its ID. */
 export function ownName({ status, members }: Pick<MemberFacts, 'status' | 'members'>): string {
   const own = members.find(({ id }) => id === status.memberId);
   return own === undefined ? BigInt(status.memberId).toString(16) : nameOf(own);

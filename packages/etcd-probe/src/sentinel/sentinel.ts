@@ -10,7 +10,7 @@ export interface Sentinel {
   readonly revision: number;
 }
 
-/** What a member's own data says of a sentinel. `behind`: it has not come to the write yet, so its silence means nothing. */
+/** A sentinel's state in a member's own data. `behind`: the member has not applied the write yet. */
 export type SentinelSeen =
   | { readonly kind: 'readable' }
   | { readonly kind: 'behind'; readonly revision: number; readonly needed: number }
@@ -38,7 +38,7 @@ export async function writeSentinel(
   return { kind: 'written', sentinel: { key, value, revision: entry.modRevision } };
 }
 
-/** Asks the member itself, from its own data. */
+/** Reads the sentinel from the member's own data. */
 export async function readSentinel(
   member: EtcdClient,
   sentinel: Sentinel,
@@ -47,7 +47,7 @@ export async function readSentinel(
   return judgeSentinel(sentinel, await member.readKey(sentinel.key, 'serializable', options));
 }
 
-/** The decision, apart from the asking. Keys and the revision they were read at come from one answer. */
+/** Pure. The keys and their revision must come from one response. */
 export function judgeSentinel(sentinel: Sentinel, { entries, revision }: KeysRead): SentinelSeen {
   const entry = entries.find(({ key }) => key === sentinel.key);
   if (entry !== undefined) {

@@ -1,7 +1,7 @@
 import { type Asked, MemberRefused, MemberSilent, MemberUnreadable } from './errors.js';
 import { linkedSignal } from './linked-signal.js';
 
-/** What every call of a client accepts. */
+/** Options of every client call. */
 export interface CallOptions {
   /** Ends the call; the promise then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
@@ -11,7 +11,7 @@ export interface CallOptions {
   readonly beforeSend?: () => void;
 }
 
-/** The same with the deadline of a client that names none of its own. */
+/** Call options with the client's default deadline applied. */
 type Bounded = Pick<CallOptions, 'signal'> & { readonly deadlineMs: number };
 
 /**
@@ -40,7 +40,7 @@ export async function withinDeadline<T>(
 /** Carries the caller's own objection past the errors that speak of a member. */
 class NotSent extends Error {}
 
-/** The last look before something leaves. To be called within {@link withinDeadline}, right before sending. */
+/** Runs `beforeSend`, which checks the lease. Call it within {@link withinDeadline}, right before sending. */
 export function aboutToSend({ beforeSend }: CallOptions): void {
   try {
     beforeSend?.();

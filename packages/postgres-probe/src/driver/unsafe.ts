@@ -4,7 +4,7 @@ import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
 import type { Consensus } from '../health/consensus.js';
 import { synchronousMode } from '../health/judge.js';
 
-/** What makes a roll unsafe, each with what to do about it. */
+/** Settings that make an upgrade unsafe, each with its remedy. */
 export function unsafeSettings(seen: ClusterSeen, { leader }: Consensus): readonly UnsafeSetting[] {
   return [
     ...(leader === null ? [] : [...paused(leader), ...unarchived(leader)]),
@@ -56,7 +56,7 @@ function ownSettings({ patroni: { name, version }, order = [] }: MemberFacts): r
     : wrong;
 }
 
-/** What a roll is safe under, and an operator should know. */
+/** Warnings that do not block an upgrade. */
 export function cautionsOf(seen: ClusterSeen, { leader }: Consensus): readonly string[] {
   const early = answersOf(seen).filter(({ patroni }) => isOlder(patroni.version, '4.0.0'));
   return [

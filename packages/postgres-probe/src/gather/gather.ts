@@ -3,18 +3,15 @@ import type { PostgresClient } from '../client/client.js';
 import { askAgain } from './ask-again.js';
 import type { ClusterSeen, MemberFacts, MemberReport } from './seen.js';
 
-/** How a look is taken. */
+/** Options of an observation. */
 export interface LookOptions extends CallOptions {
-  /** Milliseconds since the epoch; an argument, so that a look can be repeated in a test. */
+  /** Milliseconds since the epoch. */
   readonly now: () => number;
   /** `no` spares the members a walk through indexes that other locales have written. `yes` unless given. */
   readonly order?: 'yes' | 'no';
 }
 
-/**
- * Asks every member itself, side by side. Rejects only when the caller's own signal ends it; a member of which PostgreSQL or
- * Patroni fails to answer is silent, with the reason.
- */
+/** Queries all members in parallel. A member is silent if PostgreSQL or Patroni fails; rejects only if the signal aborts. */
 export async function look(clients: readonly PostgresClient[], options: LookOptions): Promise<ClusterSeen> {
   const at = options.now();
   const link = linkedSignal(options.signal);

@@ -1,7 +1,7 @@
 import { answersOf, majorityVoters, mostFrequent } from '@moult/member-probe';
 import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
 
-/** What the members that answered say together; one that differs differs from this. */
+/** The majority view of the members that responded. */
 export interface Consensus {
   /** The member that takes writes; of several, the one on the newest timeline. */
   readonly leader: MemberFacts | null;
@@ -13,7 +13,7 @@ export interface Consensus {
   readonly furthest: number;
 }
 
-/** What the members have in common. */
+/** Computes the majority view. */
 export function consensusOf(seen: ClusterSeen): Consensus {
   const facts = answersOf(seen);
   const leader = leaderAmong(facts);
@@ -30,7 +30,7 @@ export function consensusOf(seen: ClusterSeen): Consensus {
   };
 }
 
-/** A leader that nobody follows any more may go on for a while: the newest timeline is that of the elected one. */
+/** A deposed leader may keep running for a while. The elected one has the newest timeline. */
 function leaderAmong(facts: readonly MemberFacts[]): MemberFacts | null {
   const leading = facts.filter(leads).sort((a, b) => b.database.timeline - a.database.timeline);
   return leading[0] ?? null;
@@ -41,7 +41,7 @@ export function leads({ database, patroni }: MemberFacts): boolean {
   return !database.recovering && !patroni.unlocked;
 }
 
-/** Whom a member follows by its own words: itself where it leads, otherwise who sends it the log. Null: nobody. */
+/** The leader according to this member: itself, the sender of its WAL stream, or null. */
 export function followed(facts: MemberFacts, { leader }: Consensus, freshMs: number): string | null {
   const { database, members, patroni } = facts;
   if (leads(facts)) return patroni.name;

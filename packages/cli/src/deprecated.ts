@@ -11,31 +11,31 @@ export {
 export {
   /** @deprecated Use `ObservedCluster`. */
   type ObservedCluster as SeenCluster,
-} from './engine/open-cluster.js';
+} from '@moult/operator';
 export {
   /** @deprecated Use `machineDescription`. */
   machineDescription as machineWord,
   /** @deprecated Use `toolVersions`. */
   toolVersions as toolsOf,
-} from './report/environment.js';
+} from '@moult/operator';
 export {
   /** @deprecated Use `RunEnding`. */
   type RunEnding as Ending,
   /** @deprecated Use `describeRunEnd`. */
   describeRunEnd as endingOf,
-} from './render/describe-run-end.js';
+} from '@moult/operator';
 export {
   /** @deprecated Use `CommandHints`. */
   type CommandHints as Typed,
   /** @deprecated Use `commandHints`. */
   commandHints as typedAs,
-} from './render/command-hints.js';
+} from '@moult/operator';
 export {
   /** @deprecated Use `SshKeyPaths`. */
   type SshKeyPaths as KeyPlaces,
   /** @deprecated Use `sshKeyPaths`. */
   sshKeyPaths as keyPlaces,
-} from './session/ssh-config.js';
+} from '@moult/operator';
 export {
   /** @deprecated Use `ClusterSession`. */
   type ClusterSession as Ground,
@@ -47,7 +47,7 @@ export {
   type SshRoute as WayIn,
   /** @deprecated Use `sshRoute`. */
   sshRoute as wayIn,
-} from './session/ssh-route.js';
+} from '@moult/operator';
 export {
   /** @deprecated Use `SessionOptions`. */
   type SessionOptions as GroundParts,
@@ -61,20 +61,20 @@ export {
   type ClusterResources as Remains,
   /** @deprecated Use `listClusterResources`. */
   listClusterResources as remainsOf,
-} from './commands/cluster-resources.js';
+} from '@moult/operator';
 export {
   /** @deprecated Use `RemovalTarget`. */
   type RemovalTarget as Doomed,
-} from './commands/remove-environment.js';
+} from '@moult/operator';
 export {
   /** @deprecated Use `SweptEnvironment`. */
   type SweptEnvironment as Swept,
-} from './commands/sweep.js';
+} from '@moult/operator';
 export {
   /** @deprecated Use `AccessDialog`. */
   type AccessDialog as AccessTalk,
-} from './commands/access.js';
+} from '@moult/operator';
 export {
   /** @deprecated A refresh counts as an update. Use `ClusterSession.onApplied` with `withAppliedChanges`. */
   stackChanges,
-} from './report/stack-changes.js';
+} from '@moult/operator';

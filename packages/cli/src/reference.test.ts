@@ -63,7 +63,7 @@ const internal = ['MOULT_NX', 'MOULT_IMAGE', 'MOULT_VERSION'];
 
 test('docs/reference/configuration.md names every variable that the commands and the image builder read', async () => {
   const page = await pageOf('configuration');
-  const names = (await sources(['cli', 'image-builder'])).flatMap((text) =>
+  const names = (await sources(['cli', 'operator', 'image-builder'])).flatMap((text) =>
     [...text.matchAll(/'(MOULT_[A-Z_]+)'/g)].map(([, name = '']) => name),
   );
   expect(names).toContain('MOULT_HOME');

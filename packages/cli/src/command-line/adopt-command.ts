@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import { adoptedSettings } from './cluster-commands.js';
 import type { ExitCode } from '@moult/service';
-import { withConfigFlags } from '../config/flags.js';
+import { withConfigFlags } from '@moult/operator/flags';
 
 /** What Commander makes of the options of `moult adopt`. */
 export interface AdoptOptions {

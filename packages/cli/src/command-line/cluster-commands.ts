@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
-import type { Config } from '../config/config.js';
-import { withConfigFlags } from '../config/flags.js';
+import type { Config } from '@moult/operator';
+import { withConfigFlags } from '@moult/operator/flags';
 import { connectCommand } from './release-commands.js';
 
 /** What may be typed after `moult cluster`. */

@@ -1,10 +1,8 @@
 import { certificateAdvice } from '@moult/aws';
 import { z } from 'zod';
 import { BuildRefused } from '@moult/image-builder';
-import { ConfigUnreadable } from '../config/load.js';
-import { TerraformFailed } from '../terraform/terraform.js';
+import { ConfigUnreadable, TerraformFailed, say } from '@moult/operator/errors';
 import { CommandFailed, type ExitCode, type Reason, reasonLines } from '@moult/service';
-import { say } from '../program/say.js';
 
 /** Says what went wrong, and gives the exit code. */
 export function sayError(error: unknown): ExitCode {

@@ -1,7 +1,7 @@
 import { commandEnvironment } from '@moult/aws';
 import { imageCommands, onInterrupt, terminal } from '@moult/image-builder';
 import type { Command } from 'commander';
-import { say } from '../program/say.js';
+import { say } from '@moult/operator/errors';
 
 /**
  * Does work that has the commands of `moult image`. Ctrl-C is not the two wishes of an upgrade there: a build has no safe point, it stops

@@ -1,3 +1,3 @@
-export { packageOf } from '../release/package-of.js';
+export { packageOf } from '../package-of.js';
 export { releaseProgram, type ReleaseToLoad } from './release-program.js';
 export { setupProgram } from './setup-program.js';

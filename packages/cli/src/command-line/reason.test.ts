@@ -4,8 +4,7 @@ import { BuildRefused } from '@moult/image-builder';
 import type { RunEnd } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
 import { reportOf } from './error-report.js';
-import { commandHints } from '../render/command-hints.js';
-import { describeRunEnd } from '../render/describe-run-end.js';
+import { commandHints, describeRunEnd } from '@moult/operator';
 import { CommandFailed, parseReasons, type Reason, reasonCodes } from '@moult/service';
 
 const root = join(import.meta.dirname, '../../../..');

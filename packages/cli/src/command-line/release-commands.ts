@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import type { ReleaseCommandName } from '../render/command-hints.js';
+import type { ReleaseCommandName } from '@moult/operator';
 
 /** A command of a release, such as `upgrade` of `infra-v2`, as its help text has it; what it does is in `run-release-command.ts`. */
 interface ReleaseCommand {

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import type { InfraRelease } from '../compat/release.js';
-import type { ClusterRelease } from '../release/infra-release.js';
-import { withConfigFlags } from '../config/flags.js';
+import type { ClusterRelease } from '@moult/operator';
+import { withConfigFlags } from '@moult/operator/flags';
 import { releaseCommands } from './release-commands.js';
 import { runProgram } from './run-program.js';
 

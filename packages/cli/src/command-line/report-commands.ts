@@ -8,7 +8,7 @@ export function reportCommands(
   print: (text: string) => void = (text) => void process.stdout.write(text),
 ): void {
   // What does the work takes long to load, which a help text has no use for.
-  const work = () => import('../commands/report.js');
+  const work = () => import('@moult/operator/report');
   program
     .command('open <report>')
     .description('write a report as a page beside it, and open the page in a browser')

@@ -1,16 +1,23 @@
 import type { InstanceSelection } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
-import { adopt, checkBeforeMove } from '../adopted/adopt.js';
+import {
+  adopt,
+  checkBeforeMove,
+  confirmer,
+  type Terminal,
+  terminalOf,
+  readSaved,
+  printJson,
+  type Account,
+  withAccount,
+  hintsFor,
+  moveRootData,
+  surveyCluster,
+  readTerraformState,
+  type TerraformSeen,
+} from '@moult/operator';
 import type { AdoptOptions } from './adopt-command.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
-import { confirmer, type Terminal, terminalOf } from '../program/confirm.js';
-import { readSaved } from '../program/read-saved.js';
-import { printJson } from '../program/say.js';
-import { type Account, withAccount } from '../adopted/cluster/account.js';
-import { hintsFor } from './run-cluster-command.js';
-import { moveRootData } from '../adopted/move-root-data.js';
-import { surveyCluster } from '../adopted/survey/survey-cluster.js';
-import { readTerraformState, type TerraformSeen } from '../adopted/survey/terraform-state.js';
 
 /** The state of a large account has some megabytes (MiB). */
 const longestState = 256;

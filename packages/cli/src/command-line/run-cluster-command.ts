@@ -1,31 +1,29 @@
-import { variable } from '@moult/aws';
-import { journal } from '../commands/journal.js';
-import { sources } from '../config/sources.js';
-import type { ClusterCommandName } from './cluster-commands.js';
-import { CommandFailed, type ExitCode } from '@moult/service';
-import { configFlags } from '../config/flags.js';
-import { printJson } from '../program/say.js';
-import type { CommandHints } from '../render/command-hints.js';
-import { type Account, withAccount } from '../adopted/cluster/account.js';
-import { runRecordsOf, type AdoptedSession } from '../adopted/adopted-run.js';
-import { checkImage } from '../adopted/check-image.js';
-import { connectAdopted } from '../adopted/connect-adopted.js';
 import {
+  journal,
+  printJson,
+  type Account,
+  withAccount,
+  runRecordsOf,
+  type AdoptedSession,
+  checkImage,
+  connectAdopted,
   adoptedCluster,
   planAdopted,
   releaseAdopted,
   rollbackAdopted,
   upgradeAdopted,
   controlAdopted,
-} from '../adopted/commands.js';
-import { statusAdopted } from '../adopted/status.js';
-import { imageFor } from '../adopted/plan-adopted-rollout.js';
-import { openAdopted } from '../adopted/open-adopted.js';
-import { policyToPrint } from '../program/policy-parts.js';
-import { policyFor } from '../adopted/policy-for.js';
-import type { AdoptedCluster } from '../adopted/cluster/record.js';
-import { withSavedRoute } from '../adopted/cluster/saved-route.js';
-import { adoptedCommandHints } from '../adopted/adopted-command-hints.js';
+  statusAdopted,
+  imageFor,
+  openAdopted,
+  policyToPrint,
+  policyFor,
+  type AdoptedCluster,
+  withSavedRoute,
+  hintsFor,
+} from '@moult/operator';
+import type { ClusterCommandName } from './cluster-commands.js';
+import { CommandFailed, type ExitCode } from '@moult/service';
 
 /** A command for an adopted cluster, as it was typed. */
 export interface ClusterInvocation {
@@ -122,18 +120,4 @@ export function runClusterCommand(
     const record = await adoptedCluster(account, cluster);
     return works[command](await withSavedRoute(account, cluster), record, options, operands);
   });
-}
-
-/** How commands for this cluster are written down where this one was typed. */
-export function hintsFor(
-  name: string,
-  { options, args, environment }: Omit<ClusterInvocation, 'cluster'>,
-): CommandHints {
-  const given = configFlags(options);
-  const flags = (['cloud', 'region', 'stateBucket', 'identityFile', 'via'] as const).flatMap((key) => {
-    const value = given[key];
-    return typeof value === 'string' ? [[sources[key].flag, value] as const] : [];
-  });
-  const starter = variable(environment, 'MOULT_COMMAND');
-  return adoptedCommandHints({ name, flags: Object.fromEntries(flags), args, starter });
 }

@@ -1,32 +1,39 @@
 import { commandEnvironment } from '@moult/aws';
-import { access } from '../commands/access.js';
-import { type AccessOptions, accessRequest } from '../commands/access-request.js';
-import { controlRun } from '../commands/control-run.js';
-import { connect } from '../commands/connect.js';
-import { create } from '../commands/create.js';
-import { destroy } from '../commands/destroy.js';
-import { journal, type JournalOptions } from '../commands/journal.js';
-import { outputs } from '../commands/outputs.js';
-import { plan } from '../commands/plan.js';
-import { policy } from '../commands/policy.js';
-import { preflight } from '../commands/preflight.js';
-import { renewCertificates } from '../commands/renew-certificates.js';
-import { rollback } from '../commands/rollback.js';
-import { status } from '../commands/status.js';
-import { sweepAll } from '../commands/sweep.js';
-import { testCreate } from '../commands/test-create.js';
-import { testUpgrade } from '../commands/test-upgrade.js';
-import { upgrade } from '../commands/upgrade.js';
-import type { Config } from '../config/config.js';
-import type { ReleaseCommandName } from '../render/command-hints.js';
-import type { ClusterSession } from '../session/cluster-session.js';
-import type { SessionOptions } from '../session/open-session.js';
-import { withReport } from '../report/with-report.js';
-import { recordsOf } from '../rollout/current-run.js';
+import {
+  access,
+  type AccessOptions,
+  accessRequest,
+  controlRun,
+  connect,
+  create,
+  destroy,
+  journal,
+  type JournalOptions,
+  outputs,
+  plan,
+  policy,
+  preflight,
+  renewCertificates,
+  rollback,
+  status,
+  sweepAll,
+  testCreate,
+  testUpgrade,
+  upgrade,
+  type Config,
+  type ReleaseCommandName,
+  type ClusterSession,
+  type SessionOptions,
+  withReport,
+  recordsOf,
+  confirmer,
+  terminalOf,
+  printJson,
+  type Invocation,
+  withSession,
+  withSessionOptions,
+} from '@moult/operator';
 import type { ExitCode } from '@moult/service';
-import { confirmer, terminalOf } from '../program/confirm.js';
-import { printJson } from '../program/say.js';
-import { type Invocation, withSession, withSessionOptions } from '../session/with-session.js';
 
 /** A flag as Commander gives it: absent, or true. */
 type Flag = true | undefined;

@@ -1,11 +1,8 @@
 import { commandEnvironment, pathVariable } from '@moult/aws';
 import { boundarySchema } from '@moult/cluster-stack';
 import { savedValue } from '@moult/rolling-upgrade';
-import { setup } from '../commands/setup.js';
-import { accessFrom } from '../session/cloud-access.js';
+import { setup, accessFrom, onSignals, say } from '@moult/operator';
 import { CommandFailed, type ExitCode } from '@moult/service';
-import { onSignals } from '../program/interrupts.js';
-import { say } from '../program/say.js';
 
 /** What Commander makes of the options of `infra-setup create`. */
 export interface SetupOptions {

@@ -1,6 +1,6 @@
 import type { ClusterSecrets } from '@moult/aws';
 import { type Provisioning, requireCapability, type ServiceDefinition } from '@moult/service';
-import { clusterValues, observerOf } from '../engine/members.js';
+import { clusterValues, observerOf } from '@moult/operator';
 import type { Service } from './service.js';
 
 /** An unchanged built-in service maps back to its definition, with the capabilities that `Service` cannot express. */

@@ -1,32 +1,5 @@
 // The operator's functions for programs whose releases have a `Service`. Each one adapts its first argument.
-import { access as accessOperator } from '../commands/access.js';
-import { create as createOperator } from '../commands/create.js';
-import { destroy as destroyOperator } from '../commands/destroy.js';
-import { plan as planOperator } from '../commands/plan.js';
-import { policy as policyOperator } from '../commands/policy.js';
-import { preflight as preflightOperator } from '../commands/preflight.js';
-import { rollback as rollbackOperator } from '../commands/rollback.js';
-import { status as statusOperator } from '../commands/status.js';
-import { testCreate as testCreateOperator } from '../commands/test-create.js';
-import { testUpgrade as testUpgradeOperator } from '../commands/test-upgrade.js';
-import {
-  type OpenThrowaway as OpenThrowawayOperator,
-  openThrowaway as openThrowawayOperator,
-} from '../commands/throwaway.js';
-import { upgrade as upgradeOperator } from '../commands/upgrade.js';
-import {
-  type ClusterTarget as ClusterTargetOperator,
-  openCluster as openClusterOperator,
-  openForObservation as openForObservationOperator,
-  type RunTarget as RunTargetOperator,
-} from '../engine/open-cluster.js';
-import type { ClusterRelease } from '../release/infra-release.js';
-import type { ClusterSession as ClusterSessionOperator } from '../session/cluster-session.js';
-import {
-  openSession as openSessionOperator,
-  type SessionOptions as SessionOptionsOperator,
-} from '../session/open-session.js';
-import { operatorSecrets as operatorSecretsOperator } from '../stack/cluster-secrets.js';
+import * as operator from '@moult/operator';
 import { serviceDefinition } from './adapter.js';
 import { clusterRelease, type InfraRelease } from './release.js';
 import type { Service } from './service.js';
@@ -40,19 +13,19 @@ type Adapted<Command> = Command extends (first: infer First, ...rest: infer Rest
   : never;
 
 /** A command's cluster, account and operator. */
-export type ClusterSession = WithRelease<ClusterSessionOperator>;
+export type ClusterSession = WithRelease<operator.ClusterSession>;
 
 /** The input of {@link openSession}. */
-export type SessionOptions = WithRelease<SessionOptionsOperator>;
+export type SessionOptions = WithRelease<operator.SessionOptions>;
 
 /** The input of {@link openForObservation}. */
-export type ClusterTarget = WithService<ClusterTargetOperator>;
+export type ClusterTarget = WithService<operator.ClusterTarget>;
 
 /** The input of {@link openCluster}. */
-export type RunTarget = WithService<RunTargetOperator>;
+export type RunTarget = WithService<operator.RunTarget>;
 
 /** An existing throwaway environment. The caller must keep or remove it. */
-export interface OpenThrowaway extends Omit<OpenThrowawayOperator, 'session'> {
+export interface OpenThrowaway extends Omit<operator.OpenThrowaway, 'session'> {
   readonly session: ClusterSession;
   /** @deprecated Use `session`. */
   readonly ground: ClusterSession;
@@ -61,40 +34,40 @@ export interface OpenThrowaway extends Omit<OpenThrowawayOperator, 'session'> {
 /** A throwaway environment and its SSH key. */
 export type Throwaway = Pick<OpenThrowaway, 'login' | 'session'>;
 
-function adapted<First extends { readonly release: ClusterRelease }, Rest extends unknown[], Result>(
+function adapted<First extends { readonly release: operator.ClusterRelease }, Rest extends unknown[], Result>(
   command: (first: First, ...rest: Rest) => Result,
 ): (first: WithRelease<First>, ...rest: Rest) => Result {
   return (first, ...rest) => command({ ...first, release: clusterRelease(first.release) } as First, ...rest);
 }
 
 /** Issues, lists or revokes the access of applications. */
-export const access: Adapted<typeof accessOperator> = adapted(accessOperator);
+export const access: Adapted<typeof operator.access> = adapted(operator.access);
 /** Creates the cluster, or finishes creating it. */
-export const create: Adapted<typeof createOperator> = adapted(createOperator);
+export const create: Adapted<typeof operator.create> = adapted(operator.create);
 /** Removes the cluster. */
-export const destroy: Adapted<typeof destroyOperator> = adapted(destroyOperator);
+export const destroy: Adapted<typeof operator.destroy> = adapted(operator.destroy);
 /** The secrets that only operators may read. */
-export const operatorSecrets: Adapted<typeof operatorSecretsOperator> = adapted(operatorSecretsOperator);
+export const operatorSecrets: Adapted<typeof operator.operatorSecrets> = adapted(operator.operatorSecrets);
 /** Prints what an upgrade would do. Returns 2 if there are changes. */
-export const plan: Adapted<typeof planOperator> = adapted(planOperator);
+export const plan: Adapted<typeof operator.plan> = adapted(operator.plan);
 /** Prints the operator's IAM policy. */
-export const policy: Adapted<typeof policyOperator> = adapted(policyOperator);
+export const policy: Adapted<typeof operator.policy> = adapted(operator.policy);
 /** Checks that the account has everything that a cluster needs. */
-export const preflight: Adapted<typeof preflightOperator> = adapted(preflightOperator);
+export const preflight: Adapted<typeof operator.preflight> = adapted(operator.preflight);
 /** Returns the cluster to its previous image. */
-export const rollback: Adapted<typeof rollbackOperator> = adapted(rollbackOperator);
+export const rollback: Adapted<typeof operator.rollback> = adapted(operator.rollback);
 /** Prints the current run and the health of every member. */
-export const status: Adapted<typeof statusOperator> = adapted(statusOperator);
+export const status: Adapted<typeof operator.status> = adapted(operator.status);
 /** Creates a cluster in a throwaway environment, and removes it. */
-export const testCreate: Adapted<typeof testCreateOperator> = adapted(testCreateOperator);
+export const testCreate: Adapted<typeof operator.testCreate> = adapted(operator.testCreate);
 /** Upgrades a throwaway cluster of the previous release, and removes it. */
-export const testUpgrade: Adapted<typeof testUpgradeOperator> = adapted(testUpgradeOperator);
+export const testUpgrade: Adapted<typeof operator.testUpgrade> = adapted(operator.testUpgrade);
 /** Upgrades the cluster to the release, or resumes an upgrade. */
-export const upgrade: Adapted<typeof upgradeOperator> = adapted(upgradeOperator);
+export const upgrade: Adapted<typeof operator.upgrade> = adapted(operator.upgrade);
 
 /** Opens a session, and checks the credentials. */
 export async function openSession(options: SessionOptions): Promise<ClusterSession & AsyncDisposable> {
-  return { ...(await adapted(openSessionOperator)(options)), release: options.release };
+  return { ...(await adapted(operator.openSession)(options)), release: options.release };
 }
 
 /** Opens a new environment, which `sweep` may remove after `lifeMs`. */
@@ -103,18 +76,18 @@ export async function openThrowaway(
   lifeMs: number,
   environment?: string,
 ): Promise<OpenThrowaway> {
-  const opened = await adapted(openThrowawayOperator)(options, lifeMs, environment);
+  const opened = await adapted(operator.openThrowaway)(options, lifeMs, environment);
   const session = { ...opened.session, release: options.release };
   // oxlint-disable-next-line typescript/no-deprecated -- Released programs read it.
   return { ...opened, session, ground: session };
 }
 
 /** Connects the engine to EC2, S3, SSH and a service, for one run. */
-export function openCluster(target: RunTarget): ReturnType<typeof openClusterOperator> {
-  return openClusterOperator({ ...target, service: serviceDefinition(target.service) });
+export function openCluster(target: RunTarget): ReturnType<typeof operator.openCluster> {
+  return operator.openCluster({ ...target, service: serviceDefinition(target.service) });
 }
 
 /** Connects to a cluster's nodes without a run. */
-export function openForObservation(target: ClusterTarget): ReturnType<typeof openForObservationOperator> {
-  return openForObservationOperator({ ...target, service: serviceDefinition(target.service) });
+export function openForObservation(target: ClusterTarget): ReturnType<typeof operator.openForObservation> {
+  return operator.openForObservation({ ...target, service: serviceDefinition(target.service) });
 }

@@ -1,4 +1,4 @@
-import type { ClusterRelease } from '../release/infra-release.js';
+import type { ClusterRelease } from '@moult/operator';
 import { serviceDefinition } from './adapter.js';
 import type { Service } from './service.js';
 

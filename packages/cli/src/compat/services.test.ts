@@ -1,7 +1,7 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
-import { rulesForRun } from '../rollout/run-rollout.js';
+import { rulesForRun } from '@moult/operator';
 import { consulService, etcdService, postgresService } from './services.js';
 
 const description: ClusterDescription = {

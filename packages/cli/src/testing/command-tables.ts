@@ -1,7 +1,7 @@
 import { imageCommands, terminal } from '@moult/image-builder';
 import { Command, type Option } from 'commander';
 import { reportCommands } from '../command-line/report-commands.js';
-import { sources } from '../config/sources.js';
+import { sources } from '@moult/operator';
 import { adoptCommand } from '../command-line/adopt-command.js';
 import { clusterCommands } from '../command-line/cluster-commands.js';
 import type { ExitCode } from '@moult/service';

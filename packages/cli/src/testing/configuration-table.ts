@@ -1,9 +1,5 @@
-import type { Config } from '../config/config.js';
-import { mergeConfig } from '../config/merge.js';
-import { sources } from '../config/sources.js';
-import { defaultStateBucket } from '../session/default-state-bucket.js';
-import { defaults } from '../session/resolve-settings.js';
-import { meanings } from '../config/flags.js';
+import { type Config, mergeConfig, sources, defaultStateBucket, defaults } from '@moult/operator';
+import { meanings } from '@moult/operator/flags';
 import { markdownTable } from './markdown-table.js';
 
 const keys = Object.keys(sources) as (keyof Config)[];

@@ -1,5 +1,5 @@
 import type { DataInvariant } from '../mutation.js';
-import { cli } from './files.js';
+import { operator } from './files.js';
 
 const scripts = 'images/postgres/shared-1/files/lib';
 const script = `${scripts}/go-back.sh`;
@@ -15,26 +15,26 @@ export const postgresInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: 'a rollback that loses writes needs confirmation',
-        file: cli.confirmWriteLoss,
+        file: operator.confirmWriteLoss,
         find: "conversion?.way !== 'back'",
         put: 'true',
-        test: [cli.confirmWriteLossTest, 'no run that gives up writes'],
+        test: [operator.confirmWriteLossTest, 'no run that gives up writes'],
       },
       {
         rule: 'only a yes confirms',
-        file: cli.confirmWriteLoss,
+        file: operator.confirmWriteLoss,
         find: '=== true',
         put: '!== undefined',
-        test: [cli.confirmWriteLossTest, 'no run that gives up writes'],
+        test: [operator.confirmWriteLossTest, 'no run that gives up writes'],
       },
     ],
     callSites: [
       {
         rule: 'startRollout asks for confirmation',
-        file: cli.runRollout,
+        file: operator.runRollout,
         find: 'await confirmWriteLoss(',
         put: 'void (',
-        test: [cli.confirmWriteLossTest, 'no run that gives up writes'],
+        test: [operator.confirmWriteLossTest, 'no run that gives up writes'],
       },
     ],
   },

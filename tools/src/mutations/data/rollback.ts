@@ -1,5 +1,5 @@
 import type { DataInvariant } from '../mutation.js';
-import { cli } from './files.js';
+import { operator } from './files.js';
 
 /** Invariants of `rollback` on a cluster that Moult created. */
 export const rollbackInvariants: readonly DataInvariant[] = [
@@ -8,26 +8,26 @@ export const rollbackInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: 'a stopped run that changes no image is not rolled back to an older one',
-        file: cli.runOrigin,
+        file: operator.runOrigin,
         find: 'record.keepsImage === true ? reached : record.from',
         put: 'record.from',
-        test: [cli.runOriginTest, 'the image to roll back to after'],
+        test: [operator.runOriginTest, 'the image to roll back to after'],
       },
     ],
     callSites: [
       {
         rule: 'rollback uses the recorded image',
-        file: cli.rollback,
+        file: operator.rollback,
         find: 'rollbackImage(seen, session.release.name, has)',
         put: 'undefined',
-        test: [cli.rollbackTest, 'after a bad image of the same release'],
+        test: [operator.rollbackTest, 'after a bad image of the same release'],
       },
       {
         rule: 'rollback is checked before the run is aborted',
-        file: cli.rollback,
+        file: operator.rollback,
         find: 'await checkBeforeAbort(',
         put: 'void (',
-        test: [cli.rollbackTest, 'leaves the journal untouched'],
+        test: [operator.rollbackTest, 'leaves the journal untouched'],
       },
     ],
   },

@@ -1,5 +1,5 @@
 import type { DataInvariant } from '../mutation.js';
-import { cli, consul, etcd } from './files.js';
+import { consul, etcd, operator, postgres } from './files.js';
 
 /** Invariants that protect secrets which cannot be recreated. */
 export const secretInvariants: readonly DataInvariant[] = [
@@ -15,10 +15,10 @@ export const secretInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'a lost set is not recreated while instances exist',
-        file: cli.ensureSecrets,
+        file: operator.ensureSecrets,
         find: 'if (machines.length === 0) return;',
         put: 'return;',
-        test: [cli.ensureSecretsTest, 'secrets that are all gone'],
+        test: [operator.ensureSecretsTest, 'secrets that are all gone'],
       },
     ],
     callSites: [
@@ -31,17 +31,17 @@ export const secretInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'ensureSecrets checks for a lost set',
-        file: cli.ensureSecrets,
+        file: operator.ensureSecrets,
         find: 'await refuseForgotten(session, secrets);',
         put: '',
-        test: [cli.ensureSecretsTest, 'secrets that are all gone'],
+        test: [operator.ensureSecretsTest, 'secrets that are all gone'],
       },
       {
         rule: 'PostgreSQL’s passwords are part of the set',
-        file: cli.postgresService,
+        file: postgres.service,
         find: 'await etcd.ensureSecrets(secrets, nodes, now, beside);',
         put: 'await etcd.ensureSecrets(secrets, nodes, now); for (const name of beside.names) await secrets.ensure(name, beside.make);',
-        test: [cli.lostSecretsTest, 'a lost PostgreSQL password'],
+        test: [operator.lostSecretsTest, 'a lost PostgreSQL password'],
       },
     ],
   },
@@ -108,17 +108,17 @@ export const secretInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'ensureSecrets reports running instances',
-        file: cli.ensureSecrets,
+        file: operator.ensureSecrets,
         find: "existing.length === 0 ? 'none' : 'running'",
         put: "'none'",
-        test: [cli.ensureSecretsTest, 'the service is told whether machines exist'],
+        test: [operator.ensureSecretsTest, 'the service is told whether machines exist'],
       },
       {
         rule: 'the Consul service passes on that instances are running',
-        file: cli.consulForClients,
+        file: consul.forClients,
         find: "part.machines ?? 'running'",
         put: "'none'",
-        test: [cli.consulForClientsTest, 'a lost token is made anew'],
+        test: [consul.forClientsTest, 'a lost token is made anew'],
       },
     ],
   },
@@ -127,47 +127,47 @@ export const secretInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: 'a lost key that no server returns stops the command',
-        file: cli.restoreSharedSecret,
+        file: operator.restoreSharedSecret,
         find: 'if (isStored) return null;',
         put: 'return null;',
-        test: [cli.restoreSharedSecretTest, 'where no server tells it'],
+        test: [operator.restoreSharedSecretTest, 'where no server tells it'],
       },
       {
         rule: 'a lost key is restored from the servers',
-        file: cli.restoreSharedSecret,
+        file: operator.restoreSharedSecret,
         find: 'await secrets.replace(sharedSecret.name, wrong.members);',
         put: '',
-        test: [cli.restoreSharedSecretTest, 'a gossip key that is gone is stored again'],
+        test: [operator.restoreSharedSecretTest, 'a gossip key that is gone is stored again'],
       },
       {
         rule: 'only a server that sees a majority is trusted',
-        file: cli.sharedGossipKey,
+        file: consul.sharedGossipKey,
         find: 'alive * 2 > reach.nodes.length',
         put: 'true',
-        test: [cli.sharedGossipKeyTest, 'does not see most of the others'],
+        test: [consul.sharedGossipKeyTest, 'does not see most of the others'],
       },
     ],
     callSites: [
       {
         rule: 'the key is restored before missing secrets are created',
-        file: cli.applyStack,
+        file: operator.applyStack,
         find: 'await restoreSharedSecret(',
         put: 'void (',
-        test: [cli.lostSecretsTest, 'a lost gossip key'],
+        test: [operator.lostSecretsTest, 'a lost gossip key'],
       },
       {
         rule: 'the key is restored before a rollout',
-        file: cli.rollOut,
+        file: operator.rollOut,
         find: 'await restoreSharedSecret(',
         put: 'void (',
-        test: [cli.restoreSharedSecretTest, 'from another address than before'],
+        test: [operator.restoreSharedSecretTest, 'from another address than before'],
       },
       {
         rule: 'the key is compared when a creation finishes',
-        file: cli.finishCreation,
+        file: operator.finishCreation,
         find: 'await restoreSharedSecret(',
         put: 'void (',
-        test: [cli.restoreSharedSecretTest, 'is compared when its creation ends'],
+        test: [operator.restoreSharedSecretTest, 'is compared when its creation ends'],
       },
     ],
   },

@@ -1,5 +1,5 @@
 import type { DataInvariant } from '../mutation.js';
-import { aws, cli, stacks } from './files.js';
+import { aws, operator, stacks } from './files.js';
 
 /** Invariants that keep data volumes, and the tags that a later `create` needs. */
 export const volumeInvariants: readonly DataInvariant[] = [
@@ -57,54 +57,54 @@ export const volumeInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: 'a node’s volume counts as data',
-        file: cli.clusterResources,
+        file: operator.clusterResources,
         find: "|| (kind === 'volume' && node !== undefined)",
         put: '',
-        test: [cli.keptDataTest, 'destroy keeps volumes'],
+        test: [operator.keptDataTest, 'destroy keeps volumes'],
       },
       {
         rule: 'a snapshot counts as data',
-        file: cli.clusterResources,
+        file: operator.clusterResources,
         find: "kind === 'snapshot' ||",
         put: '',
-        test: [cli.keptDataTest, 'destroy keeps volumes'],
+        test: [operator.keptDataTest, 'destroy keeps volumes'],
       },
       {
         rule: 'an environment with a lasting resource is not a throwaway',
-        file: cli.lifetime,
+        file: operator.lifetime,
         find: 'deciding.some(({ expires }) => expires === undefined)',
         put: 'false',
-        test: [cli.lifetimeTest, 'data that was kept is to last'],
+        test: [operator.lifetimeTest, 'data that was kept is to last'],
       },
     ],
     callSites: [
       {
         rule: 'data is deleted only on request',
-        file: cli.destroy,
+        file: operator.destroy,
         find: "request.deleteData || session.lifetime.kind === 'throwaway'",
         put: 'true',
-        test: [cli.keptDataTest, 'destroy keeps volumes'],
+        test: [operator.keptDataTest, 'destroy keeps volumes'],
       },
       {
         rule: 'the session takes the lifetime from existing resources',
-        file: cli.openSession,
+        file: operator.openSession,
         find: 'await lifetimeOf(clients, clusterId(parts), config.expires)',
         put: "{ kind: 'throwaway', expires: config.expires }",
-        test: [cli.expiryTest, 'does not make a lasting environment'],
+        test: [operator.expiryTest, 'does not make a lasting environment'],
       },
       {
         rule: 'the final clean-up skips data',
-        file: cli.destroy,
+        file: operator.destroy,
         find: 'things.filter((one) => !holdsData(one))',
         put: 'things',
-        test: [cli.keptDataTest, 'destroy keeps volumes'],
+        test: [operator.keptDataTest, 'destroy keeps volumes'],
       },
       {
         rule: 'volumes are removed from the state before Terraform destroys it',
-        file: cli.destroy,
+        file: operator.destroy,
         find: 'await stack.forget([...volumesIn(state).keys()]);',
         put: ';',
-        test: [cli.destroyTest, 'Terraform plans before a machine ends'],
+        test: [operator.destroyTest, 'Terraform plans before a machine ends'],
       },
     ],
   },
@@ -113,40 +113,40 @@ export const volumeInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: 'a wrong block tag is corrected',
-        file: cli.existingVolumes,
+        file: operator.existingVolumes,
         find: 'tagOf(Tags, tagKeys.block) !== cidr',
         put: 'false',
-        test: [cli.existingVolumesTest, 'names another block is corrected'],
+        test: [operator.existingVolumesTest, 'names another block is corrected'],
       },
       {
         rule: 'a reused volume is tagged',
-        file: cli.existingVolumes,
+        file: operator.existingVolumes,
         find: '...Object.values(adopt),',
         put: '',
-        test: [cli.existingVolumesTest, 'a volume that is taken over says'],
+        test: [operator.existingVolumesTest, 'a volume that is taken over says'],
       },
     ],
     callSites: [
       {
         rule: 'applyStack tags the volumes',
-        file: cli.applyStack,
+        file: operator.applyStack,
         find: 'await tagVolumesWithBlock(',
         put: 'void (',
-        test: [cli.keptDataTest, 'applying a stack corrects the block tag'],
+        test: [operator.keptDataTest, 'applying a stack corrects the block tag'],
       },
       {
         rule: 'destroy tags the volumes that it keeps',
-        file: cli.destroy,
+        file: operator.destroy,
         find: 'await tagVolumesWithBlock(',
         put: 'void (',
-        test: [cli.keptDataTest, 'destroy corrects the block tag'],
+        test: [operator.keptDataTest, 'destroy corrects the block tag'],
       },
       {
         rule: 'applyStack tags the volumes with their subnet and address',
-        file: cli.applyStack,
+        file: operator.applyStack,
         find: 'await tagVolumesWithPlacements(',
         put: 'void (',
-        test: [cli.serviceAddressesTest, 'a reused volume is tagged'],
+        test: [operator.serviceAddressesTest, 'a reused volume is tagged'],
       },
     ],
   },

@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { hintsFor } from './adopted-command-hints.js';
+
+const typed = hintsFor('kv', {
+  options: { region: 'eu-west-1', identityFile: '/home/op/my keys/team', image: 'ami-1' },
+  args: ['cluster', 'upgrade', 'kv', '--image', 'etcd 3.5 *'],
+  environment: { MOULT_COMMAND: 'npx @moult/moult' },
+});
+
+test('the next command goes where this one went, and can be pasted', () => {
+  expect(typed.other('resume', '--because "…"')).toBe(
+    `npx @moult/moult cluster resume kv --region eu-west-1 --identity-file '/home/op/my keys/team' --because "…"`,
+  );
+  expect(typed.again).toBe("npx @moult/moult cluster upgrade kv --image 'etcd 3.5 *'");
+});
+
+test('without a word of what started it, it is moult', () => {
+  const plain = hintsFor('kv', { options: {}, args: [], environment: {} });
+  expect(plain.other('status')).toBe('npx moult cluster status kv');
+});

@@ -1,0 +1,117 @@
+import { join } from 'node:path';
+import {
+  AdoptedObserver,
+  AdoptedGuests,
+  Ec2Attachments,
+  Ec2Roots,
+  type RootSshPool,
+  S3Lease,
+  S3Pins,
+  siteOf,
+} from '@moult/aws';
+import type { LookPorts, Machines, Outcome, Ports, ServiceRules, ServiceSeen } from '@moult/rolling-upgrade';
+import { journalAt } from '../rollout/current-run.js';
+import type { KeyValueClient } from '@moult/service';
+import { memoize } from '../program/memoize.js';
+import { runnerClock } from '../program/runner-clock.js';
+import type { Account } from './cluster/account.js';
+import { certificateCautions } from './certificate-ends.js';
+import { machineSessions } from './machine-sessions.js';
+import { memberAccess } from './cluster/member-access.js';
+import { consulMember, driverFor, etcdMember, type MemberReach, rulesFor } from './cluster/members.js';
+import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
+
+/** A snapshot is the only way back once the new version has written: kept for two weeks. */
+const keepSnapshotsMs = 14 * 86_400_000;
+
+/** Getting in takes a second on a machine that runs; longer means that the member is not to be had now. */
+const sshTimeoutMs = 3_000;
+
+/** An adopted cluster that is looked at, and the way to its members for whoever writes to them. */
+export interface SeenAdopted extends AsyncDisposable {
+  readonly look: LookPorts;
+  /** The ports of a run of this name. `rules`: what its plan says of the service. */
+  ports(run: string, rules: ServiceRules): Ports;
+  writer(node: string): Promise<Pick<KeyValueClient, 'delete' | 'write'>>;
+  /** SSH sessions to its machines. */
+  readonly sessions: RootSshPool;
+  /** As for `MemberReach`. */
+  readonly forward: MemberReach['forward'];
+}
+
+/** Joins the engine to the machines and members of an adopted cluster. */
+export async function openAdopted(account: Account, cluster: AdoptedCluster): Promise<SeenAdopted> {
+  const { clients, stateBucket: bucket } = account;
+  const { ec2, ec2Reads, s3 } = clients;
+  const { service, name, unit, nodes } = cluster;
+  const place = adoptedPlace(bucket, name);
+  const clock = runnerClock();
+  const now = (): number => clock.now();
+  const site = { name, unit, nodes };
+  const pins = new S3Pins(s3, { ...place, prefix: `${place.prefix}pins/` });
+  const [sshPool, access] = await Promise.all([
+    machineSessions(account, cluster, pins),
+    memberAccess(service, account),
+  ]);
+  const reach: MemberReach = {
+    nodes,
+    access,
+    now,
+    forward: async (node, { host, port }) => {
+      const instance = nodes.find((one) => one.name === node)?.instance ?? '';
+      await sshPool.open(instance, sshTimeoutMs);
+      // One that has ended meanwhile is opened anew.
+      return async () => (await sshPool.open(instance, sshTimeoutMs)).forward(host, port);
+    },
+  };
+  const parts = { ec2, ec2Reads, now };
+  const snapshots = join(account.folder, name, 'snapshots');
+  const inside = { site, doors: sshPool, now };
+  const observer = new AdoptedObserver({ ...inside, ec2Reads });
+  const roots = new Ec2Roots({ ...parts, site }, { keepSnapshotsMs });
+  // A look reads no rules.
+  const looker = driverFor(service, { rules: rulesFor(service, noMembersSeen, ''), snapshots }, reach);
+  // Asked once, however often a plan looks; a run does not ask.
+  const ending = memoize(() => certificateCautions(cluster, reach));
+  const withCautions = async (seen: ServiceSeen): Promise<ServiceSeen> => {
+    const more = await ending();
+    return more.length === 0 ? seen : { ...seen, cautions: [...(seen.cautions ?? []), ...more] };
+  };
+  return {
+    look: {
+      clock,
+      eyes: observer,
+      roots,
+      driver: { ...looker, look: async (of) => withCautions(await looker.look(of)) },
+    },
+    ports: (run, rules) => ({
+      clock,
+      eyes: observer,
+      roots,
+      machines,
+      belongings: new Ec2Attachments({ ...parts, site: siteOf(site) }, { keepSnapshotsMs, per: 'attempt' }),
+      guests: new AdoptedGuests(inside),
+      driver: driverFor(service, { rules, snapshots }, reach),
+      journal: journalAt({ s3, place }, run),
+      lease: new S3Lease(s3, { ...place, name: 'lease.json' }, now),
+    }),
+    forward: (node, to) => reach.forward(node, to),
+    writer: async (node) => {
+      const member = await (service === 'etcd' ? etcdMember(reach, node) : consulMember(reach, node));
+      return {
+        write: async (key, value, limits) => void (await member.writeKey({ key, value }, limits)),
+        delete: (key, limits) => member.deleteKey(key, limits),
+      };
+    },
+    sessions: sshPool,
+    [Symbol.asyncDispose]: () => sshPool[Symbol.asyncDispose](),
+  };
+}
+
+const noMembersSeen: ServiceSeen = { members: [], guard: { kind: 'unread' }, unsafe: [] };
+
+const never = (): Promise<Outcome> =>
+  Promise.resolve({ kind: 'refused', because: 'The instances of an adopted cluster stay as they are.' });
+
+/** Nothing of an adopted cluster is launched, stopped or ended. */
+const machines: Machines = { launch: never, stop: never, terminate: never };

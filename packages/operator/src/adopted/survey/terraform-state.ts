@@ -1,0 +1,118 @@
+import type { InstanceSurvey } from '@moult/aws';
+import { z } from 'zod';
+import { terraformStateSchema } from '../../provisioned/session/terraform-state-schema.js';
+import type { Finding } from './finding.js';
+import { instanceLabel } from './instances.js';
+
+/** What a state of Terraform knows of a cluster's instances. It has secrets, and nothing else of it is read. */
+export interface TerraformSeen {
+  /** Addresses of resources by instance id: `aws_instance.kv["a"]`. */
+  readonly instances: ReadonlyMap<string, string>;
+  /** Volumes that resources of their own attach. */
+  readonly attached: ReadonlySet<string>;
+}
+
+/** Reads what `terraform state pull` prints. Throws an Error that says what is wrong with it. */
+export function readTerraformState(text: string): TerraformSeen {
+  let raw: unknown;
+  try {
+    raw = JSON.parse(text);
+  } catch (cause) {
+    throw new Error('it is not JSON; write it with terraform state pull', { cause });
+  }
+  const parsed = terraformStateSchema.safeParse(raw);
+  if (!parsed.success) throw new Error(z.prettifyError(parsed.error));
+  const managed = parsed.data.resources.filter(({ mode }) => mode === 'managed');
+  const of = (type: string) => managed.filter((one) => one.type === type);
+  return {
+    instances: new Map(
+      of('aws_instance').flatMap(({ module, type, name, instances }) =>
+        instances.flatMap(({ index_key: key, attributes }) => {
+          const index = key === undefined ? '' : `[${JSON.stringify(key)}]`;
+          const address = `${module === undefined ? '' : `${module}.`}${type}.${name}${index}`;
+          return attributes?.id == null ? [] : [[attributes.id, address] as const];
+        }),
+      ),
+    ),
+    attached: new Set(
+      of('aws_volume_attachment').flatMap(({ instances }) =>
+        instances.flatMap(({ attributes }) => attributes?.volume_id ?? []),
+      ),
+    ),
+  };
+}
+
+/**
+ * What Terraform must not compare with the configuration: a new root volume has another image, and may have another size, type and encryption.
+ * The provider replaces an instance for an `encrypted` or `kms_key_id` that differs.
+ */
+const ignored = 'ignore_changes = [ami, root_block_device]';
+
+/** What the owner of the instances writes, so that Terraform leaves nodes alone whose root volumes were replaced. */
+export const ignoreLines: readonly string[] = [
+  'resource "aws_instance" "…" {',
+  '  lifecycle {',
+  `    ${ignored}`,
+  '  }',
+  '}',
+];
+
+/**
+ * Whether a state lets the instances be adopted: their data volumes have to be resources of their own. An `ebs_block_device` inside
+ * `aws_instance` makes Terraform replace the instance when a volume changes. Pure.
+ */
+export function judgeTerraform(
+  { instances: known, attached }: TerraformSeen,
+  instances: readonly InstanceSurvey[],
+  volumes: readonly string[],
+): readonly Finding[] {
+  const managed = instances.filter(({ id }) => known.has(id));
+  if (managed.length === 0)
+    return [
+      {
+        kind: 'refused',
+        reason: 'terraform-state-mismatch',
+        says: 'the Terraform state has none of these instances.',
+        next: 'Pull it in the folder and the workspace that they were made in, or leave --terraform-state out.',
+      },
+    ];
+  return managed.flatMap((instance) =>
+    instance.data.flatMap(({ volume, device }): readonly Finding[] => {
+      if (!volumes.includes(volume) || attached.has(volume)) return [];
+      const { id } = instance;
+      return [
+        {
+          kind: 'refused',
+          reason: 'inline-data-volume',
+          node: instanceLabel(instance),
+          says: `${volume} is an ebs_block_device of ${known.get(id) ?? 'aws_instance'}, or Terraform does not know it.`,
+          next: [
+            'Remove the block from aws_instance, write these, and apply; the plan must import them and change nothing.',
+            howToImport,
+            ...importBlocks({ id, volume, device }),
+          ].join('\n'),
+        },
+      ];
+    }),
+  );
+}
+
+/** With `import` blocks in a folder. */
+export const howToImport = 'terraform plan -generate-config-out=volumes.tf writes the resources.';
+
+/** How a volume becomes a resource of its own, without a change to it. */
+export function importBlocks(of: {
+  readonly id: string;
+  readonly volume: string;
+  readonly device: string;
+}): readonly string[] {
+  const { id, volume, device } = of;
+  const name = volume.replace('-', '_');
+  const block = (type: string, what: string): readonly string[] => [
+    'import {',
+    `  to = ${type}.${name}`,
+    `  id = "${what}"`,
+    '}',
+  ];
+  return [...block('aws_ebs_volume', volume), ...block('aws_volume_attachment', `${device}:${volume}:${id}`)];
+}

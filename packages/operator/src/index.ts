@@ -1,0 +1,106 @@
+export { accessFrom, accessTo, type CloudAccess, type LocalEndpoint } from './account/cloud-access.js';
+export { defaultStateBucket } from './account/default-state-bucket.js';
+export { type KeyFile, readKeyFile } from './account/key-file.js';
+export { sshKeyPaths, type SshKeyPaths } from './account/ssh-config.js';
+export { sshRoute, type SshRoute, type SshRouteRequest } from './account/ssh-route.js';
+export { adopt, checkBeforeMove } from './adopted/adopt.js';
+export { hintsFor } from './adopted/adopted-command-hints.js';
+export { type AdoptedSession, runRecordsOf } from './adopted/adopted-run.js';
+export { checkImage } from './adopted/check-image.js';
+export { type Account, withAccount } from './adopted/cluster/account.js';
+export type { AdoptedCluster } from './adopted/cluster/record.js';
+export { withSavedRoute } from './adopted/cluster/saved-route.js';
+export {
+  adoptedCluster,
+  controlAdopted,
+  planAdopted,
+  releaseAdopted,
+  rollbackAdopted,
+  upgradeAdopted,
+} from './adopted/commands.js';
+export { connectAdopted } from './adopted/connect-adopted.js';
+export { moveRootData } from './adopted/move-root-data.js';
+export { openAdopted } from './adopted/open-adopted.js';
+export { imageFor } from './adopted/plan-adopted-rollout.js';
+export { policyFor } from './adopted/policy-for.js';
+export { statusAdopted } from './adopted/status.js';
+export { surveyCluster } from './adopted/survey/survey-cluster.js';
+export { readTerraformState, type TerraformSeen } from './adopted/survey/terraform-state.js';
+export type { Config } from './config/config.js';
+export { ConfigUnreadable, loadConfigFile } from './config/load.js';
+export { type Layers, mergeConfig, type Merged } from './config/merge.js';
+export { sources } from './config/sources.js';
+export { childEnvironment, type ChildProgram } from './program/child-environment.js';
+export { confirmer, type Terminal, terminalOf } from './program/confirm.js';
+export { type Interrupts, neverInterrupted, onSignals } from './program/interrupts.js';
+export { policyToPrint } from './program/policy-parts.js';
+export { readSaved } from './program/read-saved.js';
+export { printJson, say } from './program/say.js';
+export {
+  type AccessOptions,
+  type AccessRequest,
+  accessRequest,
+} from './provisioned/commands/access-request.js';
+export { access, type AccessDialog } from './provisioned/commands/access.js';
+export {
+  type ClusterResources,
+  listClusterResources,
+  resourceLines,
+} from './provisioned/commands/cluster-resources.js';
+export { connect } from './provisioned/commands/connect.js';
+export { create, type Created } from './provisioned/commands/create.js';
+export { destroy, type DestroyRequest } from './provisioned/commands/destroy.js';
+export { outputs } from './provisioned/commands/outputs.js';
+export { policy, type PolicyRequest } from './provisioned/commands/policy.js';
+export { preflight } from './provisioned/commands/preflight.js';
+export { type RemovalTarget, removeEnvironment } from './provisioned/commands/remove-environment.js';
+export { renewCertificates } from './provisioned/commands/renew-certificates.js';
+export { setup, type SetupParts } from './provisioned/commands/setup.js';
+export { sweep, sweepAll, type SweptEnvironment } from './provisioned/commands/sweep.js';
+export { testCreate, type ThrowawayOptions } from './provisioned/commands/test-create.js';
+export { testUpgrade } from './provisioned/commands/test-upgrade.js';
+export {
+  type KeptEnvironment,
+  openThrowaway,
+  type OpenThrowaway,
+  throwawayName,
+} from './provisioned/commands/throwaway.js';
+export {
+  type ClusterTarget,
+  type ObservedCluster,
+  type OpenCluster,
+  openCluster,
+  openForObservation,
+  type RunTarget,
+} from './provisioned/engine/open-cluster.js';
+export { releaseOf, type ReleaseParts } from './provisioned/engine/release-of.js';
+export { type Finding, findingLine } from './provisioned/preflight/finding.js';
+export type { ClusterRelease } from './provisioned/release/cluster-release.js';
+export type { ClusterSession } from './provisioned/session/cluster-session.js';
+export { openSession, type SessionOptions } from './provisioned/session/open-session.js';
+export { defaults } from './provisioned/session/resolve-settings.js';
+export { type Invocation, withSession, withSessionOptions } from './provisioned/session/with-session.js';
+export { operatorSecrets } from './provisioned/stack/cluster-secrets.js';
+export { readStack, stackChanges, type StackSeen } from './provisioned/stack/stack-changes.js';
+export { findTerraform } from './provisioned/terraform/find-terraform.js';
+export { type Forbidden, forbiddenChanges } from './provisioned/terraform/guard.js';
+export type { TerraformSettings } from './provisioned/terraform/settings.js';
+export { Terraform, TerraformFailed } from './provisioned/terraform/terraform.js';
+export { type CommandHints, commandHints, type ReleaseCommandName } from './render/command-hints.js';
+export { describeRunEnd, type RunEnding } from './render/describe-run-end.js';
+export { type Leadership, leadershipOf } from './render/leadership.js';
+export { printedPlan } from './render/plan-lines.js';
+export { linesFor, nothingShown, type Shown } from './render/run-lines.js';
+export { shellWord } from './render/shell-word.js';
+export { withAppliedChanges } from './report/applied-changes.js';
+export { machineDescription, toolVersions } from './report/environment.js';
+export { withReport } from './report/with-report.js';
+export { controlRun } from './rollout/control-run.js';
+export { recordsOf } from './rollout/current-run.js';
+export { journal, type JournalOptions } from './rollout/journal.js';
+export { clusterValues, observerOf } from './rollout/members.js';
+export { plan } from './rollout/plan.js';
+export { rollback } from './rollout/rollback.js';
+export { rulesForRun } from './rollout/run-rollout.js';
+export { status, type Status } from './rollout/status.js';
+export { upgrade } from './rollout/upgrade.js';

@@ -1,0 +1,67 @@
+import { PassThrough } from 'node:stream';
+import type { RunEnd } from '@moult/rolling-upgrade';
+import { expect, test } from 'vitest';
+import { memberFindings } from './adopted/survey/ask-members.js';
+import { confirmer } from './program/confirm.js';
+import { commandHints } from './render/command-hints.js';
+import { describeRunEnd } from './render/describe-run-end.js';
+import { nextAction } from './rollout/next-action.js';
+import type { Situation } from './rollout/situation.js';
+
+// Machine tests assert the codes of these messages. Their wording is pinned here.
+
+const typed = commandHints('infra-v2', 'upgrade', 'nx');
+
+test.each<[RunEnd, string]>([
+  [{ kind: 'interrupted', at: 'safe-point' }, 'stopped at a safe point: no node is out.'],
+  [{ kind: 'interrupted', at: 'now' }, 'stopped at once; the journal is complete.'],
+  [{ kind: 'finished', outcome: 'aborted', left: [] }, 'aborted: every node is in the quorum.'],
+])('the end of a run %j says what state the cluster is in', (end, sentence) => {
+  expect(describeRunEnd(end, typed, 'rollback').lines[0]).toBe(sentence);
+});
+
+test.each([
+  [
+    { kind: 'created', releases: ['infra-v1'], description: {} },
+    'other-release',
+    'prod exists and was made by infra-v1.',
+  ],
+  [
+    { kind: 'stack-lost', instances: ['i-1'], record: null },
+    'stack-lost',
+    "i-1 of prod run, and Terraform's state does not know their stack: bring back an earlier version of s3://state.",
+  ],
+])('create is refused in the situation %j', (situation, reason, because) => {
+  const context = {
+    release: 'infra-v2',
+    previous: 'infra-v1',
+    environment: 'prod',
+    state: 's3://state',
+    typed,
+  };
+  expect(nextAction('create', situation as unknown as Situation, context)).toMatchObject({ reason, because });
+});
+
+test('a confirmation without a terminal is refused with the flag that gives it', async () => {
+  const stream = new PassThrough();
+  const { signal } = new AbortController();
+  const terminal = { input: stream, output: stream, answers: false, signal, onCtrlC: () => undefined };
+  await expect(
+    confirmer({ yes: false, next: 'destroy --yes' }, terminal)('Destroy prod?'),
+  ).rejects.toMatchObject({
+    reasons: ['confirmation-required'],
+    message: 'Destroy prod? There is no terminal to answer on: add --yes.',
+  });
+});
+
+test('a Consul server that rejects the token blocks the adoption, and the variable is named', () => {
+  const members = [
+    { node: 'consul-1', at: 0, answer: { kind: 'silent', heard: 'no-rights', because: '403' } },
+  ] as const;
+  expect(memberFindings('consul', [], { members, unsafe: [] })).toMatchObject([
+    {
+      reason: 'not-let-in',
+      next: 'Set CONSUL_HTTP_TOKEN to a management token: Consul gives a snapshot to no other.',
+    },
+  ]);
+});

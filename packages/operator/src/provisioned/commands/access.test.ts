@@ -1,0 +1,151 @@
+import { mkdir, readdir, readFile, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
+import { expect, test } from 'vitest';
+import type { ClusterSession } from '../session/cluster-session.js';
+import type { ApplicationAccess } from '@moult/service';
+import { consul } from '@moult/consul-probe/service';
+import { account, testSession, description, instances } from '../../testing/test-session.js';
+import { access } from './access.js';
+
+const ends = '2027-03-21T12:00:00.000Z';
+
+/** Access to a service that keeps a list in memory. */
+function given(isAsked: boolean): { readonly access: ApplicationAccess; readonly names: string[] } {
+  const names: string[] = [];
+  const grant = (name: string) => ({ name, may: `use ${name}/`, ends });
+  return {
+    names,
+    access: {
+      isAsked: () => Promise.resolve(isAsked),
+      issue: (_, { name }) => {
+        if (name === 'taken') {
+          return Promise.resolve({
+            kind: 'refused',
+            because: 'It is taken.',
+            next: { command: 'access', args: 'list' },
+          });
+        }
+        names.push(name);
+        const files = { 'key.pem': 'key', 'cert.pem': 'certificate' };
+        return Promise.resolve({
+          kind: 'issued',
+          grant: grant(name),
+          files,
+          addresses: ['https://10.7.0.16:2379'],
+        });
+      },
+      list: () => Promise.resolve(names.map(grant)),
+      end: () => Promise.resolve({ kind: 'ended' }),
+      enable: () => Promise.resolve({ kind: 'unchanged' }),
+    },
+  };
+}
+
+function groundWith(service: ApplicationAccess): {
+  readonly session: ClusterSession;
+  readonly said: readonly string[];
+} {
+  const DescribeInstancesCommand = { Reservations: [{ Instances: instances }] };
+  const { session, said } = testSession(account({ DescribeInstancesCommand }));
+  const release = { ...session.release, service: { ...session.release.service, access: service } };
+  return { session: { ...session, release }, said };
+}
+
+const request = (name: string, folder: string) =>
+  ({ does: 'issue', wanted: { name, prefix: null, days: 90 }, folder }) as const;
+
+const yes = { confirm: () => Promise.resolve(true), answer: undefined };
+
+test('what is issued goes into a new folder that only its owner may open', async () => {
+  const { session, said } = groundWith(given(true).access);
+  const folder = join(session.folder, 'billing');
+  expect(await access(session, request('billing', folder), yes)).toBe(0);
+  expect((await stat(folder)).mode & 0o777).toBe(0o700);
+  expect((await stat(join(folder, 'key.pem'))).mode & 0o777).toBe(0o600);
+  expect(await readFile(join(folder, 'key.pem'), 'utf8')).toBe('key');
+  expect(said.join('\n')).toContain('billing may use billing/');
+});
+
+test('nothing is issued for a folder that exists, and none is left where nothing was issued', async () => {
+  const { access: service, names } = given(true);
+  const { session } = groundWith(service);
+  const folder = join(session.folder, 'there');
+  await mkdir(folder);
+  await expect(access(session, request('billing', folder), yes)).rejects.toThrow('it exists already');
+  expect(names).toEqual([]);
+  await expect(access(session, request('taken', join(session.folder, 'new')), yes)).rejects.toMatchObject({
+    message: 'It is taken.',
+    next: 'npx infra-v1 access list',
+  });
+  expect(await readdir(session.folder)).toEqual(['there']);
+});
+
+// Safety rule: whoever gives a prefix would believe that it holds.
+test('where members ask nobody for a login, it is asked first whether the application may do everything', async () => {
+  const { access: service, names } = given(false);
+  const { session, said } = groundWith(service);
+  const asked: string[] = [];
+  const no = (question: string): Promise<boolean> => {
+    asked.push(question);
+    return Promise.resolve(false);
+  };
+  const folder = join(session.folder, 'billing');
+  expect(await access(session, request('billing', folder), { ...yes, confirm: no })).toBe(1);
+  expect(asked).toEqual([expect.stringContaining('billing may read and write everything')]);
+  expect(names).toEqual([]);
+  const answers: unknown[] = [];
+  await access(session, request('billing', folder), { ...yes, answer: (data) => void answers.push(data) });
+  expect(answers).toMatchObject([{ name: 'billing', may: 'read and write everything', ends }]);
+  expect(said.join('\n')).not.toContain('keys that begin with');
+});
+
+test('while the port is closed to applications, the command that opens it is named', async () => {
+  const { session, said } = groundWith(given(true).access);
+  const { service } = session.release;
+  const client = { ...consul.client, served: { port: 8501, authority: 'authority' } };
+  const served = {
+    ...session,
+    release: { ...session.release, service: { ...service, client } },
+  } as ClusterSession;
+  const closed = 'port 8501 is closed. Open it: npx infra-v1 create --clients group';
+  await access(served, request('billing', join(session.folder, 'one')), yes);
+  expect(said.join('\n')).toContain(closed);
+
+  const ports = [{ name: 'https', port: 8501, protocol: 'tcp' }];
+  const clients = { securityGroupId: 'sg-0c', ports, from: [] };
+  const at = { Bucket: 'moult-state', Key: 'terraform/prod/consul' };
+  const { Body } = await session.clients.s3.send(new GetObjectCommand(at));
+  const state = JSON.parse((await Body?.transformToString()) ?? '') as object;
+  const outputs = { cluster: { value: { ...description, clients } } };
+  const opened = JSON.stringify({ ...state, outputs });
+  await session.clients.s3.send(new PutObjectCommand({ ...at, Body: opened }));
+  const before = said.length;
+  await access(served, request('billing', join(session.folder, 'two')), yes);
+  expect(said.slice(before).join('\n')).toMatch(/^billing may(?!.*closed)/s);
+});
+
+test('a service without access says so', async () => {
+  const { session } = testSession(account({}));
+  await expect(access(session, { does: 'list' }, yes)).rejects.toThrow(
+    'consul lacks the capability "access"',
+  );
+});
+
+test('what is to be done after an access has ended is said with its commands', async () => {
+  const service: ApplicationAccess = {
+    ...given(true).access,
+    end: () =>
+      Promise.resolve({
+        kind: 'ended',
+        says: 'The machine of orders has a key yet.',
+        steps: [{ says: 'Renew it', next: { command: 'renew-certificates', args: '--rpc-tls' } }],
+      }),
+  };
+  const { session, said } = groundWith(service);
+  expect(await access(session, { does: 'end', name: 'orders' }, yes)).toBe(0);
+  expect(said).toEqual([
+    'The machine of orders has a key yet.',
+    'Renew it: npx infra-v1 renew-certificates --rpc-tls',
+  ]);
+});

@@ -1,0 +1,191 @@
+import {
+  requireCapability,
+  CommandFailed,
+  type ExitCode,
+  sayReasons,
+  type AccessIssued,
+  type AccessRefused,
+  type AccessStep,
+  type ApplicationAccess,
+} from '@moult/service';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { type ClusterSession, clusterId } from '../session/cluster-session.js';
+import { columnLines } from '../../render/column-lines.js';
+import { observeSituation } from '../rollout/observe-situation.js';
+import { openObservedCluster } from '../rollout/open-run.js';
+import { accessPlace, operatorSecrets } from '../stack/cluster-secrets.js';
+import type { AccessRequest } from './access-request.js';
+import { isPortOpen } from './outputs.js';
+
+/** How a command that gives access talks to whoever typed it. */
+export interface AccessDialog {
+  readonly confirm: (question: string) => Promise<boolean>;
+  /** Undefined: what is issued goes into files. */
+  readonly answer: ((data: unknown) => void) | undefined;
+}
+
+/** Where something is done, and by which service. */
+interface At {
+  readonly session: ClusterSession;
+  readonly given: ApplicationAccess;
+  readonly place: ReturnType<typeof accessPlace>;
+}
+
+/** Gives applications access to a cluster, lists who has it, and ends it. */
+export async function access(
+  session: ClusterSession,
+  request: AccessRequest,
+  talk: AccessDialog,
+): Promise<ExitCode> {
+  const given = requireCapability(session.release.service, 'access');
+  if (request.does === 'list') return list(session, given, talk);
+  const { situation } = await observeSituation(session);
+  if (!('description' in situation) || situation.kind === 'no-machines') {
+    const because = `No cluster runs in ${session.config.environment}.`;
+    throw CommandFailed.of('no-cluster', 4, because, session.typed.other('create'));
+  }
+  await using opened = await openObservedCluster(session, situation.description);
+  const at = { session, given, place: accessPlace(session, situation.description, opened.reach) };
+  switch (request.does) {
+    case 'issue':
+      return await issue(at, request, talk);
+    case 'end':
+      return await end(at, request.name);
+    case 'enable':
+      return await enable(at, talk);
+  }
+}
+
+async function issue(
+  { session, given, place }: At,
+  { wanted, folder }: Extract<AccessRequest, { readonly does: 'issue' }>,
+  { confirm, answer }: AccessDialog,
+): Promise<ExitCode> {
+  const { environment, cluster } = clusterId(session);
+  const isAsked = await given.isAsked(place);
+  const open = `${cluster} of ${environment} requires no login: ${wanted.name} may read and write everything.`;
+  if (!isAsked && !(await confirm(`${open} Issue it?`))) return unchanged(session);
+  const give = async (): Promise<AccessIssued> => {
+    const issued = await given.issue(place, wanted);
+    if (issued.kind === 'refused') throw accessFailure(session, issued);
+    const { name, may, ends } = issued.grant;
+    session.say(isAsked ? `${name} may ${may}` : open);
+    const anew = session.typed.other('access', `issue ${name}`);
+    if (ends !== null) session.say(`it ends on ${ends.slice(0, 10)}; issue it anew before: ${anew}`);
+    else session.say(`it does not end by itself: ${session.typed.other('access', `end ${name}`)}`);
+    return issued;
+  };
+  if (answer === undefined) {
+    await intoNewFolder(folder ?? `${environment}-${cluster}-${wanted.name}`, give, session.say);
+  } else {
+    const { grant, addresses, files } = await give();
+    answer({ ...grant, may: isAsked ? grant.may : 'read and write everything', addresses, files });
+  }
+  sayClosed(session, place.description);
+  return 0;
+}
+
+/** Says so where what was issued is of no use yet, because no application may connect. */
+function sayClosed({ release, say, typed }: ClusterSession, description: ClusterDescription): void {
+  const port = release.service.client?.served?.port;
+  if (port === undefined || isPortOpen(description, port)) return;
+  const open = typed.other('create', '--clients group');
+  say(`No application can connect yet, because port ${String(port)} is closed. Open it: ${open}`);
+}
+
+/** The folder is made first: what is issued exists nowhere else, and must not be lost for want of a place. */
+async function intoNewFolder(
+  folder: string,
+  give: () => Promise<AccessIssued>,
+  say: (line: string) => void,
+): Promise<void> {
+  try {
+    await mkdir(folder, { mode: 0o700 });
+  } catch (error) {
+    const isThere = error instanceof Error && 'code' in error && error.code === 'EEXIST';
+    const why = isThere ? 'it exists already' : errorMessage(error);
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      `--out: the files need a new folder, and ${folder} cannot be made: ${why}.`,
+    );
+  }
+  try {
+    const { files, addresses } = await give();
+    for (const [name, text] of Object.entries(files)) {
+      await writeFile(join(folder, name), text, { mode: 0o600, flag: 'wx' });
+    }
+    say(`files: ${Object.keys(files).join(', ')} in ${resolve(folder)}`);
+    say(`addresses: ${addresses.join(',')}`);
+  } catch (error) {
+    await rm(folder, { recursive: true, force: true });
+    throw error;
+  }
+}
+
+async function list(
+  session: ClusterSession,
+  given: ApplicationAccess,
+  { answer }: AccessDialog,
+): Promise<ExitCode> {
+  const grants = await given.list(operatorSecrets(session));
+  answer?.(grants);
+  if (grants.length === 0) session.say('nothing was issued to applications');
+  else {
+    const rows = grants.map(({ name, may, ends }) => [name, ends?.slice(0, 10) ?? '-', may]);
+    for (const line of columnLines([['application', 'ends', 'may'], ...rows])) session.say(line);
+  }
+  return 0;
+}
+
+async function end({ session, given, place }: At, name: string): Promise<ExitCode> {
+  const ended = await given.end(place, name);
+  if (ended.kind === 'refused') throw accessFailure(session, ended);
+  session.say(ended.says ?? `${name} has no access any more`);
+  if (ended.but !== undefined) session.say(ended.but);
+  saySteps(session, ended.steps);
+  return 0;
+}
+
+/** Says what is to be done yet, each with its command. */
+function saySteps({ say, typed }: ClusterSession, steps: readonly AccessStep[] = []): void {
+  for (const { says, next } of steps)
+    say(next === undefined ? says : `${says}: ${typed.other(next.command, next.args)}`);
+}
+
+async function enable({ session, given, place }: At, { confirm }: AccessDialog): Promise<ExitCode> {
+  const { environment, cluster } = clusterId(session);
+  if (!(await given.isAsked(place))) {
+    const grants = await given.list(place.operators);
+    for (const { name, may } of grants) session.say(`${name} may only ${may} from then on`);
+    const question = `Every client of ${cluster} in ${environment} needs a login from then on. Go on?`;
+    if (!(await confirm(question))) return unchanged(session);
+  }
+  const answer = await given.enable(place, 'now');
+  if (answer.kind === 'refused') throw accessFailure(session, answer);
+  session.say(`${cluster} of ${environment} now requires a login`);
+  saySteps(session, answer.steps);
+  return 0;
+}
+
+function unchanged(session: ClusterSession): ExitCode {
+  session.say('nothing was changed');
+  sayReasons(session, 'declined');
+  return 1;
+}
+
+/** What to throw where access was refused. */
+export function accessFailure(
+  { typed }: Pick<ClusterSession, 'typed'>,
+  { because, next }: AccessRefused,
+): CommandFailed {
+  return CommandFailed.of(
+    'access-refused',
+    4,
+    because,
+    next === undefined ? undefined : typed.other(next.command, next.args),
+  );
+}

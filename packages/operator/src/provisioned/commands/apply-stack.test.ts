@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import { account, testSession } from '../../testing/test-session.js';
+import { planStack } from './apply-stack.js';
+
+// Safety rule: without either, Terraform would plan to shrink a volume, or machines would have no root disk to start from.
+test('Terraform is told how large volumes have become, and what the image calls its root device', async () => {
+  const DescribeVolumesCommand = {
+    Volumes: [
+      { VolumeId: 'vol-0a', Size: 8 },
+      { VolumeId: 'vol-0b', Size: 20 },
+      { VolumeId: 'vol-0c', Size: 8 },
+    ],
+  };
+  const { session, specs } = testSession(account({ DescribeVolumesCommand }));
+  await expect(planStack(session)).rejects.toThrow('Terraform is not started here');
+  expect(specs).toMatchObject([{ volumeSizes: { 'consul-2': 20 }, rootDevice: '/dev/sda1' }]);
+});
+
+test('a role gets the permissions boundary that the account demands, and none where nobody names one', async () => {
+  const { session, specs } = testSession(account({}));
+  const permissionsBoundary = 'arn:aws:iam::123456789012:policy/boundary';
+  const bounded = { ...session, config: { ...session.config, permissionsBoundary } };
+  for (const one of [bounded, session])
+    await expect(planStack(one)).rejects.toThrow('Terraform is not started here');
+  expect(specs.map((spec) => spec.permissionsBoundary)).toEqual([permissionsBoundary, undefined]);
+});

@@ -1,0 +1,196 @@
+import { type ClusterDescription, planAddresses, regionalRole } from '@moult/cluster-stack';
+import type { Resource } from '@moult/aws';
+import { chooseSpec, type ChosenSpec } from '../stack/choose-spec.js';
+import { type StackState, volumesIn } from '../session/stack-state.js';
+import { type ClusterSession, currentStackState, clusterId } from '../session/cluster-session.js';
+import { clientLines } from '../session/resolve-clients.js';
+import { CommandFailed } from '@moult/service';
+import { reclaimedLines, type ReclaimedData, clearOrphans, findReclaimable } from '../stack/clear-orphans.js';
+import { cautionLine } from '../../render/plan-lines.js';
+import { withClusterLease } from '../stack/with-cluster-lease.js';
+import { changeLines } from '../stack/change-lines.js';
+import { ensureSecrets } from '../stack/ensure-secrets.js';
+import { holdServiceAddresses } from '../stack/hold-addresses.js';
+import { updateOutputs } from './keep-outputs.js';
+import { restoreSharedSecret } from './restore-shared-secret.js';
+import { refuseForbidden } from '../stack/refuse-forbidden.js';
+import { refuseRunningTerraform } from '../stack/refuse-running-terraform.js';
+import { type LastPlan, plannedChanges } from '../stack/planned-changes.js';
+import { Stack, writeConfiguration } from '../stack/stack.js';
+import { strayLines } from '../stack/stray-states.js';
+import {
+  grownLines,
+  grownVolumes,
+  tagVolumesWithBlock,
+  tagVolumesWithPlacements,
+} from '../stack/existing-volumes.js';
+import type { PlannedChange } from '../terraform/messages.js';
+
+/** The stack as it stands now, and what is to run on it. */
+export interface AppliedStack extends Pick<ChosenSpec, 'image' | 'strategy'> {
+  readonly description: ClusterDescription;
+  readonly changes: readonly PlannedChange[];
+  readonly terraformCalls: number;
+  /** How long terraform ran. */
+  readonly terraformMs: number;
+}
+
+/**
+ * Brings the stack to the release: plan, guard, apply, read back. All of it under the cluster's lease, so that nobody
+ * rolls meanwhile, and what a killed run left is cleared first.
+ */
+export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
+  const applied = await withClusterLease(from, async (leased) => {
+    const { session } = leased;
+    await refuseRunningTerraform(session);
+    const state = await currentStackState(session);
+    await sayStrays(session, state);
+    const existing = state?.description ?? null;
+    // A stack that was applied to its end is all in the state; only one that was not can have left something beside it.
+    const kept = existing === null ? await clearOrphans(session, state) : null;
+    const { chosen, holdsData } = await chooseWithKept(session, state, kept);
+    for (const line of [...chosen.changes, ...chosen.cautions.map(cautionLine)]) session.say(line);
+    await tagVolumesWithBlock(session.clients, chosen.spec, [...volumesIn(state).values()]);
+    await tagVolumesWithPlacements(session.clients, chosen.spec, kept);
+    await using stack = await Stack.open(leased, await writeConfiguration(session, chosen.spec));
+    await stack.keepTainted(state?.taintedVolumes ?? []);
+    const plan = await stack.explained(await stack.plan());
+    // What an interrupted terraform has half made may be replaced as long as there is nothing to lose.
+    if (state?.description != null || holdsData) refuseForbidden(plan.changes, chosen.spec);
+    for (const line of changeLines(plan.changes, existing === null ? 'new' : 'stands')) session.say(line);
+    const description = await stack.apply(plan);
+    await holdServiceAddresses(session, description);
+    sayClients(session, existing, description);
+    const { image, strategy } = chosen;
+    return {
+      description,
+      image,
+      strategy,
+      changes: plan.changes,
+      terraformCalls: stack.calls,
+      terraformMs: stack.workedMs,
+    };
+  });
+  if (from.interrupts.wish() === 'none') return applied;
+  throw new DOMException('stopped after Terraform, before any machine', 'AbortError');
+}
+
+/** The same with all that belongs to a stack: the secrets that machines read when they start, and what other stacks read of it. */
+export async function applyStackWithSecrets(session: ClusterSession): Promise<AppliedStack> {
+  const applied = await applyStack(session);
+  await restoreSharedSecret(session, applied.description);
+  await ensureSecrets(session, applied.description);
+  await updateOutputs(session, applied.description);
+  return applied;
+}
+
+/** Says what applications need of a cluster, where that is otherwise than before. */
+function sayClients(
+  { say }: ClusterSession,
+  before: ClusterDescription | null,
+  now: ClusterDescription,
+): void {
+  const known = new Set(before === null ? [] : clientLines(before));
+  for (const line of clientLines(now)) if (!known.has(line)) say(line);
+}
+
+/** What Terraform would do. */
+export interface StackPlan extends Pick<ChosenSpec, 'image' | 'strategy' | 'isSshBlocked'> {
+  readonly existing: ClusterDescription | null;
+  readonly spec: ChosenSpec['spec'];
+  readonly changes: readonly PlannedChange[];
+  /** What differs from the cluster that exists, and what may go wrong: lines for an operator. */
+  readonly differs: readonly string[];
+  /**
+   * Addresses of volumes whose making was interrupted. While there are any nothing is planned: Terraform would make them anew,
+   * which a lasting environment forbids it to, and `create` first keeps them as they are.
+   */
+  readonly halfMade: readonly string[];
+}
+
+/** What Terraform would do, without doing it. `last`: whether its last plan counts where nothing has changed since. */
+export async function planStack(from: ClusterSession, last: LastPlan = 'ignored'): Promise<StackPlan> {
+  return withClusterLease(from, async (leased) => {
+    const { session } = leased;
+    const state = await currentStackState(session);
+    await sayStrays(session, state);
+    const existing = state?.description ?? null;
+    const kept = existing === null ? await findReclaimable(session, state) : null;
+    const { chosen } = await chooseWithKept(session, state, kept);
+    const { spec, image, strategy, isSshBlocked } = chosen;
+    const differs =
+      kept === null
+        ? chosen.changes
+        : foundLines(kept, spec, session.config.cidr === undefined && state === null);
+    const halfMade = state?.taintedVolumes ?? [];
+    const changes = halfMade.length > 0 ? [] : await plannedChanges(leased, { spec, state, last });
+    const said = [...differs, ...chosen.cautions.map(cautionLine)];
+    return { image, strategy, isSshBlocked, existing, spec, changes, differs: said, halfMade };
+  });
+}
+
+async function sayStrays(session: ClusterSession, state: StackState | null): Promise<void> {
+  const at = { ...clusterId(session), bucket: session.stateBucket };
+  for (const line of await strayLines(session.clients.s3, at, state)) session.say(line);
+}
+
+async function chooseWithKept(
+  session: ClusterSession,
+  state: StackState | null,
+  kept: ReclaimedData | null,
+): Promise<{ readonly chosen: ChosenSpec; readonly holdsData: boolean }> {
+  const existing = state?.description ?? null;
+  const chosen = await chooseSpec(session, existing, kept ?? undefined);
+  const volumes = kept?.volumes ?? {};
+  refuseStrays(chosen.spec, volumes);
+  const holdsData = kept !== null && kept.block !== null;
+  const spec = await asItIs(session, chosen.spec, { state, volumes });
+  return { chosen: { ...chosen, spec, changes: [...chosen.changes, ...grownLines(spec)] }, holdsData };
+}
+
+/** The same stack with what exists of it already: volumes as large as they are, and the role by its name. */
+async function asItIs(
+  session: ClusterSession,
+  wanted: ChosenSpec['spec'],
+  { state, volumes }: { readonly state: StackState | null; readonly volumes: ReclaimedData['volumes'] },
+): Promise<ChosenSpec['spec']> {
+  const nodes = state?.description?.nodes ?? [];
+  const own = Object.fromEntries(nodes.map(({ name, volumeId }) => [name, volumeId]));
+  const volumeSizes = await grownVolumes(session.clients, { ...own, ...volumes }, wanted.dataVolumeGiB);
+  return {
+    ...wanted,
+    // A role cannot be renamed: machines that run would lose it.
+    roleName: state?.role ?? regionalRole(wanted),
+    ...(Object.keys(volumes).length === 0 ? {} : { adopt: volumes }),
+    ...(Object.keys(volumeSizes).length === 0 ? {} : { volumeSizes }),
+  };
+}
+
+/** What a creation would find, and the block it would use. */
+function foundLines(
+  kept: ReclaimedData & { readonly remove: readonly Resource[] },
+  { cidr, network }: ChosenSpec['spec'],
+  isOpen: boolean,
+): readonly string[] {
+  const left = kept.remove.map(
+    ({ kind, id }) => `left over from a killed run: ${kind} ${id} would be removed`,
+  );
+  if (network !== undefined) {
+    const subnets = Object.values(network.subnets).join(', ');
+    return [...left, ...reclaimedLines(kept), `subnets: ${subnets} of ${network.vpcId}`];
+  }
+  const block = `block: ${cidr}${isOpen && kept.block === null ? ', or another that is free then' : ''}`;
+  return [...left, ...reclaimedLines(kept), block];
+}
+
+/** A member whose data is left out would be missed by those that know it: five voters do not become three by a flag. */
+function refuseStrays(spec: ChosenSpec['spec'], volumes: Readonly<Record<string, string>>): void {
+  const names = new Set(planAddresses(spec).nodes.map(({ name }) => name));
+  const strays = Object.keys(volumes).filter((node) => !names.has(node));
+  if (strays.length === 0) return;
+  throw CommandFailed.of(
+    'extra-volumes',
+    4,
+    `There are volumes of ${strays.join(', ')}, which a cluster of ${String(spec.nodes)} does not have: give --nodes 5.`,
+  );
+}

@@ -1,0 +1,82 @@
+import { requireCapability, CommandFailed, type ClusterConnection } from '@moult/service';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { readStackState } from '../session/stack-state.js';
+import { type ClusterSession, stateLocation, clusterId } from '../session/cluster-session.js';
+import { openObservedCluster } from '../rollout/open-run.js';
+import { accessPlace } from '../stack/cluster-secrets.js';
+import { withTunnel, type ConnectRequest } from '../../tunnel/with-tunnel.js';
+import { dialMember } from '../../tunnel/dial-member.js';
+
+/** Each try waits some seconds for a login, which goes on meanwhile: over a bastion the first one takes longer than one try. */
+const tries = 5;
+
+/**
+ * Lets clients on this machine reach the cluster, as long as a program runs or until it is stopped. Gives the program's exit code.
+ * @throws {CommandFailed} when there is nothing to connect to, or no machine lets us in.
+ */
+export async function connect(
+  session: ClusterSession,
+  request: Omit<ConnectRequest, 'say' | 'stop'>,
+): Promise<number> {
+  const { release, clients, typed, say, interrupts } = session;
+  const { name } = release.service;
+  const client = requireCapability(release.service, 'client');
+  if (request.page === 'shown' && client.page === undefined)
+    throw CommandFailed.of('not-supported', 1, `${name} has no page for a browser.`);
+  const { environment, cluster } = clusterId(session);
+  const description = (await readStackState(clients.s3, stateLocation(session)))?.lastKnown ?? null;
+  if (description === null)
+    throw CommandFailed.of('no-cluster', 1, `There is no cluster in ${environment}.`, typed.other('create'));
+  await using opened = await openObservedCluster(session, description);
+  const { reach } = opened;
+  await enter(reach, { port: client.port, description, next: typed.other('status') });
+  const members = reach.nodes.map((node) => dialMember(() => reach.forward(node, client.port)));
+  const reached = {
+    name: `${environment}/${cluster}`,
+    client,
+    members,
+    secrets: await secretsFor(session, description, reach),
+    shell: typed.other('connect', '-- "$SHELL"'),
+  };
+  return await withTunnel(reached, { ...request, say, stop: interrupts.first });
+}
+
+/** A password where nobody asks for one would be refused too. */
+async function secretsFor(
+  session: ClusterSession,
+  description: ClusterDescription,
+  reach: ClusterConnection,
+): Promise<ReadonlyMap<string, string>> {
+  const { access } = session.release.service;
+  const isAsked = (await access?.isAsked(accessPlace(session, description, reach))) === true;
+  return new Map([
+    ...(await reach.secrets()),
+    ...((isAsked ? await reach.operatorOnly?.() : undefined) ?? []),
+  ]);
+}
+
+/** One machine is enough: the others may be about to be replaced. */
+async function enter(
+  reach: ClusterConnection,
+  at: { readonly port: number; readonly description: ClusterDescription; readonly next: string },
+): Promise<void> {
+  let reasons: readonly string[] = [];
+  for (let tried = 0; tried < tries; tried += 1) {
+    try {
+      await Promise.any(reach.nodes.map((node) => reach.forward(node, at.port)));
+      return;
+    } catch (error) {
+      const { errors } = error as AggregateError;
+      reasons = errors.map((one) => errorMessage(one));
+    }
+  }
+  const block = at.description.choices?.operatorCidr;
+  const open = block === undefined ? [] : [`SSH to the machines is open to ${block}.`];
+  throw CommandFailed.of(
+    'ssh-failed',
+    1,
+    [...new Set(reasons.map((reason) => reason.replace(/\.?$/, '.'))), ...open],
+    at.next,
+  );
+}

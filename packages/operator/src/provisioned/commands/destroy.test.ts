@@ -1,0 +1,140 @@
+import { expect, test } from 'vitest';
+import type { SavedPlan } from '../terraform/terraform.js';
+import { type AwsAnswers, awsClients } from '../../testing/aws-clients.js';
+import { account, testSession, instances } from '../../testing/test-session.js';
+import { destroy } from './destroy.js';
+import { destroyStackResources } from './destroy.js';
+
+const Tags = [
+  { Key: 'moult:environment', Value: 'prod' },
+  { Key: 'moult:cluster', Value: 'consul' },
+];
+const nothing = Object.fromEntries(
+  ['Volumes', 'Snapshots', 'LaunchTemplates', 'RouteTables', 'InternetGateways', 'KeyPairs'].map((name) => [
+    `Describe${name}Command`,
+    {},
+  ]),
+);
+
+function onAws(answers: AwsAnswers): ReturnType<typeof testSession> {
+  const made = testSession(account({}));
+  const clients = { ...awsClients(answers), s3: made.session.clients.s3 };
+  return { ...made, session: { ...made.session, clients } };
+}
+
+/** An account whose VPC holds the cluster and `NetworkInterfaces`. */
+function holding(NetworkInterfaces: readonly object[], more: AwsAnswers = {}): AwsAnswers {
+  return {
+    ...nothing,
+    DescribeInstancesCommand: { Reservations: [{ Instances: instances.map((one) => ({ ...one, Tags })) }] },
+    DescribeSubnetsCommand: { Subnets: [{ SubnetId: 'subnet-0a' }, { SubnetId: 'subnet-0b', Tags }] },
+    DescribeSecurityGroupsCommand: {
+      SecurityGroups: [
+        { GroupId: 'sg-0', GroupName: 'default' },
+        { GroupId: 'sg-0a', GroupName: 'consul', Tags },
+      ],
+    },
+    DescribeVpcsCommand: { Vpcs: [{ VpcId: 'vpc-0a', Tags }] },
+    ListRolesCommand: {},
+    ListInstanceProfilesCommand: {},
+    GetParametersByPathCommand: {},
+    DescribeNetworkInterfacesCommand: { NetworkInterfaces },
+    ...more,
+  };
+}
+
+const own = { NetworkInterfaceId: 'eni-1', Attachment: { InstanceId: 'i-1', DeleteOnTermination: true } };
+const refused = { deleteData: false, confirm: () => Promise.resolve(false) };
+
+// Safety rule: without it the machines are gone when Terraform fails on a subnet that others use.
+test('nothing ends while others have something in the VPC, and each thing is named', async () => {
+  const others = [
+    { NetworkInterfaceId: 'eni-2', Description: 'VPC Endpoint Interface vpce-1' },
+    { NetworkInterfaceId: 'eni-3', Attachment: { InstanceId: 'i-theirs', DeleteOnTermination: true } },
+    { NetworkInterfaceId: 'eni-4', Attachment: { InstanceId: 'i-2', DeleteOnTermination: false } },
+  ];
+  const Subnets = [{ SubnetId: 'subnet-theirs' }];
+  const { session } = onAws(holding([own, ...others], { DescribeSubnetsCommand: { Subnets } }));
+  await expect(destroy(session, refused)).rejects.toThrow(
+    'vpc-0a holds what does not belong to this cluster: network interface eni-2 (VPC Endpoint Interface vpce-1), ' +
+      'network interface eni-3 (of instance i-theirs), network interface eni-4 (of instance i-2), subnet subnet-theirs.',
+  );
+});
+
+test('in an existing VPC, destroy is refused while another resource uses a security group of the cluster', async () => {
+  const { session } = onAws(
+    holding([own, { NetworkInterfaceId: 'eni-2' }], {
+      DescribeVpcsCommand: {},
+      DescribeSecurityGroupsCommand: { SecurityGroups: [{ GroupId: 'sg-0a', GroupName: 'consul', Tags }] },
+    }),
+  );
+  await expect(destroy(session, refused)).rejects.toMatchObject({
+    reasons: ['security-group-in-use'],
+    message:
+      'network interface eni-2 uses a security group of this cluster (sg-0a). AWS deletes no group that is in use: take it off first. Nothing was changed.',
+  });
+});
+
+test('what is the cluster’s own is in nobody’s way', async () => {
+  const { session, said } = onAws(holding([own, { NetworkInterfaceId: 'eni-5', TagSet: Tags }]));
+  expect(await destroy(session, refused)).toBe(1);
+  expect(said.at(-1)).toBe('reason: declined');
+});
+
+// Safety rule: IAM deletes no role that has a policy, so Terraform would fail when the machines are gone.
+test('policies that others attached to the role are taken off before Terraform removes it', async () => {
+  const done: string[] = [];
+  const { session } = onAws({
+    DescribeInstancesCommand: {},
+    ListAttachedRolePoliciesCommand: { AttachedPolicies: [{ PolicyArn: 'arn:audit' }] },
+    DetachRolePolicyCommand: ({ PolicyArn }: { readonly PolicyArn: string }) => {
+      done.push(`detach ${PolicyArn}`);
+      return {};
+    },
+  });
+  const plan = { changes: [], outputs: [] } as unknown as SavedPlan;
+  const stack = {
+    plan: () => Promise.resolve(plan),
+    forget: () => Promise.resolve(),
+    destroy: () => Promise.resolve(void done.push('destroy')),
+  };
+  const { signal } = new AbortController();
+  const state = { addresses: new Map<string, string>(), role: 'prod-consul' };
+  await destroyStackResources({ session, signals: { leave: signal, stop: signal } }, stack, {
+    state,
+    deleteData: true,
+  });
+  expect(done).toEqual(['detach arn:audit', 'destroy']);
+});
+
+// Safety rule: a Terraform that cannot work is found while the machines still run.
+test.each([
+  [true, ['plan to destroy', 'look for machines', 'destroy']],
+  [false, ['plan', 'look for machines', 'forget aws_ebs_volume.data', 'plan to destroy', 'destroy']],
+])(
+  'Terraform plans before a machine ends, and again only if data stays (data goes: %s)',
+  async (deleteData, order) => {
+    const done: string[] = [];
+    const { session } = onAws({
+      DescribeInstancesCommand: () => {
+        done.push('look for machines');
+        return {};
+      },
+    });
+    const stack = {
+      plan: ({ destroy: toDestroy = false } = {}) => {
+        done.push(toDestroy ? 'plan to destroy' : 'plan');
+        return Promise.resolve({ file: done.at(-1) ?? '', changes: [], outputs: [] });
+      },
+      forget: (addresses: readonly string[]) => Promise.resolve(void done.push(`forget ${addresses.join()}`)),
+      destroy: ({ file }: SavedPlan) => Promise.resolve(void done.push(file.replace('plan to ', ''))),
+    };
+    const { signal } = new AbortController();
+    const state = { addresses: new Map([['vol-1', 'aws_ebs_volume.data']]), role: null };
+    await destroyStackResources({ session, signals: { leave: signal, stop: signal } }, stack, {
+      state,
+      deleteData,
+    });
+    expect([...new Set(done)]).toEqual(order);
+  },
+);

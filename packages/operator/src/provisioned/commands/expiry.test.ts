@@ -1,0 +1,72 @@
+import { expect, test } from 'vitest';
+import { openSession, type SessionOptions } from '../session/open-session.js';
+import { clusterTags, recordedSession } from '../../testing/recorded-session.js';
+import { sweepAll } from './sweep.js';
+
+function tagSet(tags: Readonly<Record<string, string>>): string {
+  const items = clusterTags(tags).map(
+    ({ Key, Value }) => `<item><key>${Key}</key><value>${Value}</value></item>`,
+  );
+  return `<tagSet>${items.join('')}</tagSet>`;
+}
+
+const past = '2020-01-01T00:00:00Z';
+const future = '2999-01-01T00:00:00Z';
+const volumes = [
+  { environment: 'prod' },
+  { environment: 'expired', expires: past },
+  { environment: 'current', expires: future },
+];
+const snapshotTags = tagSet({ plan: 'earlier-plan', 'keep-until': past });
+const results: Readonly<Record<string, string>> = {
+  GetCallerIdentity: '<Account>123456789012</Account><Arn>arn:aws:iam::123456789012:user/ada</Arn>',
+  DescribeVolumes: `<volumeSet>${volumes.map((tags) => `<item><volumeId>vol-${tags.environment}</volumeId>${tagSet(tags)}</item>`).join('')}</volumeSet>`,
+  DescribeSnapshots: `<snapshotSet><item><snapshotId>snap-1</snapshotId>${snapshotTags}</item></snapshotSet>`,
+};
+
+interface Request {
+  readonly method: string;
+  readonly headers: object;
+  readonly query: object;
+  readonly body?: string;
+}
+
+/** `openSession` creates its own clients, so this account is faked at the HTTP level. It records writes to EC2, IAM and S3. */
+function httpAccount(): { readonly options: SessionOptions; readonly writes: readonly string[] } {
+  const writes: string[] = [];
+  const reply = (statusCode: number, xml: string) =>
+    Promise.resolve({ response: { statusCode, headers: {}, body: Buffer.from(xml) } });
+  const handle = ({ method, headers, query, body }: Request) => {
+    if (method === 'HEAD' || 'list-type' in query) return reply(200, '<ListBucketResult></ListBucketResult>');
+    if (method === 'GET') return reply(404, '<Error><Code>NoSuchKey</Code></Error>');
+    // SSM uses JSON.
+    if ('x-amz-target' in headers) return reply(200, '{}');
+    const action = new URLSearchParams(body).get('Action') ?? method;
+    if (!/^(Describe|Get|List)/.test(action)) writes.push(action);
+    const result = results[action] ?? '';
+    // IAM and STS wrap their results, and EC2 does not.
+    const content = action.startsWith('Describe') ? result : `<${action}Result>${result}</${action}Result>`;
+    return reply(200, `<${action}Response>${content}</${action}Response>`);
+  };
+  const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
+  const client = { region: 'us-east-1', credentials, requestHandler: { handle } };
+  const { config, release, say, interrupts, typed } = recordedSession().session;
+  const cloud = { kind: 'aws', client, env: {}, backend: [] } as const;
+  return { options: { config, release, say, interrupts, typed, cloud, environment: {} }, writes };
+}
+
+test('a dry run of the sweep command lists the expired environments and deletes nothing', async () => {
+  const { options, writes } = httpAccount();
+  const listed: string[] = [];
+  await sweepAll(options, {
+    dryRun: true,
+    answer: (found) => void listed.push(...found.map(({ environment }) => environment)),
+  });
+  expect({ listed, writes }).toEqual({ listed: ['expired'], writes: [] });
+});
+
+test('an expiry time on the command line does not make a lasting environment a throwaway', async () => {
+  const { options } = httpAccount();
+  await using session = await openSession({ ...options, config: { ...options.config, expires: future } });
+  expect(session.lifetime).toEqual({ kind: 'lasting' });
+});

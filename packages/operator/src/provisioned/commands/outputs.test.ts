@@ -1,0 +1,69 @@
+import type { ClusterDescription } from '@moult/cluster-stack';
+import { expect, test } from 'vitest';
+import { consulLoopback } from '@moult/consul-probe/service';
+import { etcd as etcdDefinition } from '@moult/etcd-probe/service';
+import { description as consul } from '../../testing/test-session.js';
+import { outputLines, outputsOf, parametersOf } from './outputs.js';
+
+const clients = {
+  securityGroupId: 'sg-0c',
+  ports: [{ name: 'client', port: 2379, protocol: 'tcp' }],
+  from: [],
+} as const;
+const etcd: ClusterDescription = { ...consul, cluster: 'etcd', clients };
+
+const certificate = '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----';
+
+// Safety rule: these parameters are plain strings, which many may read.
+test('no key is told to other stacks, wherever it stands', () => {
+  const key = '-----BEGIN PRIVATE KEY-----\nMIGH\n-----END PRIVATE KEY-----';
+  expect(outputsOf(etcd, etcdDefinition, `${key}\n${certificate}`).authority).toBe(certificate);
+  expect(outputsOf(etcd, etcdDefinition, key).authority).toBeNull();
+});
+
+test('an application is told where the service is open to it, and by which authority it knows the members', () => {
+  const found = outputsOf(etcd, etcdDefinition, `${certificate}\n`);
+  expect(parametersOf(found)).toEqual({
+    'vpc-id': 'vpc-0a',
+    addresses: '10.7.0.16,10.7.1.16,10.7.2.16',
+    endpoints: 'https://10.7.0.16:2379,https://10.7.1.16:2379,https://10.7.2.16:2379',
+    authority: certificate,
+    'clients-security-group': 'sg-0c',
+  });
+  expect(outputLines(found)).toMatchInlineSnapshot(`
+    [
+      "prod/etcd in us-east-1",
+      "consul-1                10.7.0.16",
+      "consul-2                10.7.1.16",
+      "consul-3                10.7.2.16",
+      "vpc-id                  vpc-0a",
+      "endpoints               https://10.7.0.16:2379 https://10.7.1.16:2379 https://10.7.2.16:2379",
+      "clients-security-group  sg-0c",
+      "open to clients: tcp 2379",
+      "other stacks read vpc-id, addresses, endpoints, authority, clients-security-group in SSM below /moult/prod/etcd-outputs/",
+    ]
+  `);
+});
+
+test('a cluster with records in a hosted zone is told by their names', () => {
+  const cluster = 'etcd.prod.example.com';
+  const nodes = { 'etcd-1': `etcd-1.${cluster}`, 'etcd-2': `etcd-2.${cluster}` };
+  const names = { zoneId: 'Z1', domain: 'etcd.prod', cluster, nodes };
+  const found = outputsOf({ ...etcd, names }, etcdDefinition, null);
+  expect(parametersOf(found)).toMatchObject({
+    name: cluster,
+    'node-names': `etcd-1.${cluster},etcd-2.${cluster}`,
+  });
+  expect(outputLines(found)).toContain(`node-names              etcd-1.${cluster} etcd-2.${cluster}`);
+});
+
+// Safety rule: what nobody can connect to is not told as an endpoint.
+test('a cluster that is open to nobody has addresses only', () => {
+  const found = outputsOf(consul, consulLoopback, null);
+  expect(parametersOf(found)).toEqual({ 'vpc-id': 'vpc-0a', addresses: '10.7.0.16,10.7.1.16,10.7.2.16' });
+  expect(found).toMatchObject({ endpoints: [], authority: null, clients: null, names: null });
+  expect(outputLines(found)).toContain('No port is open to clients: --clients opens them.');
+  expect(outputsOf({ ...etcd, clients: { ...clients, ports: [] } }, etcdDefinition, null).endpoints).toEqual(
+    [],
+  );
+});

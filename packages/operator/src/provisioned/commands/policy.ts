@@ -1,0 +1,80 @@
+import {
+  callerIdentity,
+  closeClients,
+  findSubnets,
+  newClients,
+  operatorPolicy,
+  type PolicyDocument,
+} from '@moult/aws';
+import { partitionOf } from '@moult/cluster-stack';
+import { defaultStateBucket } from '../../account/default-state-bucket.js';
+import type { SessionOptions } from '../session/open-session.js';
+import { networkScope } from '../preflight/network-scope.js';
+import { CommandFailed, type ExitCode } from '@moult/service';
+import { policyToPrint } from '../../program/policy-parts.js';
+
+/** Where a policy is for, and whom it is given to. */
+export interface PolicyRequest {
+  /** Twelve digits; absent: that of the credentials, and where there are none, any. */
+  readonly account?: string;
+  /** Number of the part to print, from 1. Omit for the whole policy. */
+  readonly part?: string | undefined;
+  readonly answer: (policy: PolicyDocument) => void;
+}
+
+/**
+ * Gives the least that an operator of the cluster must be allowed. Needs neither a cluster nor credentials.
+ * @throws {CommandFailed} if the account or the part is invalid, or the whole policy is too large for IAM.
+ */
+export async function policy(
+  parts: Pick<SessionOptions, 'config' | 'release' | 'cloud' | 'say'>,
+  { account: given, part, answer }: PolicyRequest,
+): Promise<ExitCode> {
+  const { config, release } = parts;
+  if (given !== undefined && !/^\d{12}$/.test(given))
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      `--account: ${given} is not an account of AWS: it must be twelve digits.`,
+    );
+  const account = given ?? (await accountOf(parts));
+  const { region, environment, keyPair, stateBucket = defaultStateBucket(account, region) } = config;
+  const inside = networkScope(config, null, await vpcOf(parts));
+  const scope = { account, region, environment, keyPair, stateBucket, ...inside };
+  const partition = partitionOf(region);
+  const whole = operatorPolicy({
+    ...scope,
+    partition,
+    cluster: release.service.name,
+    image: release.image.name,
+  });
+  answer(policyToPrint(whole, part));
+  return 0;
+}
+
+/** The VPC of the subnets that were asked for; `*` where nobody may look, which an ARN takes as well. */
+async function vpcOf({ cloud, config }: Pick<SessionOptions, 'cloud' | 'config'>): Promise<string> {
+  if (config.subnets === undefined) return '*';
+  const clients = newClients(cloud.client);
+  try {
+    const [first] = await findSubnets(clients.ec2Reads, config.subnets);
+    return first?.vpc ?? '*';
+  } catch {
+    return '*';
+  } finally {
+    closeClients(clients);
+  }
+}
+
+/** The account of the credentials; `*` where there are none, which an ARN takes as well. */
+async function accountOf({ cloud, say }: Pick<SessionOptions, 'cloud' | 'say'>): Promise<string> {
+  const clients = newClients(cloud.client);
+  try {
+    return (await callerIdentity(clients.sts)).account;
+  } catch {
+    say('There are no credentials that would tell the account, so the policy names none: give --account.');
+    return '*';
+  } finally {
+    closeClients(clients);
+  }
+}

@@ -1,0 +1,114 @@
+import {
+  availableZones,
+  callerIdentity,
+  type Clients,
+  closeClients,
+  newClients,
+  newestBase,
+} from '@moult/aws';
+import { chooseImage } from '../session/choose-image.js';
+import { readStackState } from '../session/stack-state.js';
+import { type ClusterSession, stateLocation } from '../session/cluster-session.js';
+import { zonesForType, instanceTypeLookup } from '../session/instance-type.js';
+import { loginFor } from '../../account/login.js';
+import { defaultStateBucket } from '../../account/default-state-bucket.js';
+import { credentialsFailed, type SessionOptions } from '../session/open-session.js';
+import { requireBucket } from '../../account/state-bucket.js';
+import { type Finding, findingLine } from '../preflight/finding.js';
+import { type Need, needBeside, needHere } from '../preflight/need.js';
+import { accountFindings, asked } from '../preflight/account-findings.js';
+import { type ExitCode, sayReasons } from '@moult/service';
+
+/**
+ * Reads an account and says, a line each, what a cluster of this release would miss there. Changes nothing. 4 when something would
+ * be refused.
+ */
+export async function preflight(
+  parts: SessionOptions,
+  answer: (findings: readonly Finding[]) => void,
+): Promise<ExitCode> {
+  const clients = newClients(parts.cloud.client);
+  try {
+    const findings = await findingsOf(parts, clients);
+    for (const finding of findings) parts.say(findingLine(finding));
+    answer(findings);
+    if (!findings.some(({ state }) => state === 'refused')) return 0;
+    sayReasons(parts, 'account-not-ready');
+    return 4;
+  } finally {
+    closeClients(clients);
+  }
+}
+
+/** The same with clients of one's own. */
+export async function findingsOf(
+  parts: Omit<SessionOptions, 'interrupts'>,
+  clients: Clients,
+): Promise<readonly Finding[]> {
+  const { config, cloud, environment } = parts;
+  if (cloud.notice !== undefined) parts.say(cloud.notice);
+  const identity = await callerIdentity(clients.sts).catch((error: unknown) =>
+    credentialsFailed(error, cloud),
+  );
+  if (identity instanceof Error) {
+    const { message: says, next } = identity;
+    return [{ subject: 'credentials', state: 'refused', says, ...(next === undefined ? {} : { next }) }];
+  }
+  const name = config.stateBucket ?? defaultStateBucket(identity.account, config.region);
+  const named = config.imageId === undefined || config.imageId === 'by-name' ? null : config.imageId;
+  const from = config.stateBucket === undefined ? 'account' : 'given';
+  const need = await needOf({ ...parts, clients, stateBucket: name });
+  const [account, ...own] = await Promise.all([
+    accountFindings({ ...parts, clients, identity, now: Date.now }, need),
+    asked('state bucket', async () => {
+      // A local cloud gets its bucket with the first command that changes something.
+      if (cloud.kind === 'aws')
+        await requireBucket(clients, { name, from, region: config.region, cloud: cloud.kind });
+      return { subject: 'state bucket', state: 'fine', says: name };
+    }),
+    asked('key pair', async () => {
+      const { kind } = await loginFor(config, clients, environment);
+      return {
+        subject: 'key pair',
+        state: 'fine',
+        says: `${config.keyPair}, its key is in ${keyPlace[kind]}`,
+      };
+    }),
+    asked('image', async () => {
+      const { image, serviceVersion } = await chooseImage({ ...parts, clients }, named);
+      const says = `${image.name} ${image.version} (${image.id}), ${parts.release.service.name} ${serviceVersion}`;
+      return { subject: 'image', state: 'fine', says };
+    }),
+    asked('instance type', async () => {
+      const image = await chooseImage({ ...parts, clients }, named).catch(() => null);
+      const architecture = image?.architecture ?? null;
+      const { instanceType: type } = need;
+      const seen = await instanceTypeLookup(clients, parts.say)(type);
+      const available = await availableZones(clients.ec2Reads);
+      const zones = zonesForType({ name: type, zones: config.zones ?? null, architecture }, seen, available);
+      return { subject: 'instance type', state: 'fine', says: `${type} in ${zones.join(', ')}` };
+    }),
+    asked('base image', async () => {
+      const { baseImage = 'debian-12-amd64-*', image } = parts.release;
+      const found = await newestBase(clients.ec2Reads, baseImage, new Date());
+      if (found !== null) {
+        const since = found.deprecated === null ? '' : `, deprecated since ${found.deprecated.slice(0, 10)}`;
+        return { subject: 'base image', state: 'fine', says: `${found.name}${since}` };
+      }
+      const says = `this account sees no image called ${baseImage}, from which ${image.name} ${image.version} is baked`;
+      return { subject: 'base image', state: 'warning', says };
+    }),
+  ]);
+  return [...account, ...own];
+}
+
+/** Of the cluster as it stands; what may not be read counts as not there, and is a warning where its quota is asked for. */
+async function needOf(
+  at: Pick<ClusterSession, 'config' | 'release' | 'clients' | 'stateBucket'>,
+): Promise<Need> {
+  const state = await readStackState(at.clients.s3, stateLocation(at)).catch(() => null);
+  const description = state?.description ?? null;
+  return needHere(at, description).catch(() => needBeside(at.config, { vpcs: 0, instances: 0, description }));
+}
+
+const keyPlace = { key: 'the identity file', agent: 'the SSH agent' } as const;

@@ -1,0 +1,41 @@
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { neverInterrupted } from '../../program/interrupts.js';
+import type { ClusterRelease } from '../release/cluster-release.js';
+import { installRelease } from './previous-release.js';
+
+const release = {
+  name: 'infra-v1',
+  package: { name: '@moult/infra-v1', version: '0.1.0' },
+} as ClusterRelease;
+
+let folder: string;
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'moult-releases-'));
+  process.env['MOULT_RELEASES'] = folder;
+});
+afterEach(async () => {
+  delete process.env['MOULT_RELEASES'];
+  await rm(folder, { recursive: true });
+});
+
+test('the release of an image is started from its folder, and no registry is asked', async () => {
+  const home = join(folder, 'infra/v1');
+  await mkdir(join(home, 'src'), { recursive: true });
+  await writeFile(join(home, 'package.json'), '{ "version": "0.1.7", "type": "module" }');
+  const program = "console.error(process.argv[2], process.env['ENV']); process.exitCode = 3;";
+  await writeFile(join(home, 'src/main.js'), program);
+  const said: string[] = [];
+  await using installed = await installRelease(release, (line) => said.push(line));
+  expect(installed.what).toBe('@moult/infra-v1@0.1.7');
+  expect(await installed.run('create', { ENV: 'test-1' }, neverInterrupted())).toBe(3);
+  expect(said).toEqual(['create test-1']);
+});
+
+test('a release that is not there is named', async () => {
+  await expect(installRelease(release, () => undefined)).rejects.toThrow(
+    `infra-v1, which made the clusters before, is not in ${folder}.`,
+  );
+});

@@ -1,0 +1,153 @@
+import { copyFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { packageCommand, pathVariable } from '@moult/aws';
+import { z } from 'zod';
+import type { Config } from '../../config/config.js';
+import { sources } from '../../config/sources.js';
+import { childEnvironment } from '../../program/child-environment.js';
+import { CommandFailed } from '@moult/service';
+import type { Interrupts } from '../../program/interrupts.js';
+import type { ClusterRelease } from '../release/cluster-release.js';
+
+/** An earlier release as it was published, with the dependencies of its own day. */
+export interface InstalledRelease extends AsyncDisposable {
+  /** `@moult/infra-v1@0.1.0`. */
+  readonly what: string;
+  /** Runs one of its commands, and passes interrupts on to it. Gives the exit code; what it says goes to `say`, line by line. */
+  run(
+    command: string,
+    env: Readonly<Record<string, string>>,
+    interrupts: Pick<Interrupts, 'first' | 'second'>,
+  ): Promise<number>;
+}
+
+const packageSchema = z.object({ bin: z.record(z.string(), z.string()) });
+
+/**
+ * The release as it was published, with what it was released with: from the folder that `MOULT_RELEASES` names, where an image of Moult
+ * has it, else installed from the npm registry that is configured.
+ * @throws {CommandFailed} when it is not to be had.
+ */
+export async function installRelease(
+  release: ClusterRelease,
+  say: (line: string) => void,
+): Promise<InstalledRelease> {
+  const folder = pathVariable(process.env, 'MOULT_RELEASES');
+  return folder === undefined ? fromRegistry(release, say) : fromFolder(release, folder, say);
+}
+
+/** Releases in a folder are built, and lie there as in their repository. */
+async function fromFolder(
+  { name, package: published }: ClusterRelease,
+  folder: string,
+  say: (line: string) => void,
+): Promise<InstalledRelease> {
+  const home = resolve(folder, 'infra', name.replace(/^infra-/, ''));
+  const main = join(home, 'src/main.js');
+  const manifest = await readFile(join(home, 'package.json'), 'utf8').catch(() => null);
+  if (manifest === null) {
+    const next = packageCommand(name, process.env);
+    throw CommandFailed.of(
+      'previous-release-unavailable',
+      1,
+      `${name}, which made the clusters before, is not in ${folder}.`,
+      `${next} --help`,
+    );
+  }
+  const { version } = z.object({ version: z.string() }).parse(JSON.parse(manifest));
+  const cwd = await mkdtemp(join(tmpdir(), 'moult-previous-'));
+  return {
+    what: `${published.name}@${version}`,
+    run: runnerOf({ main, cwd, say }),
+    [Symbol.asyncDispose]: () => rm(cwd, { recursive: true, force: true }),
+  };
+}
+
+async function fromRegistry(
+  { name, package: { name: packageName, version } }: ClusterRelease,
+  say: (line: string) => void,
+): Promise<InstalledRelease> {
+  const folder = await mkdtemp(join(tmpdir(), 'moult-previous-'));
+  const what = `${packageName}@${version}`;
+  await writeFile(join(folder, 'package.json'), '{ "private": true }\n');
+  // A project names its registries, and how to log in there, in a file that npm reads in its own folder only.
+  await copyFile('.npmrc', join(folder, '.npmrc')).catch(() => undefined);
+  const args = ['install', '--no-audit', '--no-fund', '--ignore-scripts', '--loglevel=error', what];
+  const { execa } = await import('execa');
+  const installed = await execa('npm', args, {
+    cwd: folder,
+    env: childEnvironment('npm', process.env),
+    extendEnv: false,
+    reject: false,
+  });
+  if (installed.failed) {
+    await rm(folder, { recursive: true, force: true });
+    const said = installed.stderr.split('\n').find((line) => /^npm error (?!code)\S/.test(line));
+    const because = said ?? installed.shortMessage;
+    throw CommandFailed.of(
+      'previous-release-unavailable',
+      1,
+      `${what} cannot be installed: ${because}`,
+      'npm config get registry',
+    );
+  }
+  const home = join(folder, 'node_modules', packageName);
+  const { bin } = packageSchema.parse(JSON.parse(await readFile(join(home, 'package.json'), 'utf8')));
+  const main = join(home, bin[name] ?? '');
+  return {
+    what,
+    run: runnerOf({ main, cwd: folder, say }),
+    [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }),
+  };
+}
+
+function runnerOf({
+  main,
+  cwd,
+  say,
+}: {
+  readonly main: string;
+  readonly cwd: string;
+  readonly say: (line: string) => void;
+}): InstalledRelease['run'] {
+  return async (command, env, { first, second }) => {
+    const { execa } = await import('execa');
+    const child = execa(process.execPath, [main, command], {
+      cwd,
+      env: { ...childEnvironment('release', process.env), ...env },
+      extendEnv: false,
+      stdin: 'ignore',
+      stdout: 'ignore',
+      stderr: 'pipe',
+      reject: false,
+      buffer: false,
+      // The terminal's Ctrl-C is ours to hear, and to pass on once for every time.
+      detached: true,
+    });
+    const pass = (): void => void child.kill('SIGINT');
+    for (const signal of [first, second]) {
+      if (signal.aborted) pass();
+      else signal.addEventListener('abort', pass, { once: true });
+    }
+    for await (const line of child.iterable({ from: 'stderr' })) say(line);
+    return (await child).exitCode ?? 1;
+  };
+}
+
+/**
+ * A configuration as environment variables: how one release tells another what was decided. What it leaves out is empty, which counts as
+ * not set: else this process's own variable would be read instead.
+ */
+export function asVariables(config: Config): Record<string, string> {
+  return Object.fromEntries(
+    (Object.keys(sources) as (keyof Config)[]).map((key) => {
+      const value = config[key] ?? '';
+      return [sources[key].variable, typeof value === 'object' ? textOf(value) : String(value)];
+    }),
+  );
+}
+
+function textOf(value: object): string {
+  return Array.isArray(value) ? value.join(',') : JSON.stringify(value);
+}

@@ -1,0 +1,130 @@
+import type { ClusterSession } from '../session/cluster-session.js';
+import { CommandFailed, requireCapability, type ExitCode, type Rotation } from '@moult/service';
+import { withReport } from '../../report/with-report.js';
+import { decideAction } from '../rollout/observe-situation.js';
+import { optionOf, renewalUnderWay, reread } from '../stack/reread.js';
+import { nodeSecrets } from '../stack/cluster-secrets.js';
+import { isSettled, readSecretsNote, type SecretsNote } from '../stack/secrets-note.js';
+import { writeSecrets } from './write-secrets.js';
+import { resumeRun } from '../../rollout/resume-run.js';
+import { renewPasswords } from './renew-passwords.js';
+import { rollOut } from '../../rollout/roll-out.js';
+
+/**
+ * `undo`: back to the secrets from before a renewal. `reread`: nothing is renewed, and nodes read what somebody has stored. `rpc-tls`: members
+ * begin to use TLS for RPC. `authority`: another one signs their certificates. `applications-ready`: a renewal goes on that waits for applications.
+ * `passwords`: only those of users that Moult has made.
+ */
+export type Renewing =
+  | 'renew'
+  | 'undo'
+  | 'reread'
+  | 'rpc-tls'
+  | 'authority'
+  | 'applications-ready'
+  | 'passwords';
+
+/**
+ * Renews the secrets that a cluster has for itself. They change in stages: each is written only when every node runs with the one
+ * before, and the cluster has proved itself. Run again it goes on where it was stopped.
+ */
+export async function renewCertificates(session: ClusterSession, what: Renewing): Promise<ExitCode> {
+  await session.login();
+  if (what === 'passwords') return renewPasswords(session);
+  const note = await readSecretsNote(session);
+  const renewal = renewalFor(session, note, what);
+  const direction = what === 'undo' ? 'back' : 'forward';
+  const readyAt = what === 'applications-ready' ? note.stage : null;
+  if (isSettled(note) && renewal.plan !== undefined) {
+    const planned = await renewal.plan(nodeSecrets(session));
+    if (planned === null) {
+      session.say('nothing to do: members use TLS for RPC already');
+      return 0;
+    }
+    for (const line of planned) session.say(line);
+  }
+  const code = await inStages(note, {
+    bring: () => bringEveryNode({ ...session, renewal: 'here' }),
+    write: (now) => writeSecrets(session, { renewal, note: now, direction, readyAt }),
+  });
+  if (code !== 0) return code;
+  session.say('done: every node has read the stored secrets, and no copy is left of others');
+  if (direction === 'forward' && renewal.afterwards !== undefined) session.say(renewal.afterwards);
+  return 0;
+}
+
+/** What is to be done, unless something else is under way. */
+function renewalFor(
+  { release, config, typed }: ClusterSession,
+  note: SecretsNote,
+  what: Exclude<Renewing, 'passwords'>,
+): Rotation {
+  const { service } = release;
+  const current = renewalUnderWay(service, note);
+  // Safety rule: its next stage would be taken for the end, with nodes that trust too little for what follows.
+  if (current === undefined && !isSettled(note)) {
+    const because = `A renewal is not finished that ${release.name} does not know: go on with the release that began it.`;
+    throw CommandFailed.of('unknown-renewal', 4, because);
+  }
+  const { authority, default: renewal, rpc: rpcTls } = requireCapability(service, 'rotations');
+  const undone = current === reread ? renewal : (current ?? renewal);
+  const wanted = {
+    renew: renewal,
+    reread,
+    'rpc-tls': rpcTls,
+    authority,
+    undo: undone,
+    'applications-ready': renewal,
+  }[what];
+  if (wanted === undefined)
+    throw CommandFailed.of('not-supported', 1, `${service.name} of ${release.name} ${lacks(what)}.`);
+  if (current === undefined && what === 'applications-ready') {
+    const because = `No renewal of ${config.environment} waits for applications.`;
+    throw CommandFailed.of('no-renewal', 1, because, typed.other('status'));
+  }
+  if (current === undefined && what === 'undo') {
+    const because = `No renewal is under way in ${config.environment}: there is nothing to undo.`;
+    throw CommandFailed.of('no-renewal', 1, because, typed.other('status'));
+  }
+  if (current === undefined || current === wanted) return wanted;
+  const next = typed.other('renew-certificates', optionOf(service, current));
+  throw CommandFailed.of('renewal-under-way', 4, 'Another renewal is not finished.', next);
+}
+
+function lacks(what: Renewing): string {
+  if (what === 'rpc-tls') return 'cannot begin to use TLS for RPC';
+  if (what === 'authority') return 'has no authority that is replaced on its own';
+  return 'has no secrets that this command renews';
+}
+
+/** Brings every node to what is stored before anything else is stored, until the renewal is over. */
+export async function inStages(
+  first: SecretsNote,
+  by: {
+    /** 0: every node has the stored secrets, and the cluster is whole. */
+    readonly bring: () => Promise<ExitCode>;
+    readonly write: (note: SecretsNote) => Promise<SecretsNote>;
+  },
+): Promise<ExitCode> {
+  let note = first;
+  do {
+    const code = await by.bring();
+    if (code !== 0) return code;
+    note = await by.write(note);
+  } while (!isSettled(note));
+  return 0;
+}
+
+/** Replaces every node that was launched for another edition of the secrets. */
+async function bringEveryNode(session: ClusterSession): Promise<ExitCode> {
+  for (;;) {
+    const { action, seen } = await decideAction(session, 'renew-certificates');
+    if (action.kind === 'roll') {
+      const what = { intent: 'upgrade', has: action.description, seen } as const;
+      return withReport(session, (there) => rollOut(there, what));
+    }
+    // What a run was planned for may be older than the secrets: only a plan of this moment tells that every node has them.
+    const code = await withReport(session, (there) => resumeRun(there, { run: action.run, seen }));
+    if (code !== 0) return code;
+  }
+}

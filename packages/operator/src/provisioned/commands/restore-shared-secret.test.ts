@@ -1,0 +1,117 @@
+import { expect, test } from 'vitest';
+import { consulLoopback } from '@moult/consul-probe/service';
+import { requireCapability, type SharedSecretAnswer } from '@moult/service';
+import { writeSecretsNote } from '../stack/secrets-note.js';
+import { account, description, instances, testSession } from '../../testing/test-session.js';
+import { finishCreation } from './finish-creation.js';
+import { restoreSharedSecret } from './restore-shared-secret.js';
+import { preflightRollout } from '../../rollout/roll-out.js';
+
+const name = '/moult/prod/consul/gossip-key';
+
+interface Command {
+  readonly input: { readonly Name?: string; readonly Value?: string; readonly Overwrite?: boolean };
+}
+
+/** A cluster of Consul with this gossip key in SSM and these machines, whose servers say this of their own. */
+function standing(key: string | null, machines: readonly object[], answer: SharedSecretAnswer) {
+  const DescribeInstancesCommand = { Reservations: [{ Instances: machines }] };
+  const { session, said } = testSession(account({ DescribeInstancesCommand }));
+  const stored = new Map(key === null ? [] : [[name, key]]);
+  session.clients.ssm.send = ({ input: { Name = '', Value, Overwrite } }: Command): Promise<object> => {
+    if (Value !== undefined) {
+      if (Overwrite !== true && stored.has(Name))
+        return Promise.reject(Object.assign(new Error('it exists'), { name: 'ParameterAlreadyExists' }));
+      stored.set(Name, Value);
+    }
+    return Promise.resolve({ Parameters: [...stored].map(([Name, Value]) => ({ Name, Value })) });
+  };
+  const asked: string[] = [];
+  const sharedSecret = {
+    name: 'gossip-key',
+    byHand: 'consul keyring -list',
+    ask: () => {
+      asked.push('key');
+      return Promise.resolve(answer);
+    },
+  };
+  const service = {
+    ...consulLoopback,
+    provisioning: { ...requireCapability(consulLoopback, 'provisioning'), sharedSecret },
+  };
+  return { session: { ...session, release: { ...session.release, service } }, stored, said, asked };
+}
+
+const told = { kind: 'told', value: 'b2xk' } as const;
+const secretUnavailable = { kind: 'not-told', because: 'servers have 2 keys' } as const;
+
+// Safety rule: with a new key the next machine would be a stranger to those that run.
+test('a gossip key that is gone is stored again as the servers have it', async () => {
+  const { session, stored, said } = standing(null, instances, told);
+  await restoreSharedSecret(session, description);
+  expect([...stored]).toEqual([[name, 'b2xk']]);
+  expect(said.join()).toContain(`${name} was gone`);
+  expect(said.join()).not.toContain('b2xk');
+});
+
+test('where no server tells it, nothing is changed, and the command to store it is named', async () => {
+  const { session, stored } = standing(null, instances, secretUnavailable);
+  await expect(restoreSharedSecret(session, description)).rejects.toMatchObject({
+    exitCode: 4,
+    message: expect.stringContaining(
+      'it cannot be read from the running machines that use it (servers have 2 keys)',
+    ) as string,
+    next: `aws ssm put-parameter --type SecureString --name ${name} --value file://gossip-key`,
+  });
+  expect([...stored]).toEqual([]);
+});
+
+// Safety rule: servers keep their key with their data, so one that was made for them later lets nobody in.
+test('a gossip key that servers do not use is replaced by theirs', async () => {
+  const { session, stored, said } = standing('bmV3', instances, told);
+  await restoreSharedSecret(session, description);
+  expect([...stored]).toEqual([[name, 'b2xk']]);
+  expect(said).toEqual([expect.stringContaining(`${name} was not the one that members use`)]);
+  expect(said.join()).not.toMatch(/b2xk|bmV3/);
+});
+
+test('one that was made for a cluster without machines is compared when its creation ends', async () => {
+  const { session, stored } = standing('bmV3', instances, told);
+  // The rest of a creation needs machines.
+  const say = (line: string) => {
+    throw new Error(line);
+  };
+  await expect(finishCreation({ ...session, say }, description)).rejects.toThrow('is stored again');
+  expect([...stored]).toEqual([[name, 'b2xk']]);
+});
+
+test('a key stays that servers use or do not tell, and so does the lack of one where no machine runs', async () => {
+  for (const [key, machines, answer] of [
+    ['b2xk', instances, told],
+    ['bmV3', instances, secretUnavailable],
+    [null, [], told],
+  ] as const) {
+    const { session, stored, said } = standing(key, machines, answer);
+    await restoreSharedSecret(session, description);
+    expect([...stored.values()]).toEqual(key === null ? [] : [key]);
+    expect(said).toEqual([]);
+  }
+});
+
+// Safety rule: the new key is stored half a minute before servers use it.
+test('while secrets are renewed, no stored key is replaced', async () => {
+  const { session, stored } = standing('bmV3', instances, told);
+  await writeSecretsNote(session, { edition: 0, stage: 'both-keys', writing: { to: 'new-key' } });
+  await restoreSharedSecret(session, description);
+  expect([...stored.values()]).toEqual(['bmV3']);
+});
+
+test('from another address than before, servers are not asked for a lost key before Terraform has opened SSH', async () => {
+  const { session, asked } = standing(null, instances, secretUnavailable);
+  const elsewhere = { ...session, config: { ...session.config, operatorCidr: '10.7.0.9/32' } };
+  expect(await preflightRollout(elsewhere, 'upgrade', description)).toBeNull();
+  expect(asked).toEqual([]);
+  await expect(preflightRollout(session, 'upgrade', description)).rejects.toMatchObject({
+    reasons: ['secret-missing'],
+  });
+});

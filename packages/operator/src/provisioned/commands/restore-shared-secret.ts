@@ -1,0 +1,67 @@
+import { clusterInstances } from '@moult/aws';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import { CommandFailed, type SharedSecret } from '@moult/service';
+import { openObservedCluster } from '../rollout/open-run.js';
+import { type ClusterSession, clusterId } from '../session/cluster-session.js';
+import { nodeSecrets } from '../stack/cluster-secrets.js';
+import { isSettled, readSecretsNote } from '../stack/secrets-note.js';
+import { withClusterLease } from '../stack/with-cluster-lease.js';
+import { provisioningOf } from '../release/cluster-release.js';
+
+/**
+ * Stores the secret that members share as they have it, if it is gone or another one: members keep it with their data, so one that was made
+ * for them meanwhile is used by nobody. Safety rule: it is never made anew while machines run, because the next machine would come with
+ * another one, and the others would not let it in.
+ * @throws {CommandFailed} (4) when it is gone, and no member tells it.
+ */
+export async function restoreSharedSecret(
+  from: ClusterSession,
+  description: ClusterDescription,
+): Promise<void> {
+  const { sharedSecret } = provisioningOf(from.release);
+  if (sharedSecret === undefined) return;
+  if ((await clusterInstances(from.clients.ec2Reads, clusterId(from))).length === 0) return;
+  if ((await findWrong(from, description, sharedSecret)) === null) return;
+  await withClusterLease(from, async ({ session }) => {
+    // Asked again: a renewal may have begun or ended meanwhile.
+    const wrong = await findWrong(session, description, sharedSecret);
+    if (wrong === null) return;
+    const secrets = nodeSecrets(session);
+    await secrets.replace(sharedSecret.name, wrong.members);
+    const was = wrong.stored === 'gone' ? 'was gone' : 'was not the one that members use';
+    session.say(
+      `secrets: ${secrets.path}/${sharedSecret.name} ${was}, and is stored again as the members have it`,
+    );
+  });
+}
+
+/** What members have, where something else is stored or nothing; null where nothing is to be done, or members do not tell it. */
+async function findWrong(
+  session: ClusterSession,
+  description: ClusterDescription,
+  sharedSecret: SharedSecret,
+): Promise<{ readonly stored: 'gone' | 'another'; readonly members: string } | null> {
+  const { name } = sharedSecret;
+  const secrets = nodeSecrets(session);
+  const isStored = (await secrets.list()).includes(name);
+  // While it is renewed, the next one is stored before members use it.
+  if (isStored && !isSettled(await readSecretsNote(session))) return null;
+  await using opened = await openObservedCluster(session, description);
+  const answer = await sharedSecret.ask(opened.reach);
+  if (answer.kind === 'not-told') {
+    if (isStored) return null;
+    throw secretUnavailable(sharedSecret, secrets.path, answer.because);
+  }
+  if (!isStored) return { stored: 'gone', members: answer.value };
+  const stored = (await secrets.read([name])).get(name);
+  return stored === answer.value ? null : { stored: 'another', members: answer.value };
+}
+
+function secretUnavailable({ name, byHand }: SharedSecret, path: string, because: string): CommandFailed {
+  return CommandFailed.of(
+    'secret-missing',
+    4,
+    `${path}/${name} is missing in SSM, and it cannot be read from the running machines that use it (${because}). Run "${byHand}" on one of these machines, write the result to the file ${name}, and store it again.`,
+    `aws ssm put-parameter --type SecureString --name ${path}/${name} --value file://${name}`,
+  );
+}

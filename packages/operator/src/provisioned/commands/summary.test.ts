@@ -1,0 +1,70 @@
+import type { LookPorts } from '@moult/rolling-upgrade';
+import { expect, test } from 'vitest';
+import type { ObservedCluster } from '../engine/open-cluster.js';
+import { account, testSession, description, instances } from '../../testing/test-session.js';
+import { observeForSummary, summarise, summaryLines } from './summary.js';
+
+const minute = 60_000;
+const now = Date.now();
+
+/** The same machines, seen through SSH sessions that nobody opens. */
+function opened(): ObservedCluster {
+  const observer: LookPorts = {
+    clock: { now: () => now, sleep: () => Promise.resolve() },
+    eyes: {
+      cloud: () =>
+        Promise.resolve({
+          instances: instances.map(({ InstanceId, ImageId, Placement }, at) => ({
+            id: InstanceId,
+            node: description.nodes[at]?.name ?? '',
+            image: ImageId,
+            templateVersion: 1,
+            zone: Placement.AvailabilityZone,
+            state: 'running' as const,
+            deletesOnTermination: [],
+          })),
+          volumes: [],
+          snapshots: [],
+          credentialsEnd: 'never' as const,
+        }),
+      guests: () => Promise.resolve([]),
+    },
+    driver: { look: () => Promise.resolve({ members: [], guard: { kind: 'not-needed' }, unsafe: [] }) },
+  };
+  return {
+    eyes: observer,
+    reach: {} as ObservedCluster['reach'],
+    [Symbol.asyncDispose]: () => Promise.resolve(),
+  };
+}
+
+test('a status warns of what the next roll will meet: credentials that end, protected machines, things that get lost', async () => {
+  const [first, ...others] = instances;
+  const elastic = { PublicIp: '203.0.113.9', IpOwnerId: '123456789012' };
+  const card = {
+    NetworkInterfaceId: 'eni-1',
+    Attachment: { DeviceIndex: 0 },
+    PrivateIpAddress: '10.7.0.40',
+    Association: elastic,
+  };
+  const Instances = [{ ...first, NetworkInterfaces: [card] }, ...others];
+  const ec2 = account(
+    {
+      DescribeInstancesCommand: { Reservations: [{ Instances }] },
+      DescribeInstanceAttributeCommand: { DisableApiStop: { Value: true } },
+    },
+    () => new Date(now + 30 * minute),
+  );
+  const { session } = testSession(ec2);
+  const seen = await observeForSummary(session, description, opened());
+  const summary = await summarise(session, description, seen);
+  const isProtected = (id: string, node: string): unknown =>
+    expect.stringMatching(`^warning: ${id} of ${node} .*protected.* stopped or terminated: `);
+  expect(summaryLines(summary).filter((line) => line.startsWith('warning'))).toEqual([
+    expect.stringMatching(/^warning: .*credentials.* 30 min: /),
+    isProtected('i-1', 'consul-1'),
+    isProtected('i-2', 'consul-2'),
+    isProtected('i-3', 'consul-3'),
+    'warning: Once consul-1 is replaced, the Elastic IP address of i-1 changes: 203.0.113.9 → none. Associate it with the new machine afterwards.',
+  ]);
+});

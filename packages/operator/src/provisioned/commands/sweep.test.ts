@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest';
+import { clusterTags, recordedSession } from '../../testing/recorded-session.js';
+import { expiredEnvironments, sweep } from './sweep.js';
+
+const now = new Date('2026-01-02T00:00:00Z');
+const thing = (environment: string, expires?: string) => ({ environment, expires });
+
+test('an environment whose last end has passed is swept', () => {
+  const things = [thing('test-1', '2026-01-01T00:00:00Z'), thing('test-1', '2026-01-01T06:00:00.000Z')];
+  expect(expiredEnvironments(things, now)).toEqual([
+    { environment: 'test-1', expires: '2026-01-01T06:00:00.000Z', things: 2 },
+  ]);
+});
+
+test.each([
+  ['one thing of it has not ended', [thing('e', '2026-01-01T00:00:00Z'), thing('e', '2026-01-03T00:00:00Z')]],
+  ['one thing of it has no end', [thing('e', '2026-01-01T00:00:00Z'), thing('e')]],
+  ['its end cannot be read', [thing('e', 'soon')]],
+])('an environment stays when %s', (_, things) => {
+  expect(expiredEnvironments(things, now)).toEqual([]);
+});
+
+/** Sweeps an account with one data volume in each of three environments, and returns the write requests. */
+async function sweepVolumes({ dryRun }: { readonly dryRun: boolean }) {
+  const volume = (environment: string, tags: Record<string, string> = {}) => ({
+    VolumeId: `vol-${environment}`,
+    Tags: clusterTags({ environment, node: 'consul-1', ...tags }),
+  });
+  const Volumes = [
+    volume('prod'),
+    volume('expired', { expires: '2026-01-01T00:00:00Z' }),
+    volume('current', { expires: '2026-01-03T00:00:00Z' }),
+  ];
+  const { session, writes } = recordedSession({ DescribeVolumesCommand: { Volumes } });
+  await sweep({ ...session, signal: session.interrupts.first, now, dryRun });
+  return writes;
+}
+
+test('a sweep deletes the volumes of expired environments only', async () => {
+  expect(await sweepVolumes({ dryRun: false })).toEqual([
+    { name: 'DeleteVolume', input: { VolumeId: 'vol-expired' } },
+  ]);
+});
+
+test('a dry run of a sweep deletes nothing', async () => {
+  expect(await sweepVolumes({ dryRun: true })).toEqual([]);
+});

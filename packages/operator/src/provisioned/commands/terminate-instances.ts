@@ -1,0 +1,38 @@
+import { type ClusterInstance, clusterInstances, Ec2Machines, removeResource } from '@moult/aws';
+import { type ClusterSession, clusterId } from '../session/cluster-session.js';
+import { CommandFailed } from '@moult/service';
+import { lastAnswer } from '../../program/last-answer.js';
+
+/** Ends every instance; a volume that EC2 would delete with one is told to stay first, whatever becomes of it later. */
+export async function terminateInstances(session: ClusterSession, signal: AbortSignal): Promise<void> {
+  const { ec2, ec2Reads } = session.clients;
+  const instances = await clusterInstances(ec2Reads, clusterId(session));
+  const machines = new Ec2Machines({
+    ec2,
+    ec2Reads,
+    now: Date.now,
+    site: { ...clusterId(session), nodes: [] },
+  });
+  await Promise.all(instances.map((one) => endInstance(session, machines, { one, signal })));
+}
+
+/** Each look at what ends with an instance may be older than the change to it, but not by as much as this (ms). */
+const settledMs = 120_000;
+
+async function endInstance(
+  session: ClusterSession,
+  machines: Ec2Machines,
+  { one: { id, node }, signal }: { readonly one: ClusterInstance; readonly signal: AbortSignal },
+): Promise<void> {
+  const outcome = await lastAnswer(
+    () => {
+      const call = { token: `destroy-${id}`, notAfter: Date.now() + 20_000 };
+      return machines.terminate({ kind: 'terminate', instance: id }, call);
+    },
+    ({ kind }) => kind === 'done' || kind === 'refused',
+    { what: `the end of ${id}`, everyMs: 1_000, deadlineMs: settledMs, signal },
+  );
+  if (outcome.kind !== 'done') throw CommandFailed.of('termination-failed', 3, outcome.because);
+  await removeResource(session.clients.ec2Reads, { kind: 'instance', id }, signal);
+  session.say(`${node ?? 'no node'}: instance ${id} has ended`);
+}

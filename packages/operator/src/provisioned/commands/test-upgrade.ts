@@ -1,0 +1,143 @@
+import { requireCapability, CommandFailed, type ExitCode, sayReasons } from '@moult/service';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { callerIdentity, closeClients, newClients } from '@moult/aws';
+import { describeRefusal } from '@moult/rolling-upgrade';
+import { chooseImage } from '../session/choose-image.js';
+import type { ClusterSession } from '../session/cluster-session.js';
+import { credentialsFailed, type SessionOptions } from '../session/open-session.js';
+import type { ClusterRelease } from '../release/cluster-release.js';
+import { observeSituation } from '../rollout/observe-situation.js';
+import { openObservedCluster } from '../rollout/open-run.js';
+import { intermediateVersion } from '../rollout/intermediate-version.js';
+import { type ClusterValues, clusterValues, noMembersSeen } from '../../rollout/members.js';
+import { asVariables, installRelease } from './previous-release.js';
+import { inThrowaway, type ThrowawayOptions } from './test-create.js';
+import type { Throwaway } from './throwaway.js';
+import { type Patience, readUntilThere, writeUntilTaken } from './trial-value.js';
+import { upgrade } from '../../rollout/upgrade.js';
+
+/** Values put in before the upgrade and looked for after it, on every member. */
+const values: ReadonlyMap<string, string> = new Map(
+  Array.from({ length: 100 }, (_, at) => [`moult/test-upgrade/${String(at)}`, `value ${String(at)}`]),
+);
+
+/**
+ * Upgrades a throwaway environment that the release before made: that one installed as it was published, with its own
+ * dependencies, so that what is tested is what users have.
+ */
+export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptions): Promise<ExitCode> {
+  const { previous, name } = parts.release;
+  if (previous === undefined)
+    throw CommandFailed.of('first-release', 1, `${name} is the first release: there is nothing before it.`);
+  requireCapability(parts.release.service, 'keyValue');
+  await refuseUnsupportedVersions(parts, previous);
+  await using installed = await installRelease(previous, (line) => parts.say(`  ${previous.name}: ${line}`));
+  parts.say(`installed ${installed.what}`);
+  return await inThrowaway(parts, options, async (throwaway) => {
+    const { session } = throwaway;
+    const code = await createBy((command, env) => installed.run(command, env, parts.interrupts), throwaway);
+    if (parts.interrupts.wish() !== 'none') {
+      sayReasons(parts, 'interrupted');
+      return 130;
+    }
+    if (code !== 0)
+      throw CommandFailed.of(
+        'previous-release-failed',
+        3,
+        `${installed.what} did not create the cluster (exit code ${String(code)}).`,
+      );
+    await withMembers(session, (members, patience) => writeUntilTaken(members, values, patience));
+    session.say(`${String(values.size)} values written`);
+    const upgraded = await upgrade(session);
+    if (upgraded !== 0) return upgraded;
+    const missing = await withMembers(session, (members, clock) => readUntilThere(members, values, clock));
+    if (missing.length > 0)
+      throw CommandFailed.of('values-lost', 3, `Lost in the upgrade: ${missing.join(', ')}.`);
+    session.say(`${String(values.size)} values are there, on every member`);
+    return 0;
+  });
+}
+
+/** An upgrade that the versions in the two images rule out is refused before a cluster is paid for. */
+async function refuseUnsupportedVersions(parts: SessionOptions, previous: ClusterRelease): Promise<void> {
+  const { cloud, config, release, typed } = parts;
+  const clients = newClients(cloud.client);
+  try {
+    await callerIdentity(clients.sts).catch((error: unknown) => {
+      throw credentialsFailed(error, cloud);
+    });
+    const named = config.imageId === undefined || config.imageId === 'by-name' ? null : config.imageId;
+    const [before, after] = await Promise.all([
+      chooseImage({ clients, release: previous, typed }, null),
+      chooseImage({ clients, release, typed }, named),
+    ]);
+    const to = after.convertsFrom ?? after.serviceVersion;
+    refuseStep({ release, previous, from: before.serviceVersion, to, typed });
+  } finally {
+    closeClients(clients);
+  }
+}
+
+/** @throws {CommandFailed} (4) when the service does not go from one version to the other in one step. */
+function refuseStep({
+  release,
+  previous,
+  from,
+  to,
+  typed,
+}: Pick<SessionOptions, 'release' | 'typed'> & {
+  readonly previous: Pick<ClusterRelease, 'name' | 'image'>;
+  readonly from: string;
+  readonly to: string;
+}): void {
+  const { service } = release;
+  const ruling = service.rules(noMembersSeen, to).versionPath(from, to, []);
+  if (ruling.kind === 'allowed') return;
+  const node = `A new cluster of ${previous.name}`;
+  const refusal = { ...ruling, kind: 'version-path', node, from, to } as const;
+  const version = intermediateVersion({ release, typed }, [refusal], previous.name);
+  if (version !== null)
+    throw CommandFailed.of(refusal.kind, 4, [describeRefusal(refusal), version.sentence], version.next);
+  throw CommandFailed.of(
+    refusal.kind,
+    4,
+    [
+      describeRefusal(refusal),
+      `Build the image ${previous.image.name} ${previous.image.version} with a version of ${service.name} that may go to ${to}, then test the upgrade again.`,
+    ],
+    typed.build?.(previous.image),
+  );
+}
+
+/** The other release logs in with the same key; it gets a file, because a key is no matter for an environment variable. */
+async function createBy(
+  run: (command: string, env: Readonly<Record<string, string>>) => Promise<number>,
+  { session, login }: Throwaway,
+): Promise<number> {
+  const folder = await mkdtemp(join(tmpdir(), 'moult-key-'));
+  try {
+    const identity = join(folder, 'key');
+    await writeFile(identity, login.privateKey, { mode: 0o600 });
+    const { lifetime, cloud, config } = session;
+    const expires = lifetime.kind === 'throwaway' ? { MOULT_EXPIRES: lifetime.expires } : {};
+    // An image that was named by its id is the new release's; the other one has its own.
+    const variables = { ...asVariables(config), MOULT_IMAGE_ID: '' };
+    const env = { ...cloud.env, ...variables, ...expires, MOULT_IDENTITY_FILE: identity };
+    return await run('create', { ...env, MOULT_HOME: join(folder, 'home') });
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+async function withMembers<Value>(
+  session: ClusterSession,
+  work: (members: ClusterValues, patience: Patience) => Promise<Value>,
+): Promise<Value> {
+  const { situation } = await observeSituation(session);
+  if (!('description' in situation)) throw new Error(`there are no members: ${situation.kind}`);
+  await using opened = await openObservedCluster(session, situation.description);
+  const patience = { clock: opened.eyes.clock, stop: session.interrupts.first };
+  return await work(clusterValues(session.release.service, opened.reach), patience);
+}

@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import type { Config } from '../../config/config.js';
+import { mergeConfig } from '../../config/merge.js';
+import { asVariables } from './previous-release.js';
+import { throwawayConfig } from './throwaway.js';
+
+const production: Config = {
+  environment: 'prod',
+  cloud: 'aws',
+  region: 'eu-central-1',
+  keyPair: 'operator',
+  subnets: ['subnet-0000000a', 'subnet-0000000b', 'subnet-0000000c'],
+  hostedZone: 'Z0123456789ABCDEFGHIJ',
+  domain: 'kv',
+  reserveAddresses: 'yes',
+};
+const expires = '2027-01-01T00:00:00.000Z';
+const expected = {
+  environment: 'test-1',
+  cloud: 'aws',
+  region: 'eu-central-1',
+  keyPair: 'test-1',
+  subnets: production.subnets,
+  expires,
+};
+
+// Safety rule: else a test asks for production's DNS record, and a killed one leaves records and reservations behind.
+test('a throwaway cluster has neither the names of the real one nor reservations in a company’s subnets', () => {
+  expect(throwawayConfig(production, 'test-1', expires)).toEqual(expected);
+});
+
+test('the release before is told the same, whatever variables the operator has set', () => {
+  const own = asVariables(production);
+  expect(own['MOULT_DOMAIN']).toBe('kv');
+  const environment = { ...own, ...asVariables(throwawayConfig(production, 'test-1', expires)) };
+  const file = { name: 'moult.config.ts', values: {} };
+  expect(mergeConfig({ flags: {}, environment, file })).toEqual({ kind: 'config', config: expected });
+});

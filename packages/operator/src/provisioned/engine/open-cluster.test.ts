@@ -1,0 +1,28 @@
+import { newClients } from '@moult/aws';
+import { expect, test } from 'vitest';
+import { consulLoopback } from '@moult/consul-probe/service';
+import { description } from '../../testing/test-session.js';
+import { SshPools, type ClusterTarget } from './open-cluster.js';
+
+const way: ClusterTarget = {
+  clients: newClients({ region: 'us-east-1' }),
+  description,
+  service: consulLoopback,
+  stateBucket: 'moult-state',
+  login: { user: 'admin', auth: { kind: 'agent', socket: '/nowhere' } },
+  reachedAt: 'private',
+  tags: {},
+};
+
+test('whatever opens one cluster shares its SSH sessions, whatever Terraform has changed there meanwhile', async () => {
+  await using sshPools = new SshPools();
+  const later = { ...description, release: 'infra-v2', launchTemplate: { id: 'lt-0a', version: 2 } };
+  expect(sshPools.to({ ...way, description: later })).toBe(sshPools.to(way));
+});
+
+test('another cluster and another account have sessions of their own', async () => {
+  await using sshPools = new SshPools();
+  const other = sshPools.to({ ...way, description: { ...description, environment: 'staging' } });
+  const root = sshPools.to({ ...way, login: { ...way.login, user: 'root' } });
+  expect(new Set([sshPools.to(way), other, root]).size).toBe(3);
+});

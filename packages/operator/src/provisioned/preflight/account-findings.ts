@@ -1,0 +1,161 @@
+import {
+  availableZones,
+  type CallerIdentity,
+  type Clients,
+  clockOffset,
+  deniedActions,
+  deniedCalls,
+  diskKey,
+  diskKeyPolicy,
+  findImage,
+  findInstanceType,
+  isStandardType,
+  operatorPolicy,
+  processorQuota,
+  quotasBeside,
+  vpcQuota,
+} from '@moult/aws';
+import { partitionOf } from '@moult/cluster-stack';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { clusterId, type ClusterSession } from '../session/cluster-session.js';
+import { defaultStateBucket } from '../../account/default-state-bucket.js';
+import { CommandFailed } from '@moult/service';
+import type { Finding } from './finding.js';
+import {
+  judgeCalls,
+  judgeClock,
+  judgeCredentials,
+  judgeDiskKey,
+  judgePermissions,
+  judgeQuota,
+} from './judge.js';
+import type { Need } from './need.js';
+import { networkScope } from './network-scope.js';
+
+type Parts = Pick<ClusterSession, 'config' | 'release' | 'cloud' | 'typed'> & {
+  readonly clients: Clients;
+  readonly identity: CallerIdentity;
+  readonly now: () => number;
+};
+
+/**
+ * Asks an account, side by side, what concerns every command that makes something. Changes nothing; a question that is
+ * denied is a warning. A local cloud has neither policies that IAM could simulate nor quotas that AWS knows.
+ */
+export async function accountFindings(parts: Parts, need: Need): Promise<readonly Finding[]> {
+  const { clients, identity, cloud, now } = parts;
+  const credentials = asked('credentials', async () => {
+    const { sessionToken, expiration } = await clients.ec2.config.credentials();
+    return judgeCredentials({ ...identity, sessionToken, expiration }, now());
+  });
+  const clock = asked('clock', async () => judgeClock(await clockOffset(clients.sts, now)));
+  if (cloud.kind === 'local') return Promise.all([credentials, clock]);
+  const quotas = quotasBeside(clients.ec2Reads);
+  try {
+    return await Promise.all([
+      credentials,
+      clock,
+      asked('permissions', () => permissions(parts, need)),
+      asked('disk encryption', () => diskEncryption(parts)),
+      asked('what AWS would allow', () => wouldAllow(parts, need)),
+      ...(need.vpcs === 0
+        ? []
+        : [
+            asked('quota of VPCs', async () =>
+              judgeQuota(await vpcQuota(quotas, clients.ec2Reads, identity.account), need.vpcs),
+            ),
+          ]),
+      asked('quota of processors', async () => {
+        if (!isStandardType(need.instanceType))
+          return {
+            subject: 'quota of processors',
+            state: 'warning',
+            says: `not checked: ${need.instanceType} has a quota of its own`,
+          };
+        const type = await findInstanceType(clients.ec2Reads, need.instanceType);
+        return judgeQuota(
+          await processorQuota(quotas, clients.ec2Reads),
+          need.instances * (type?.processors ?? 1),
+        );
+      }),
+    ]);
+  } finally {
+    quotas.destroy();
+  }
+}
+
+/** The least that an operator needs, put to IAM as a question. */
+async function permissions(parts: Parts, { description }: Need): Promise<Finding> {
+  const { config, release, clients, identity, typed } = parts;
+  const { region, keyPair, stateBucket = defaultStateBucket(identity.account, region) } = config;
+  const scope = { account: identity.account, region, keyPair, stateBucket, image: release.image.name };
+  const policy = operatorPolicy({
+    ...scope,
+    partition: partitionOf(region),
+    ...clusterId(parts),
+    ...networkScope(config, description),
+  });
+  const denied = await deniedActions(clients.iam, { arn: identity.arn, policy });
+  return judgePermissions(denied, `what an operator needs: ${typed.other('policy')}`);
+}
+
+/** A key of the account's own is used in the name of who starts a machine. */
+async function diskEncryption({ clients, identity }: Parts): Promise<Finding> {
+  const key = await diskKey(clients.ec2Reads);
+  if (key === null) return judgeDiskKey(key, []);
+  const policy = diskKeyPolicy(key?.arn ?? '*');
+  const all = policy.Statement.flatMap(({ Action }) => Action);
+  if (key === undefined) return judgeDiskKey(key, all);
+  // Who may not ask IAM is told all of them.
+  const denied = await deniedActions(clients.iam, { arn: identity.arn, policy }).catch(() => all);
+  return judgeDiskKey(key, denied);
+}
+
+/** The calls that make the cluster, put to EC2 as questions. */
+async function wouldAllow(parts: Parts, need: Need): Promise<Finding> {
+  const { clients, release, config } = parts;
+  const { description, instanceType } = need;
+  const [[zone = ''], image] = await Promise.all([
+    config.zones ?? availableZones(clients.ec2Reads),
+    findImage(clients.ec2Reads, release.image, config.imageId === 'by-name' ? undefined : config.imageId),
+  ]);
+  const [node] = description?.nodes ?? [];
+  const from =
+    description === null || node === undefined
+      ? null
+      : {
+          template: description.launchTemplate.id,
+          version: description.launchTemplate.version,
+          subnetId: node.subnetId,
+          ...(description.network === undefined ? {} : { securityGroupId: description.securityGroupId }),
+        };
+  const denied = await deniedCalls(clients.ec2Reads, {
+    ...clusterId(parts),
+    stack: description === null ? { vpcs: need.vpcs, zone } : null,
+    // Without an image there is nothing to launch yet, which is a finding of its own.
+    machine:
+      image.kind === 'none' ? null : { imageId: image.image.id, instanceType, from, ...namedSubnet(config) },
+  });
+  return judgeCalls(denied);
+}
+
+function namedSubnet({ subnets: [id] = [], publicAddresses }: Parts['config']): {
+  readonly subnet?: { readonly id: string; readonly publicAddress: boolean };
+} {
+  return id === undefined ? {} : { subnet: { id, publicAddress: publicAddresses === 'yes' } };
+}
+
+/**
+ * The finding of one question. What refuses the command itself refuses here, in its words; anything else that fails leaves the
+ * question open.
+ */
+export async function asked(subject: string, question: () => Promise<Finding>): Promise<Finding> {
+  try {
+    return await question();
+  } catch (error) {
+    const says = errorMessage(error);
+    if (!(error instanceof CommandFailed))
+      return { subject, state: 'warning', says: `could not be asked: ${says}` };
+    return { subject, state: 'refused', says, ...(error.next === undefined ? {} : { next: error.next }) };
+  }
+}

@@ -1,0 +1,185 @@
+import { expect, test } from 'vitest';
+import type { ClusterSession } from '../session/cluster-session.js';
+import { findingsOf } from '../commands/preflight.js';
+import { type AwsAnswers, awsClients, named } from '../../testing/aws-clients.js';
+import { account, testSession, description, instances } from '../../testing/test-session.js';
+import { checkAccount } from './check-account.js';
+
+const own = [
+  { Key: 'moult:environment', Value: 'prod' },
+  { Key: 'moult:cluster', Value: 'consul' },
+];
+const foreign = ['1', '2', '3', '4'].map((id) => ({ VpcId: `vpc-${id}`, CidrBlock: `10.${id}.0.0/16` }));
+const machine = { CpuOptions: { CoreCount: 1, ThreadsPerCore: 2 } };
+
+/** An account with five VPCs and six processors, all of them in use; `more` answers before that. */
+function full(more: AwsAnswers = {}): AwsAnswers {
+  return {
+    GetCallerIdentityCommand: { Account: '123456789012', Arn: 'arn:aws:iam::123456789012:root' },
+    GetServiceQuotaCommand: ({ QuotaCode }: { readonly QuotaCode: string }) =>
+      QuotaCode === 'L-F678F1CE'
+        ? { Quota: { QuotaName: 'VPCs per Region', Value: 5 } }
+        : { Quota: { QuotaName: 'processors', Value: 8 } },
+    DescribeVpcsCommand: { Vpcs: [...foreign, { VpcId: 'vpc-0a', CidrBlock: '10.7.0.0/16', Tags: own }] },
+    DescribeInstancesCommand: {
+      Reservations: [{ Instances: instances.map((one) => ({ ...one, ...machine })) }],
+    },
+    DescribeInstanceTypesCommand: {
+      InstanceTypes: [{ InstanceType: 't3.small', VCpuInfo: { DefaultVCpus: 2 } }],
+    },
+    ...more,
+  };
+}
+
+function onAws(answers: AwsAnswers): ClusterSession {
+  const { session } = testSession(account({}));
+  return {
+    ...session,
+    cloud: { ...session.cloud, kind: 'aws' },
+    clients: { ...awsClients(answers), s3: session.clients.s3 },
+  };
+}
+
+test('a create that was stopped goes on where its own VPC was the last one allowed', async () => {
+  await expect(checkAccount(onAws(full()), null)).resolves.toBeUndefined();
+  const five = [...foreign, { VpcId: 'vpc-5', CidrBlock: '10.5.0.0/16' }];
+  await expect(checkAccount(onAws(full({ DescribeVpcsCommand: { Vpcs: five } })), null)).rejects.toThrow(
+    'VPCs per Region: 5 of 5 used, 1 more wanted',
+  );
+});
+
+test('machines that a cluster has are not wanted a second time, and those that it lacks all are', async () => {
+  await expect(checkAccount(onAws(full()), description)).resolves.toBeUndefined();
+  const [first] = instances;
+  const Instances = [
+    { ...first, ...machine },
+    { ...first, InstanceId: 'i-9', CpuOptions: { CoreCount: 3 } },
+  ];
+  const DescribeInstancesCommand = ({ Filters }: { readonly Filters: readonly unknown[] }): object => ({
+    // By tags only the first is found.
+    Reservations: [{ Instances: Filters.length > 1 ? Instances.slice(0, 1) : Instances }],
+  });
+  await expect(checkAccount(onAws(full({ DescribeInstancesCommand })), description)).rejects.toThrow(
+    'processors: 5 of 8 used, 4 more wanted',
+  );
+});
+
+test('preflight refuses nothing that a standing cluster has', async () => {
+  const session = onAws(full());
+  const findings = await findingsOf({ ...session, environment: { HOME: session.folder } }, session.clients);
+  expect(findings.filter(({ subject }) => /VPC|processors/.test(subject))).toEqual([
+    { subject: 'processors', state: 'fine', says: '6 of 8 used, 2 more wanted' },
+  ]);
+});
+
+test('preflight looks for the base that the release’s image is baked from, and says whose credentials count', async () => {
+  const asked: unknown[] = [];
+  const DescribeImagesCommand = ({
+    Filters,
+  }: {
+    readonly Filters: readonly { readonly Values: string[] }[];
+  }) => {
+    asked.push(Filters[0]?.Values[0]);
+    return { Images: [] };
+  };
+  const session = onAws(full({ DescribeImagesCommand }));
+  const said: string[] = [];
+  const findings = await findingsOf(
+    {
+      ...session,
+      release: { ...session.release, baseImage: 'debian-11-amd64-*' },
+      cloud: { ...session.cloud, notice: 'credentials: profile ops is used' },
+      say: (line) => void said.push(line),
+      environment: { HOME: session.folder },
+    },
+    session.clients,
+  );
+  expect(asked).toContain('debian-11-amd64-*');
+  expect(findings.find(({ subject }) => subject === 'base image')?.says).toBe(
+    'this account sees no image called debian-11-amd64-*, from which consul v1 is baked',
+  );
+  expect(said).toContain('credentials: profile ops is used');
+});
+
+const rule = named('UnauthorizedOperation', 'an explicit deny in a service control policy.');
+
+// Safety rule: without it Terraform fails half-way, with a VPC that nobody wanted.
+test('a create that the organisation forbids is refused before anything is made', async () => {
+  const DescribeVpcsCommand = { Vpcs: [] };
+  const dry = named('DryRunOperation', 'yes');
+  const answers = { DescribeVpcsCommand, DescribeAvailabilityZonesCommand: {}, DescribeImagesCommand: {} };
+  const asked = { CreateVpcCommand: dry, CreateVolumeCommand: rule };
+  await expect(
+    checkAccount(onAws(full({ ...answers, ...asked, DescribeInstancesCommand: {} })), null),
+  ).rejects.toThrow('ec2:CreateVolume is denied: an explicit deny in a service control policy.');
+});
+
+test('an account that encrypts disks with its own key is named with what is lacking on it', async () => {
+  const arn = 'arn:aws:kms:us-east-1:123456789012:key/1';
+  const session = onAws(
+    full({
+      GetCallerIdentityCommand: { Account: '123456789012', Arn: 'arn:aws:iam::123456789012:user/ada' },
+      GetEbsDefaultKmsKeyIdCommand: { KmsKeyId: arn },
+      GetEbsEncryptionByDefaultCommand: { EbsEncryptionByDefault: true },
+      SimulatePrincipalPolicyCommand: ({ ActionNames }: { readonly ActionNames: readonly string[] }) => ({
+        EvaluationResults: ActionNames.map((EvalActionName) => ({
+          EvalActionName,
+          EvalDecision: EvalActionName === 'kms:CreateGrant' ? 'implicitDeny' : 'allowed',
+        })),
+      }),
+    }),
+  );
+  const said: string[] = [];
+  await checkAccount({ ...session, say: (line) => void said.push(line) }, description);
+  expect(said.find((line) => line.startsWith('! disk encryption'))).toBe(
+    `! disk encryption: all new disks of this account get its own key ${arn}, on which perhaps not allowed: kms:CreateGrant; ` +
+      'without them machines end right after their start; allow them in the policy of the key, or in another policy of the operator',
+  );
+});
+
+test('who may not ask for that key is told what machines would lack', async () => {
+  const GetEbsDefaultKmsKeyIdCommand = named('UnauthorizedOperation', 'no');
+  const said: string[] = [];
+  const session = onAws(full({ GetEbsDefaultKmsKeyIdCommand, GetEbsEncryptionByDefaultCommand: {} }));
+  await checkAccount({ ...session, say: (line) => void said.push(line) }, description);
+  expect(said.find((line) => line.startsWith('! disk encryption'))).toMatch(
+    /may not ask for its key .*machines end right after their start without kms:CreateGrant, kms:Decrypt/,
+  );
+});
+
+test('VPCs that other accounts share do not count against the quota', async () => {
+  const Vpcs = [...foreign, { VpcId: 'vpc-5', CidrBlock: '10.5.0.0/16', OwnerId: '210987654321' }];
+  await expect(checkAccount(onAws(full({ DescribeVpcsCommand: { Vpcs } })), null)).resolves.toBeUndefined();
+});
+
+test('a type with a quota of its own is not refused for the standard quota', async () => {
+  const DescribeInstanceTypesCommand = {
+    InstanceTypes: [{ InstanceType: 'inf2.xlarge', VCpuInfo: { DefaultVCpus: 4 } }],
+  };
+  const session = onAws(full({ DescribeInstanceTypesCommand }));
+  const config = { ...session.config, instanceType: 'inf2.xlarge' };
+  await expect(checkAccount({ ...session, config }, description)).resolves.toBeUndefined();
+});
+
+test('the first launch is tested in the named subnet, and its denial is only a warning', async () => {
+  const launches: unknown[] = [];
+  const image = { ImageId: 'ami-1', CreationDate: '2026', Tags: [{ Key: 'moult:status', Value: 'tested' }] };
+  const session = onAws(
+    full({
+      DescribeAvailabilityZonesCommand: {},
+      DescribeImagesCommand: { Images: [image] },
+      CreateVolumeCommand: named('DryRunOperation', 'yes'),
+      RunInstancesCommand: (input: unknown) => {
+        launches.push(input);
+        throw rule;
+      },
+    }),
+  );
+  const said: string[] = [];
+  const config = { ...session.config, subnets: ['subnet-1', 'subnet-2', 'subnet-3'] };
+  await checkAccount({ ...session, config, say: (line) => void said.push(line) }, null);
+  expect(launches).toMatchObject([
+    { NetworkInterfaces: [{ SubnetId: 'subnet-1', AssociatePublicIpAddress: false }] },
+  ]);
+  expect(said).toContainEqual(expect.stringMatching(/^! what AWS would allow: ec2:RunInstances is denied/));
+});

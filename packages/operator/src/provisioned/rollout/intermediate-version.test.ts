@@ -1,0 +1,46 @@
+import type { Refusal } from '@moult/rolling-upgrade';
+import { expect, test } from 'vitest';
+import type { ClusterRelease } from '../release/cluster-release.js';
+import { commandHints } from '../../render/command-hints.js';
+import { consulLoopback } from '@moult/consul-probe/service';
+import { intermediateVersion } from './intermediate-version.js';
+
+const image = { name: 'consul', version: 'v3' };
+const session = {
+  release: { name: 'infra-v3', service: consulLoopback, image } as ClusterRelease,
+  typed: commandHints('infra-v3', 'upgrade', 'nx'),
+};
+const step = (node: string, from: string, next?: string): Refusal => ({
+  kind: 'version-path',
+  node,
+  from,
+  to: '2.1.0',
+  because: 'it is too long',
+  ...(next === undefined ? {} : { next }),
+});
+const build = 'npx nx run consul-image-v3:build -- --service-version';
+
+test('a cluster goes to another release with the version that it has', () => {
+  const refusals = [step('consul-1', '1.10.1', '1.12.9'), step('consul-2', '1.10.1', '1.12.9')];
+  expect(intermediateVersion(session, refusals, 'infra-v2')).toEqual({
+    sentence:
+      'Go from infra-v2 to infra-v3 with the version that the cluster has, which can be undone, and change the version afterwards. ' +
+      'Build the image consul v3 with consul 1.10.1, then type this command again.',
+    next: `${build} 1.10.1`,
+  });
+});
+
+test('there it goes from one version to the next, and nodes that differ to that of the newest', () => {
+  const refusals = [step('consul-1', '1.10.1', '1.12.9'), step('consul-2', '1.8.7', '1.9.17')];
+  expect(intermediateVersion(session, refusals, 'infra-v3')).toEqual({
+    sentence: 'Build the image consul v3 with consul 1.12.9, then type this command again.',
+    next: `${build} 1.12.9`,
+  });
+});
+
+test('where something else is in the way, or no version is known to help, none is named', () => {
+  const full: Refusal = { kind: 'disk-full', node: 'consul-1', freeBytes: 0 };
+  expect(intermediateVersion(session, [step('consul-1', '1.10.1', '1.12.9'), full], 'infra-v3')).toBeNull();
+  expect(intermediateVersion(session, [step('consul-1', '1.10.1')], 'infra-v3')).toBeNull();
+  expect(intermediateVersion(session, [], 'infra-v3')).toBeNull();
+});

@@ -1,0 +1,43 @@
+import { type Clients, credentialsExpiry, lossesAhead, protectionOf } from '@moult/aws';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import type { LookPorts, Observation, Release } from '@moult/rolling-upgrade';
+import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
+
+/** Credentials that last so long (ms) outlast a roll. */
+export const neededMs = 3_600_000;
+
+/**
+ * Looks at a cluster for a plan or for a person: with what a run does not ask every second, as it matters before a roll begins.
+ */
+export async function observeCluster(
+  { ec2Reads }: Pick<Clients, 'ec2Reads'>,
+  ports: LookPorts,
+  release: Pick<Release, 'cluster' | 'nodes' | 'instanceType'> & {
+    readonly template: Pick<Release['template'], 'id'>;
+    readonly network?: ClusterDescription['network'];
+  },
+  mostLooks?: number,
+): Promise<Observation> {
+  const seen = await observeUntilHealthy(ports, release, mostLooks);
+  const living = seen.cloud.instances.filter(({ state }) => state !== 'terminated').map(({ id }) => id);
+  const nodes = release.nodes.map(({ name, volume, address }) => ({
+    name,
+    volumeId: volume,
+    serviceAddress: address,
+  }));
+  const [credentialsEnd, protection, losses] = await Promise.all([
+    credentialsExpiry(ec2Reads, { now: seen.at, neededMs }),
+    protectionOf(ec2Reads, living),
+    lossesAhead(ec2Reads, nodes, {
+      instances: living,
+      template: release.template.id,
+      ...(release.network === undefined ? {} : { publicAddresses: release.network.publicAddresses }),
+      ...(release.instanceType === undefined ? {} : { instanceType: release.instanceType }),
+    }),
+  ]);
+  const instances = seen.cloud.instances.map((one) => {
+    const lost = losses.get(one.id) ?? [];
+    return { ...one, ...protection.get(one.id), ...(lost.length === 0 ? {} : { losses: lost }) };
+  });
+  return { ...seen, cloud: { ...seen.cloud, instances, credentialsEnd } };
+}

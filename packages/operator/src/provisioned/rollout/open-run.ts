@@ -1,0 +1,45 @@
+import { join } from 'node:path';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import type { ServiceRules } from '@moult/rolling-upgrade';
+import { type ClusterSession } from '../session/cluster-session.js';
+import {
+  openCluster,
+  type OpenCluster,
+  openForObservation,
+  type ObservedCluster,
+  type ClusterTarget,
+} from '../engine/open-cluster.js';
+import { tagKeys } from '@moult/aws';
+import { sshRoute } from '../../account/ssh-route.js';
+import { provisioningOf } from '../release/cluster-release.js';
+
+/** Opens the cluster for one run. The tags are equal for every run of one plan, because tokens cover them. */
+export async function openRun(
+  session: ClusterSession,
+  what: { readonly description: ClusterDescription; readonly rules: ServiceRules; readonly run: string },
+): Promise<OpenCluster> {
+  const way = await wayTo(session, what.description);
+  return openCluster({ ...way, ...what, snapshots: join(session.folder, 'snapshots') });
+}
+
+/** Opens the cluster for a look at it, and for what any client of its members may do. */
+export async function openObservedCluster(
+  session: ClusterSession,
+  description: ClusterDescription,
+): Promise<ObservedCluster> {
+  return openForObservation(await wayTo(session, description));
+}
+
+async function wayTo(session: ClusterSession, description: ClusterDescription): Promise<ClusterTarget> {
+  const { clients, release, stateBucket, lifetime, cloud, config, sshPools } = session;
+  const expires = lifetime.kind === 'throwaway' ? { [tagKeys.expires]: lifetime.expires } : {};
+  return {
+    clients,
+    description,
+    stateBucket,
+    service: release.service,
+    ...sshRoute({ ...config, cloud, user: provisioningOf(release).loginUser, auth: await session.login() }),
+    tags: { [tagKeys.release]: description.release, ...expires },
+    ...(sshPools === undefined ? {} : { sshPools }),
+  };
+}

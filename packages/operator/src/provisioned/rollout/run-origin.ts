@@ -1,0 +1,61 @@
+import type { RunRecord } from '@moult/aws';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import type { Plan } from '@moult/rolling-upgrade';
+import type { RunSeen } from '../../rollout/current-run.js';
+
+/** An image, and the release that launched it. */
+export type ReleaseImage = NonNullable<RunRecord['from']>;
+
+/** The fields of a run's record that tell a later rollback where to go. */
+export type RunOrigin = Pick<RunRecord, 'from' | 'keepsImage'>;
+
+type LastRun = Pick<RunSeen, 'pointer' | 'progress'>;
+
+/**
+ * Determines the image that a new run starts from. `running` has an entry per instance: Terraform's state already names the new image. Pure.
+ */
+export function runOrigin(
+  plan: Pick<Plan, 'conversion' | 'image' | 'release'>,
+  running: readonly ReleaseImage[],
+  last: LastRun,
+): RunOrigin {
+  const { record } = last.pointer;
+  const carried = record?.from === undefined ? {} : { from: record.from };
+  const others = running.filter(
+    ({ release, imageId }) => release !== plan.release || imageId !== plan.image.id,
+  );
+  const count = ({ imageId }: ReleaseImage): number => others.filter((one) => one.imageId === imageId).length;
+  const [commonest] = [...others].sort((one, other) => count(other) - count(one));
+  // A conversion without moves completes the upgrade before it.
+  if (commonest === undefined)
+    return plan.conversion === undefined ? { ...carried, keepsImage: true } : carried;
+  return originOfAborted(last) ?? { from: commonest };
+}
+
+/** The instances that an aborted upgrade has left on its image are not a state to return to. */
+function originOfAborted(last: LastRun): RunOrigin | undefined {
+  const { record } = last.pointer;
+  if (record?.from === undefined || record.keepsImage === true) return undefined;
+  return last.progress.plan === null || isDone(last) ? undefined : { from: record.from };
+}
+
+/** The image that `rollback` of `release` returns to. Undefined if the last run does not record one. Pure. */
+export function rollbackImage(
+  last: LastRun,
+  release: string,
+  stack: Pick<ClusterDescription, 'imageId' | 'release'>,
+): ReleaseImage | undefined {
+  const { record } = last.pointer;
+  const { plan } = last.progress;
+  if (record?.release !== release) return undefined;
+  if (plan === null) return record.from;
+  const reached = { release, imageId: plan.image.id };
+  if (!isDone(last)) return record.keepsImage === true ? reached : record.from;
+  // An upgrade that was interrupted between Terraform and its run has no record yet.
+  const isAhead = stack.release === release && ![plan.image.id, record.from?.imageId].includes(stack.imageId);
+  return isAhead ? reached : record.from;
+}
+
+function isDone({ progress: { phase } }: LastRun): boolean {
+  return phase.kind === 'finished' && phase.outcome === 'done';
+}

@@ -1,0 +1,56 @@
+import { expect, test } from 'vitest';
+import { awsClients } from '../../testing/aws-clients.js';
+import { account, testSession, description } from '../../testing/test-session.js';
+import { checkAwsRoute } from './aws-route.js';
+
+const network = {
+  vpcId: 'vpc-1',
+  blocks: ['10.0.0.0/16'],
+  subnets: { a: 'subnet-0a', b: 'subnet-0b', c: 'subnet-0c' },
+  serviceAddresses: {},
+  publicAddresses: 'no',
+  reservedAddresses: 'no',
+} as const;
+const byInternet = { DestinationCidrBlock: '0.0.0.0/0', GatewayId: 'igw-1' };
+const byTransit = { DestinationCidrBlock: '10.0.0.0/8', TransitGatewayId: 'tgw-1' };
+
+/** Looks for a way where all subnets have these routes, in a VPC of this account unless it says otherwise. */
+function look(
+  Routes: readonly object[],
+  {
+    has = null,
+    owner = '1',
+    ...more
+  }: { has?: typeof description | null; owner?: string; publicAddresses?: 'yes' } = {},
+): Promise<readonly string[]> {
+  const table = { OwnerId: owner, Associations: [{ Main: true }], Routes };
+  const clients = awsClients({
+    DescribeRouteTablesCommand: { RouteTables: [table] },
+    DescribeVpcEndpointsCommand: {},
+  });
+  const { session } = testSession(account({}));
+  return checkAwsRoute({ ...session, clients, account: '1' }, { ...network, ...more }, has);
+}
+
+// Safety rule: without it a new cluster halts at its first machine, which cannot read its secrets.
+test('subnets that lead to AWS only with a public address are refused without one, in one sentence', async () => {
+  const refused = look([byInternet]);
+  await expect(refused).rejects.toMatchObject({ exitCode: 4 });
+  await expect(refused).rejects.toThrow(
+    /^Machines in subnet-0a, subnet-0b, subnet-0c could not reach AWS \(ec2 and ssm\)[^\n]*$/,
+  );
+  expect(await look([byInternet], { publicAddresses: 'yes' })).toEqual([]);
+});
+
+test('a cluster that exists is not refused: somebody is told what was looked for', async () => {
+  expect(await look([byInternet], { has: description })).toEqual([
+    'New machines in subnet-0a, subnet-0b, subnet-0c must reach AWS (ec2 and ssm), and no way was found: neither a default route nor interface endpoints with private DNS in vpc-1.',
+  ]);
+});
+
+test('endpoints in another network may be what machines reach, and those of a shared VPC are not to be seen', async () => {
+  expect(await look([byInternet, byTransit])).toEqual([
+    expect.stringMatching(/no way was found: .* They may get there through tgw-1\.$/),
+  ]);
+  expect(await look([byInternet], { owner: '2' })).toEqual([expect.stringMatching(/no way was found/)]);
+});

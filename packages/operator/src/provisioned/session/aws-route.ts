@@ -1,0 +1,47 @@
+import { type CalledService, readVpcRoutes, subnetRoute } from '@moult/aws';
+import type { ClusterDescription, ExistingNetwork } from '@moult/cluster-stack';
+import { CommandFailed } from '@moult/service';
+import type { ClusterSession } from './cluster-session.js';
+import { provisioningOf } from '../release/cluster-release.js';
+
+/** What machines of any service may call, where the service does not say. */
+const called: readonly CalledService[] = ['ec2', 'ssm'];
+
+/**
+ * Looks for a way from subnets of others to AWS, where machines read their secrets and find their peers. Gives a caution where none is
+ * found and there may be one that nobody sees from here: the first new machine shows it, before a node is out.
+ * @throws {CommandFailed} (4) when machines of a new cluster could not start.
+ */
+export async function checkAwsRoute(
+  { clients, release, account }: Pick<ClusterSession, 'clients' | 'release' | 'account'>,
+  { vpcId, subnets, publicAddresses }: ExistingNetwork,
+  has: ClusterDescription | null,
+): Promise<readonly string[]> {
+  const ways = await readVpcRoutes(clients.ec2Reads, vpcId);
+  const call = provisioningOf(release).awsCalls ?? called;
+  const apart = Object.values(subnets).flatMap((subnet) => {
+    const way = subnetRoute(ways, subnet, { call, publicAddress: publicAddresses });
+    return way.kind === 'way' ? [] : [{ ...way, subnet }];
+  });
+  const [first] = apart;
+  if (first === undefined) return [];
+  const missing = first.missing.join(' and ');
+  // A VPC that another account shares does not show its endpoints.
+  const isShared = account !== undefined && ways.tables.some(({ OwnerId = account }) => OwnerId !== account);
+  const unreachable = isShared ? [] : apart.filter(({ through }) => through === undefined);
+  if (has === null && unreachable.length > 0)
+    throw CommandFailed.of(
+      'no-route-to-aws',
+      4,
+      `Machines in ${namesOf(unreachable)} could not reach AWS (${missing}), from where they read their secrets. Give the subnets a default route to a NAT gateway, or their VPC interface endpoints of ${missing} with private DNS.`,
+    );
+  const through = [...new Set(apart.flatMap((one) => one.through ?? []))].join(', ');
+  const perhaps = through === '' ? '' : ` They may get there through ${through}.`;
+  return [
+    `New machines in ${namesOf(apart)} must reach AWS (${missing}), and no way was found: neither a default route nor interface endpoints with private DNS in ${vpcId}.${perhaps}`,
+  ];
+}
+
+function namesOf(subnets: readonly { readonly subnet: string }[]): string {
+  return subnets.map(({ subnet }) => subnet).join(', ');
+}

@@ -1,0 +1,28 @@
+import { EC2Client } from '@aws-sdk/client-ec2';
+import type { Clients } from '@moult/aws';
+import { expect, test } from 'vitest';
+import type { ClusterRelease } from '../release/cluster-release.js';
+import { commandHints } from '../../render/command-hints.js';
+import { chooseImage } from './choose-image.js';
+
+/** An EC2 that has no image. */
+function emptyEc2(): EC2Client {
+  const body = new TextEncoder().encode('<DescribeImagesResponse><imagesSet/></DescribeImagesResponse>');
+  const response = { statusCode: 200, headers: {}, body };
+  return new EC2Client({
+    region: 'us-east-1',
+    credentials: { accessKeyId: 'nobody', secretAccessKey: 'nothing' },
+    requestHandler: { handle: () => Promise.resolve({ response }) },
+    streamCollector: (bytes: Uint8Array) => Promise.resolve(bytes),
+  });
+}
+
+test('outside a checkout the next step for a missing image is no target of Nx', async () => {
+  const release = { image: { name: 'consul', version: 'v2' } } as ClusterRelease;
+  const typed = commandHints('infra-v2', 'create', 'bin');
+  const clients = { ec2Reads: emptyEc2() } as Clients;
+  await expect(chooseImage({ clients, release, typed }, null)).rejects.toMatchObject({
+    exitCode: 4,
+    next: 'npx @moult/image-builder build FOLDER',
+  });
+});

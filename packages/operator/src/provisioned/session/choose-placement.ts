@@ -1,0 +1,89 @@
+import { listVpcs } from '@moult/aws';
+import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
+import { sources } from '../../config/sources.js';
+import { CommandFailed } from '@moult/service';
+import type { NodePlacements } from './choose-addresses.js';
+import { findNetwork } from './find-network.js';
+import { freeBlock, overlap } from './free-block.js';
+import { type ClusterSession, clusterId } from './cluster-session.js';
+import { movedBlock } from './resolve-settings.js';
+import { checkAwsRoute } from './aws-route.js';
+
+/** What volumes of before know of where their nodes lived. */
+export interface KnownPlacement {
+  /** The VPC's block that their data knows; null when there is no data. */
+  readonly block: string | null;
+  /** In a VPC of others: subnets and addresses. */
+  readonly places?: NodePlacements;
+}
+
+/** Where a cluster lives, and what an operator should know of it. */
+interface Place extends Pick<ClusterSpec, 'cidr' | 'network'> {
+  readonly cautions: readonly string[];
+}
+
+/**
+ * Where a cluster lives: in a VPC of others, or in a block for one of its own. Changes nothing.
+ * @throws {CommandFailed} (4) when it cannot live there.
+ */
+export async function choosePlacement(
+  session: ClusterSession,
+  {
+    has,
+    kept,
+    nodes,
+  }: { readonly has: ClusterDescription | null; readonly kept: KnownPlacement; readonly nodes: 3 | 5 },
+): Promise<Place> {
+  const { config, typed } = session;
+  const network = await findNetwork(session, { has, kept: kept.places ?? null, nodes });
+  if (network === undefined) return { cidr: await chooseBlock(session, has, kept.block), cautions: [] };
+  if (kept.places === undefined && kept.block !== null) {
+    throw CommandFailed.of(
+      'data-in-other-network',
+      4,
+      `The data of ${config.environment} has the addresses of its members in ${kept.block}, a VPC of its own: leave out ${sources.subnets.flag}, or remove the data.`,
+      typed.other('destroy', '--delete-data'),
+    );
+  }
+  const cautions = await checkAwsRoute(session, network, has);
+  return { cidr: has?.cidr ?? network.blocks[0] ?? '', network, cautions };
+}
+
+/** The block that the environment has, else the one asked for, else a free one. */
+async function chooseBlock(
+  session: ClusterSession,
+  existing: ClusterDescription | null,
+  known: string | null,
+): Promise<string> {
+  const { config, clients } = session;
+  const { environment, cluster } = clusterId(session);
+  const vpcs = await listVpcs(clients.ec2Reads);
+  const own = vpcs.filter((vpc) => vpc.environment === environment && vpc.cluster === cluster);
+  const has = existing?.cidr ?? known ?? own[0]?.blocks[0];
+  if (has !== undefined) {
+    if (config.cidr === undefined || config.cidr === has) return has;
+    throw CommandFailed.of('data-in-other-network', 4, movedBlock(environment, has, config.cidr));
+  }
+  const used = vpcs.flatMap(({ id, blocks }) => blocks.map((block) => ({ id, block })));
+  if (config.cidr === undefined) {
+    // Machines of a local cloud have their addresses on this one, beside its VPN and other clouds.
+    const here = session.cloud.kind === 'local' ? await machineBlocks() : [];
+    const free = freeBlock([...used.map(({ block }) => block), ...here], Math.floor(Math.random() * 256));
+    if (free !== null) return free;
+    throw CommandFailed.of('no-free-cidr', 1, 'No /16 of 10.0.0.0/8 is free in this region: give --cidr.');
+  }
+  const { cidr } = config;
+  const taken = used.find(({ block }) => overlap(block, cidr));
+  if (taken === undefined) return cidr;
+  throw CommandFailed.of(
+    'cidr-overlaps',
+    4,
+    `${cidr} overlaps ${taken.block} of ${taken.id}: give another --cidr, or none, and a free one is taken.`,
+  );
+}
+
+/** The cloud's package is loaded only where there is one: on AWS a command starts the faster without it. */
+async function machineBlocks(): Promise<readonly string[]> {
+  const { blocksOfThisMachine } = await import('@moult/local-cloud');
+  return blocksOfThisMachine();
+}

@@ -1,0 +1,93 @@
+import type { Clients, SshAuth } from '@moult/aws';
+import type { Lifetime } from '@moult/cluster-stack';
+import type { Entry, Observation, RunEvent } from '@moult/rolling-upgrade';
+import type { Config } from '../../config/config.js';
+import type { Interrupts } from '../../program/interrupts.js';
+import type { CommandHints } from '../../render/command-hints.js';
+import type { ClusterRelease } from '../release/cluster-release.js';
+import { clusterPrefix, type SshPools } from '../engine/open-cluster.js';
+import type { PlannedChange } from '../terraform/messages.js';
+import type { CloudAccess } from '../../account/cloud-access.js';
+import { readStackState, type StackState } from './stack-state.js';
+import type { TypeSeen } from './instance-type.js';
+
+/** What a command saw of its cluster, at the moment at which it is told. */
+export type Sight =
+  | { readonly kind: 'stack'; readonly state: StackState | null }
+  | { readonly kind: 'nodes'; readonly seen: Observation };
+
+/** Where a command works: one cluster of one environment on one cloud, and who is at work. */
+export interface ClusterSession {
+  readonly config: Config;
+  readonly release: ClusterRelease;
+  readonly cloud: CloudAccess;
+  readonly clients: Clients;
+  /** Twelve digits: the account of the credentials. */
+  readonly account?: string;
+  readonly stateBucket: string;
+  readonly lifetime: Lifetime;
+  /** How to log in; asked for only by commands that need it, because it asks an agent and EC2. */
+  readonly login: () => Promise<SshAuth>;
+  /** With which address AWS sees SSH from this machine, or what it goes by; asked once, when it is first wanted. */
+  readonly seenAs: () => Promise<string>;
+  /** SSH sessions to the machines, shared by everything that is done here. Absent: whatever opens the cluster has its own. */
+  readonly sshPools?: SshPools | undefined;
+  /** Entries of journals that were read already: none is ever changed, so only newer ones are asked for. Absent: all are read. */
+  readonly entries?: Map<string, readonly Entry[]>;
+  /** What EC2 says of an instance type; absent where nobody is to be asked. */
+  readonly typeSeen?: (name: string) => Promise<TypeSeen>;
+  /** Folder of this environment on this machine: logs, Terraform's working files, snapshots. */
+  readonly folder: string;
+  /** One line for an operator. */
+  readonly say: (line: string) => void;
+  /** Told everything that a run tells, for whoever wants more than lines. */
+  readonly onEvent?: (event: RunEvent) => void;
+  /** Told what is seen of the cluster, for whoever reports on it. */
+  readonly onSeen?: (sight: Sight) => void;
+  /** Called with the changes of each Terraform plan once it is applied; an empty list if the plan had none. */
+  readonly onApplied?: (changes: readonly PlannedChange[]) => void;
+  /** Whether writes are tried while nodes are replaced. Absent: they are not. */
+  readonly writes?: 'tried' | 'left';
+  /** `here`: this very command renews the secrets of the cluster, and need not be told that it has not finished. */
+  readonly renewal?: 'here';
+  readonly interrupts: Interrupts;
+  /** Names this very process: two runs never share it. */
+  readonly holder: string;
+  /** Writes down commands for a "next:". */
+  readonly typed: CommandHints;
+  readonly now: () => Date;
+}
+
+/** Environment and cluster. */
+export function clusterId({ config, release }: Pick<ClusterSession, 'config' | 'release'>): {
+  readonly environment: string;
+  readonly cluster: string;
+} {
+  return { environment: config.environment, cluster: release.service.name };
+}
+
+/** Where Terraform keeps the state of the cluster's stack. */
+export function stateLocation(session: Pick<ClusterSession, 'config' | 'release' | 'stateBucket'>): {
+  readonly bucket: string;
+  readonly key: string;
+} {
+  const { environment, cluster } = clusterId(session);
+  return { bucket: session.stateBucket, key: `terraform/${environment}/${cluster}` };
+}
+
+/** Reads what Terraform's state says of the stack now; null when there is none. Throws an Error that names it when it is damaged. */
+export async function currentStackState(
+  session: Pick<ClusterSession, 'clients' | 'config' | 'onSeen' | 'release' | 'stateBucket'>,
+): Promise<StackState | null> {
+  const state = await readStackState(session.clients.s3, stateLocation(session));
+  session.onSeen?.({ kind: 'stack', state });
+  return state;
+}
+
+/** Where everything else of the cluster lies. */
+export function recordsLocation(session: Pick<ClusterSession, 'config' | 'release' | 'stateBucket'>): {
+  readonly bucket: string;
+  readonly prefix: string;
+} {
+  return { bucket: session.stateBucket, prefix: clusterPrefix(clusterId(session)) };
+}

@@ -1,0 +1,147 @@
+import {
+  addressesIn,
+  type AddressTaken,
+  findSubnets,
+  listVpcs,
+  reservedBlocks,
+  type SubnetFound,
+} from '@moult/aws';
+import { type ClusterDescription, type ExistingNetwork, planAddresses } from '@moult/cluster-stack';
+import { sources } from '../../config/sources.js';
+import { CommandFailed } from '@moult/service';
+import { chooseAddresses, chooseHolderAddresses, type NodePlacements } from './choose-addresses.js';
+import { type ClusterSession, clusterId } from './cluster-session.js';
+import { networkOf } from './resolve-network.js';
+
+/** What is known of a cluster before its network is found. */
+export interface NetworkRequest {
+  readonly has: ClusterDescription | null;
+  readonly kept: NodePlacements | null;
+  readonly nodes: 3 | 5;
+}
+
+/**
+ * The VPC of others that a cluster is to live in: the one it has, else that of the subnets which were asked for, or which its kept data
+ * knows. Undefined when it gets one of its own. Changes nothing.
+ * @throws {CommandFailed} (4) when it cannot live there.
+ */
+export async function findNetwork(
+  session: ClusterSession,
+  wish: NetworkRequest,
+): Promise<ExistingNetwork | undefined> {
+  const { publicAddresses, reserveAddresses } = session.config;
+  const found = wish.has === null ? await newNetwork(session, wish) : networkOf(wish.has);
+  if (found === undefined) return undefined;
+  return {
+    ...found,
+    publicAddresses: publicAddresses ?? found.publicAddresses,
+    reservedAddresses: reserveAddresses ?? found.reservedAddresses,
+  };
+}
+
+async function newNetwork(
+  session: ClusterSession,
+  { kept, nodes }: NetworkRequest,
+): Promise<ExistingNetwork | undefined> {
+  const { clients, config, typed } = session;
+  const ids = subnetsFor(session, kept);
+  if (ids === null) return undefined;
+  const subnets = await subnetsHere(session, ids);
+  const [uses, vpcs, spaces] = await Promise.all([
+    addressesIn(clients.ec2Reads, ids),
+    listVpcs(clients.ec2Reads),
+    Promise.all(
+      subnets.map(async (one) => ({ ...one, reserved: await reservedBlocks(clients.ec2Reads, one.id) })),
+    ),
+  ]);
+  const [{ vpc }] = subnets;
+  const blocks = vpcs.find(({ id }) => id === vpc)?.blocks ?? [];
+  const zones = subnets.map(({ zone }) => zone);
+  const { cluster } = clusterId(session);
+  const subnetOf = (zone: string): string => subnets.find((one) => one.zone === zone)?.id ?? '';
+  const planned = planAddresses({ cidr: blocks[0] ?? '10.0.0.0/16', zones, nodes, cluster }).nodes.map(
+    ({ name, zone }) => ({ name, subnet: subnetOf(zone) }),
+  );
+  const chosen = chooseAddresses({ nodes: planned, subnets: spaces, uses, kept, whose: clusterId(session) });
+  if (chosen.taken.length > 0)
+    throw CommandFailed.of('address-taken', 4, takenSentences(chosen.taken), typed.again);
+  const full = planned.filter(({ name }) => chosen.addresses[name] === undefined);
+  if (full.length > 0)
+    throw CommandFailed.of(
+      'subnet-full',
+      4,
+      full.map(({ subnet, name }) => `${subnet} has no free address for ${name}.`),
+    );
+  return {
+    vpcId: vpc,
+    blocks,
+    subnets: Object.fromEntries(subnets.map(({ zone, id }) => [zone, id])),
+    serviceAddresses: chosen.addresses,
+    holderAddresses: chooseHolderAddresses(spaces, [
+      ...uses.map(({ address }) => address),
+      ...Object.values(chosen.addresses),
+    ]),
+    publicAddresses: config.publicAddresses ?? 'no',
+    reservedAddresses: config.reserveAddresses ?? 'no',
+  };
+}
+
+/** Why a node cannot have its address, a sentence each. Pure. */
+export function takenSentences(taken: readonly AddressTaken[]): readonly string[] {
+  return taken.map(
+    ({ node, address, by }) =>
+      `${by} has ${address}, the address of ${node}, by which the other members know it: give that interface another address.`,
+  );
+}
+
+/** Subnets in the order in which nodes go to them; null when the cluster gets a VPC of its own. */
+function subnetsFor(
+  { config, typed }: ClusterSession,
+  kept: NodePlacements | null,
+): readonly string[] | null {
+  const asked = config.subnets;
+  if (kept === null) return asked ?? null;
+  const known = [0, 1, 2].map((at) => {
+    const own = Object.entries(kept.places).find(([node]) => (Number(/\d+$/.exec(node)?.[0]) - 1) % 3 === at);
+    return own?.[1].subnet;
+  });
+  const others = (asked ?? []).filter((id) => !known.includes(id));
+  const all = known.map((id) => id ?? others.shift());
+  const ids = all.flatMap((id) => id ?? []);
+  if (ids.length === 3 && others.length === 0 && config.cidr === undefined) return ids;
+  // Without data a volume may go anywhere in its zone.
+  if (kept.hold === 'nothing' && asked !== undefined) return asked;
+  const where = known.flatMap((id) => id ?? []).join(', ');
+  throw CommandFailed.of(
+    'data-in-other-network',
+    4,
+    `Volumes of this cluster exist, whose nodes live in ${where}: give ${sources.subnets.flag} with ${ids.length < 3 ? 'these and as many others as are missing' : 'these'}, or remove the volumes.`,
+    typed.other('destroy', '--delete-data'),
+  );
+}
+
+/** The subnets, which are three in three zones of one VPC. */
+async function subnetsHere(
+  { clients }: ClusterSession,
+  ids: readonly string[],
+): Promise<readonly [SubnetFound, ...SubnetFound[]]> {
+  const [first, ...others] = await findSubnets(clients.ec2Reads, ids);
+  const found = first === undefined ? [] : [first, ...others];
+  const { flag } = sources.subnets;
+  const missing = ids.filter((id) => !found.some((one) => one.id === id));
+  if (first === undefined || missing.length > 0)
+    throw CommandFailed.of(
+      'invalid-subnets',
+      4,
+      `${flag}: ${missing.join(', ')} does not exist in this region.`,
+    );
+  const where = found.map(({ id, vpc, zone }) => `${id} in ${vpc}, ${zone}`).join('; ');
+  const isApart = new Set(found.map(({ zone }) => zone)).size === 3;
+  if (!isApart || found.some(({ vpc }) => vpc !== first.vpc))
+    throw CommandFailed.of(
+      'invalid-subnets',
+      4,
+      `${flag}: must be in three zones of one VPC; they are ${where}.`,
+    );
+  return [first, ...others];
+}

@@ -1,0 +1,127 @@
+import { resolve } from 'node:path';
+import {
+  egressAddress,
+  callerIdentity,
+  certificateAdvice,
+  closeClients,
+  newClients,
+  readVia,
+  refuseJump,
+  type SshAuth,
+  viaAddress,
+} from '@moult/aws';
+import type { Lifetime } from '@moult/cluster-stack';
+import { errorMessage, type RunEvent } from '@moult/rolling-upgrade';
+import { type Config, settingsProblems } from '../../config/config.js';
+import { childEnvironment } from '../../program/child-environment.js';
+import { CommandFailed } from '@moult/service';
+import { holderName } from '../../account/stale-lease.js';
+import type { Interrupts } from '../../program/interrupts.js';
+import type { CommandHints } from '../../render/command-hints.js';
+import { type ClusterRelease, provisioningOf } from '../release/cluster-release.js';
+import type { CloudAccess } from '../../account/cloud-access.js';
+import { type ClusterSession, clusterId } from './cluster-session.js';
+import { defaultStateBucket } from '../../account/default-state-bucket.js';
+import { instanceTypeLookup } from './instance-type.js';
+import { lifetimeOf } from './lifetime.js';
+import { loginFor } from '../../account/login.js';
+import { requireBucket } from '../../account/state-bucket.js';
+import { memoize } from '../../program/memoize.js';
+import { SshPools } from '../engine/open-cluster.js';
+
+/** What a session is opened with. */
+export interface SessionOptions {
+  readonly config: Config;
+  readonly release: ClusterRelease;
+  readonly cloud: CloudAccess;
+  /** Given for a new throwaway environment; else the environment's own tags say what it is. */
+  readonly lifetime?: Lifetime;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Given: used instead of looking for a key. */
+  readonly auth?: SshAuth;
+  readonly say: (line: string) => void;
+  readonly onEvent?: (event: RunEvent) => void;
+  readonly interrupts: Interrupts;
+  readonly typed: CommandHints;
+  /** Everything of Moult's on this machine lies below it. Default `.moult` in the working folder. */
+  readonly home?: string;
+}
+
+/**
+ * Opens a session: the first call says whether the credentials are any good.
+ * @throws {CommandFailed} when they are not, or the engine's settings are none.
+ */
+export async function openSession(parts: SessionOptions): Promise<ClusterSession & AsyncDisposable> {
+  const { config, cloud } = parts;
+  const [problem] = settingsProblems(config.settings ?? {});
+  if (problem !== undefined) throw CommandFailed.of('invalid-input', 1, `settings: ${problem}.`);
+  const clients = newClients(cloud.client);
+  if (cloud.notice !== undefined) parts.say(cloud.notice);
+  const { account } = await callerIdentity(clients.sts).catch((error: unknown) => {
+    closeClients(clients);
+    throw credentialsFailed(error, cloud);
+  });
+  const stateBucket = config.stateBucket ?? defaultStateBucket(account, config.region);
+  await requireBucket(clients, {
+    name: stateBucket,
+    region: config.region,
+    cloud: cloud.kind,
+    from: config.stateBucket === undefined ? 'account' : 'given',
+  });
+  const lifetime = parts.lifetime ?? (await lifetimeOf(clients, clusterId(parts), config.expires));
+  let login: Promise<SshAuth> | undefined;
+  const sshPools = new SshPools();
+  return {
+    ...parts,
+    clients,
+    account,
+    stateBucket,
+    lifetime,
+    login: () =>
+      (login ??=
+        parts.auth === undefined
+          ? loginFor(config, clients, parts.environment)
+          : Promise.resolve(parts.auth)),
+    seenAs: memoize(async () => {
+      const environment = childEnvironment('ssh', process.env);
+      const via = config.via === undefined ? null : readVia(config.via);
+      if (via !== null) return viaAddress(via, { ec2: clients.ec2Reads, environment });
+      await refuseJump(environment, { user: provisioningOf(parts.release).loginUser });
+      return egressAddress(process.env);
+    }),
+    typeSeen: instanceTypeLookup(clients, parts.say),
+    sshPools,
+    entries: new Map(),
+    folder: resolve(parts.home ?? '.moult', config.environment, parts.release.service.name),
+    holder: holderName(process.env['USER'] ?? 'operator', new Date()),
+    now: () => new Date(),
+    [Symbol.asyncDispose]: async () => {
+      await sshPools[Symbol.asyncDispose]();
+      closeClients(clients);
+    },
+  };
+}
+
+/** The first call failed: what the operator is told. */
+export function credentialsFailed(error: unknown, cloud: CloudAccess): CommandFailed {
+  const because = errorMessage(error);
+  const where = cloud.client.endpoint ?? 'AWS';
+  if (!isAboutCredentials(error)) {
+    const advice = certificateAdvice(error);
+    const next = advice === null ? '' : `; ${advice}`;
+    return CommandFailed.of('endpoint-unreachable', 1, `${where} cannot be reached: ${because}${next}.`);
+  }
+  return CommandFailed.of(
+    'authentication-failed',
+    1,
+    `Authentication with ${where} failed: ${because}; check the AWS credentials.`,
+    'aws sts get-caller-identity',
+  );
+}
+
+/** Whether somebody answered, or there was nobody to ask as. Anything else happened on the way there. */
+function isAboutCredentials(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  const { $metadata } = error as { readonly $metadata?: { readonly httpStatusCode?: number } };
+  return $metadata?.httpStatusCode !== undefined || /Credential|Token|Signature/.test(error.name);
+}

@@ -1,0 +1,33 @@
+import ipaddr from 'ipaddr.js';
+import { CommandFailed } from '@moult/service';
+import type { Config } from '../../config/config.js';
+import type { CloudAccess } from '../../account/cloud-access.js';
+
+/**
+ * The one block that may open SSH: the address this machine, or what its SSH goes by, is seen with. `ask` says which that is, or rejects with the reason why only
+ * the operator can know; whoever asks more than once gives one that remembers.
+ */
+export async function operatorBlock(
+  { kind, via }: Pick<CloudAccess, 'kind'> & Pick<Config, 'via'>,
+  cidr: string,
+  ask: () => Promise<string>,
+): Promise<string> {
+  // The host of a local cloud stands in the VPC itself, at the first address of its block.
+  if (kind === 'local' && via === undefined) return `${firstAddress(cidr)}/32`;
+  let because = 'The address with which AWS sees this machine could not be determined';
+  const answer = await ask().catch((error: unknown) => {
+    if (error instanceof Error) because = `${because}: ${error.message}`;
+    return '';
+  });
+  if (ipaddr.IPv4.isValidFourPartDecimal(answer.trim())) return `${answer.trim()}/32`;
+  throw CommandFailed.of(
+    'operator-address-unknown',
+    1,
+    `${because}. Give --operator-cidr ADDRESS/32: the address from which your SSH reaches AWS, or that of your bastion.`,
+  );
+}
+
+function firstAddress(cidr: string): string {
+  const { octets } = ipaddr.IPv4.networkAddressFromCIDR(cidr);
+  return [...octets.slice(0, 3), (octets[3] ?? 0) + 1].join('.');
+}

@@ -1,0 +1,62 @@
+import type { ClientPort, ClusterClients, ClusterDescription } from '@moult/cluster-stack';
+import type { Config } from '../../config/config.js';
+import { sources } from '../../config/sources.js';
+
+/** What clients a cluster has, and what is asked of them. */
+export interface ClientsRequest {
+  readonly asked: Config['clients'];
+  readonly has: Pick<ClusterDescription, 'clients' | 'securityGroupId'> | null;
+  /** What the machines of the release serve to clients; absent: nothing. */
+  readonly ports: readonly ClientPort[] | undefined;
+}
+
+/**
+ * Who may connect to the members from now on: whom a flag names, else whom the cluster lets in already, on the ports of the release that
+ * it becomes. Undefined while nobody ever might. Pure.
+ */
+export function clientsOf({ asked, has, ports = [] }: ClientsRequest): ClusterClients | undefined {
+  const before = has?.clients;
+  if (asked === undefined) {
+    // A cluster whose ports were closed stays closed, whatever release it becomes.
+    if (before === undefined || isClosed(before)) return before && { ports: [], from: [] };
+    return { ports, from: before.from };
+  }
+  if (asked.includes('none')) return before && { ports: [], from: [] };
+  // They may connect in any case, and EC2 refuses a rule that it has already.
+  const known = new Set(['group', has?.securityGroupId, before?.securityGroupId]);
+  return { ports, from: [...new Set(asked)].filter((one) => !known.has(one)) };
+}
+
+/** Why a release cannot let anybody in; none when it can. Pure. */
+export function clientRefusals({ asked, ports = [] }: ClientsRequest, release: string): readonly string[] {
+  if (asked === undefined || asked.includes('none') || ports.length > 0) return [];
+  return [`${release} serves no clients on the network, which ${sources.clients.flag} asks for.`];
+}
+
+/** The same clients in words: `machines with the clients' group, sg-1`. Pure. */
+export function clientsText(clients: ClusterClients | undefined): string {
+  if (clients === undefined || isClosed(clients)) return 'nobody';
+  return ["machines with the clients' group", ...clients.from].join(', ');
+}
+
+/** What an operator has to do so that applications reach the cluster, a line each. Pure. */
+export function clientLines({
+  clients,
+  securityGroupId,
+}: Pick<ClusterDescription, 'clients' | 'securityGroupId'>): readonly string[] {
+  if (clients === undefined || isClosed(clients)) return [];
+  const back = clients.ports.filter(({ ways }) => ways === 'both');
+  const ports = back.map(({ port, protocol }) => `${String(port)}/${protocol}`).join(' and ');
+  return [
+    `applications: give their machines the security group ${clients.securityGroupId}`,
+    ...(clients.from.length === 0 || back.length === 0
+      ? []
+      : [
+          `machines of ${clients.from.join(', ')} must allow inbound ${ports} from ${securityGroupId} and ${clients.securityGroupId}`,
+        ]),
+  ];
+}
+
+function isClosed({ ports, from }: ClusterClients): boolean {
+  return ports.length === 0 && from.length === 0;
+}

@@ -1,0 +1,91 @@
+import type { ClusterDescription, ClusterNames, ExistingNetwork } from '@moult/cluster-stack';
+import type { Config } from '../../config/config.js';
+import { sources } from '../../config/sources.js';
+
+type Has = Pick<ClusterDescription, 'environment' | 'cluster' | 'vpcId' | 'nodes' | 'network' | 'names'>;
+
+/** The VPC of others that a cluster uses, as its stack is told of it; undefined when it has one of its own. Pure. */
+export function networkOf({
+  vpcId,
+  nodes,
+  network,
+}: Pick<Has, 'vpcId' | 'nodes' | 'network'>): ExistingNetwork | undefined {
+  if (network === undefined) return undefined;
+  return {
+    vpcId,
+    blocks: network.blocks,
+    subnets: Object.fromEntries(nodes.map(({ zone, subnetId }) => [zone, subnetId])),
+    serviceAddresses: Object.fromEntries(nodes.map(({ name, serviceAddress }) => [name, serviceAddress])),
+    publicAddresses: network.publicAddresses,
+    reservedAddresses: network.reservedAddresses,
+  };
+}
+
+/** Why a cluster cannot have the network that is asked for, a sentence each. Pure. */
+export function networkRefusals(asked: Config, has: Has | null): readonly string[] {
+  const { subnets, cidr } = asked;
+  if (subnets !== undefined && cidr !== undefined)
+    return [
+      `${sources.cidr.flag} is for a VPC of the cluster's own: leave it out with ${sources.subnets.flag}.`,
+    ];
+  if (has === null) return [];
+  const stays = 'its nodes keep their addresses.';
+  if (has.network === undefined) {
+    const only = ([['publicAddresses'], ['reserveAddresses']] as const).flatMap(([key]) =>
+      asked[key] === undefined ? [] : [`${sources[key].flag} is for clusters in a VPC of others.`],
+    );
+    return subnets === undefined
+      ? only
+      : [`${has.environment} has a VPC of its own and cannot be moved to ${subnets.join(', ')}: ${stays}`];
+  }
+  const own = [...new Set(has.nodes.map(({ subnetId }) => subnetId))];
+  if (subnets === undefined || [...subnets].sort().join() === [...own].sort().join()) return [];
+  return [`${has.environment} uses ${own.join(', ')} and cannot be moved to ${subnets.join(', ')}: ${stays}`];
+}
+
+/** Name of a cluster in a hosted zone where nobody gives it another. Pure. */
+export function usualDomain({ cluster, environment }: Pick<Has, 'cluster' | 'environment'>): string {
+  return `${cluster}.${environment}`;
+}
+
+/** The records that lead to a cluster from now on; undefined where there are to be none. Pure. */
+export function namesOf(
+  { hostedZone, domain }: Pick<Config, 'hostedZone' | 'domain'>,
+  has: Pick<Has, 'names'> | null,
+  usual: string,
+): ClusterNames | undefined {
+  const was = has?.names;
+  const zoneId = hostedZone ?? was?.zoneId;
+  if (zoneId === undefined || zoneId === 'none') return undefined;
+  return { zoneId, domain: domain ?? was?.domain ?? usual };
+}
+
+/** A name needs a zone that it stands in. Pure. */
+export function nameRefusals(asked: Config, has: Has | null): readonly string[] {
+  if (asked.domain === undefined || namesOf(asked, has, '') !== undefined) return [];
+  return [`${sources.domain.flag} needs ${sources.hostedZone.flag}: the zone that the name is to stand in.`];
+}
+
+/** What of network and names would be otherwise than it is, as pairs for an operator. Pure. */
+export function networkPairs(
+  asked: Config,
+  has: Has | null,
+): readonly (readonly [what: string, from: string, to: string])[] {
+  const before = has?.network;
+  const named = (names: ClusterNames | undefined): string =>
+    names === undefined ? 'none' : `${names.domain} in ${names.zoneId}`;
+  const usual = has === null ? '' : usualDomain(has);
+  return [
+    ...(before === undefined
+      ? []
+      : ([
+          ['public addresses', before.publicAddresses, asked.publicAddresses ?? before.publicAddresses],
+          [
+            'reserved addresses',
+            before.reservedAddresses,
+            asked.reserveAddresses ?? before.reservedAddresses,
+          ],
+        ] as const)),
+    ['names', named(has?.names), named(namesOf(asked, has, usual))],
+  ];
+}

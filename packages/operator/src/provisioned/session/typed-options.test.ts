@@ -1,0 +1,79 @@
+import { expect, test } from 'vitest';
+import { commandHints } from '../../render/command-hints.js';
+import { CommandFailed } from '@moult/service';
+import { typedOptions } from './typed-options.js';
+import { withNext } from '../../account/with-next.js';
+
+const because = '--because "…"';
+
+test('a command that is printed goes where the one that was typed went', () => {
+  const said = typedOptions({ args: [], environment: { ENV: 'prod', AWS_REGION: 'eu-west-1' }, options: {} });
+  expect(commandHints('infra-v2', 'upgrade', 'nx', said).other('resume', because)).toBe(
+    'ENV=prod npx nx run infra-v2:resume -- --because "…"',
+  );
+  expect(
+    commandHints('infra-v2', 'upgrade', 'bin', { ...said, scope: '@moult/' }).by('infra-v1', 'create'),
+  ).toBe('ENV=prod npx @moult/infra-v1 create');
+  expect(commandHints('infra-mine', 'upgrade', 'bin', said).other('status')).toBe(
+    'ENV=prod npx infra-mine status',
+  );
+});
+
+test('a flag wins over the variable and is repeated as a flag; what a cluster is like is not', () => {
+  const options = { environment: 'test', region: 'eu-west-1', instanceType: 'm7i.large', yes: true };
+  const said = typedOptions({ args: ['--environment', 'test'], environment: { ENV: 'prod' }, options });
+  expect(commandHints('infra-v2', 'plan', 'nx', said).other('status')).toBe(
+    'npx nx run infra-v2:status -- --environment test --region eu-west-1',
+  );
+});
+
+test('the same command again is the one that was typed, as a shell reads it', () => {
+  const args = ['--settings', '{"bakeMs": 1}', '--because', "it's time"];
+  const typed = commandHints('infra-v2', 'abort', 'nx', typedOptions({ args, environment: {}, options: {} }));
+  expect(typed.again).toBe(
+    `npx nx run infra-v2:abort -- --settings '{"bakeMs": 1}' --because 'it'\\''s time'`,
+  );
+});
+
+test('in an environment of its own a command goes there, and not where the user is', () => {
+  const said = typedOptions({ args: [], environment: { ENV: 'prod' }, options: { region: 'eu-west-1' } });
+  const typed = commandHints('infra-v2', 'test-create', 'nx', said).within('test-1', {
+    '--key-pair': 'test-1',
+  });
+  expect(typed.other('destroy', '--yes')).toBe(
+    'ENV=test-1 npx nx run infra-v2:destroy -- --region eu-west-1 --key-pair test-1 --yes',
+  );
+});
+
+test('who was interrupted is told the command that goes on, and 130', () => {
+  const typed = commandHints('infra-v2', 'create', 'nx', { variables: { ENV: 'prod' }, flags: {}, args: [] });
+  const error = withNext(new DOMException('interrupted', 'AbortError'), typed);
+  expect(error).toBeInstanceOf(CommandFailed);
+  expect(error).toMatchObject({ exitCode: 130, next: 'ENV=prod npx nx run infra-v2:create' });
+});
+
+test.each([
+  ['npx moult', 'ENV=prod npx moult infra-v1 create', 'npx moult image build consul/v1'],
+  ['infra/run', 'ENV=prod infra/run v1 create', 'infra/run v2 image build consul/v1'],
+])('what was started by %s is told commands that begin so', (starter, create, build) => {
+  const said = { variables: { ENV: 'prod' }, flags: {}, args: [], scope: '@moult/', starter };
+  const typed = commandHints('infra-v2', 'upgrade', 'bin', said);
+  expect(typed.by('infra-v1', 'create')).toBe(create);
+  expect(typed.within('prod').by('infra-v1', 'create')).toBe(create);
+  expect(typed.build?.({ name: 'consul', version: 'v1' })).toBe(build);
+});
+
+test('an image is built by what can be typed there: the target of a checkout, or the package with its definition', () => {
+  const image = { name: 'consul', version: 'v2' };
+  expect(commandHints('infra-v2', 'create', 'nx').build?.(image)).toBe('npx nx run consul-image-v2:build');
+  const said = { variables: {}, flags: { '--region': 'eu-west-1' }, args: [], scope: '@moult/' };
+  expect(commandHints('infra-v2', 'create', 'bin', said).build?.(image)).toBe(
+    'AWS_REGION=eu-west-1 npx @moult/moult image build consul/v2',
+  );
+  expect(commandHints('infra-v2', 'create', 'nx').build?.(image, '1.12.9')).toBe(
+    'npx nx run consul-image-v2:build -- --service-version 1.12.9',
+  );
+  expect(commandHints('infra-v2', 'create', 'bin', said).build?.(image, '1.12.9')).toMatch(
+    / image build consul\/v2 --service-version 1\.12\.9$/,
+  );
+});

@@ -1,0 +1,92 @@
+import { pathVariable, variable } from '@moult/aws';
+import type { Config } from '../../config/config.js';
+import { loadConfigFile } from '../../config/load.js';
+import { mergeConfig } from '../../config/merge.js';
+import type { CloudAccess } from '../../account/cloud-access.js';
+import { cloudFor } from '../../account/cloud-for.js';
+import { withKnownExpiry } from '../../account/credentials-expiry.js';
+import type { ClusterSession } from './cluster-session.js';
+import { type SessionOptions, openSession } from './open-session.js';
+import { commandHints } from '../../render/command-hints.js';
+import type { ClusterRelease } from '../release/cluster-release.js';
+import { CommandFailed } from '@moult/service';
+import { lineFrom, terminalOf } from '../../program/confirm.js';
+import { configFlags } from '../../config/flags.js';
+import { type Interrupts, onSignals } from '../../program/interrupts.js';
+import { typedOptions } from './typed-options.js';
+import { say } from '../../program/say.js';
+import { withNext } from '../../account/with-next.js';
+
+/** What every command of a release is given. */
+export interface Invocation {
+  readonly release: ClusterRelease;
+  /** The command that was typed. */
+  readonly command: string;
+  readonly environment: NodeJS.ProcessEnv;
+  readonly options: Readonly<Record<string, unknown>>;
+  /** What stands after the command and is no option. */
+  readonly operands?: readonly string[];
+  /** What was typed after the command, to the letter. */
+  readonly args: readonly string[];
+  /** Settings that the command fixes itself. */
+  readonly fixed?: Readonly<Partial<Config>>;
+  /** `to-last`: it changes things for minutes, and must not lose its credentials half-way. */
+  readonly credentials?: 'to-last';
+  /** `unsaid`: Ctrl-C is the ordinary end, so nobody is told what it does. */
+  readonly interrupts?: 'unsaid';
+}
+
+/** Reads the configuration, opens the session, does the work, and closes it again. */
+export async function withSession<Code extends number>(
+  invocation: Invocation,
+  work: (session: ClusterSession) => Promise<Code>,
+): Promise<Code> {
+  return withSessionOptions(invocation, async (parts) => {
+    await using session = await openSession(parts);
+    // Awaited, here and below: what is in use is closed when the function returns.
+    return await work(session);
+  });
+}
+
+/** The same for commands that make an environment of their own. */
+export async function withSessionOptions<Code extends number>(
+  invocation: Invocation,
+  work: (parts: SessionOptions) => Promise<Code>,
+): Promise<Code> {
+  const { release, command, environment } = invocation;
+  // Set by the targets of a workspace, where commands are typed through Nx.
+  const through = environment['MOULT_NX'] === undefined ? 'bin' : 'nx';
+  const [scope] = /^@[^/]+\//.exec(release.package.name) ?? [];
+  const starter = variable(environment, 'MOULT_COMMAND');
+  const typed = commandHints(release.name, command, through, { ...typedOptions(invocation), scope, starter });
+  const config = await configOf(invocation);
+  // Logs and Terraform's working files; everything that counts is in the state bucket.
+  const home = pathVariable(environment, 'MOULT_HOME') ?? '.moult';
+  using interrupts = onSignals(invocation.interrupts === 'unsaid' ? () => undefined : say);
+  const found = await cloudFor(config, environment);
+  try {
+    const cloud = invocation.credentials === undefined ? found : await lastingCredentials(found, interrupts);
+    return await work({ config, release, cloud, environment, say, interrupts, typed, home });
+  } catch (error) {
+    throw withNext(error, typed);
+  }
+}
+
+/** Flags, variables and the file of this folder. Throws {@link CommandFailed} (1) with everything that is wrong. */
+export async function configOf({
+  options,
+  environment,
+  fixed,
+}: Pick<Invocation, 'options' | 'environment' | 'fixed'>): Promise<Config> {
+  const file = await loadConfigFile(process.cwd());
+  const merged = mergeConfig({ flags: { ...configFlags(options), ...fixed }, environment, file });
+  if (merged.kind === 'config') return merged.config;
+  throw CommandFailed.of('invalid-input', 1, merged.problems);
+}
+
+/** Credentials that last as long as a roll, or that are said to end before. */
+export function lastingCredentials(cloud: CloudAccess, { first }: Interrupts): Promise<CloudAccess> {
+  const terminal = terminalOf(first);
+  const question = terminal.answers ? (text: string) => lineFrom(terminal, `${text} `) : null;
+  return withKnownExpiry(cloud, { say, question, now: () => new Date() });
+}

@@ -1,0 +1,181 @@
+import { availableZones } from '@moult/aws';
+import { type ClusterDescription, type ClusterSpec, clusterSpecSchema } from '@moult/cluster-stack';
+import type { StrategyName } from '@moult/rolling-upgrade';
+import type { Config } from '../../config/config.js';
+import { sources, typedIn } from '../../config/sources.js';
+import { CommandFailed } from '@moult/service';
+import { readSecretsNote, userDataOf } from './secrets-note.js';
+import { chooseImage, type ChosenImage, secondaryBlockCautions } from '../session/choose-image.js';
+import { choosePlacement, type KnownPlacement } from '../session/choose-placement.js';
+import { type ClusterSession, clusterId } from '../session/cluster-session.js';
+import { type InstanceTypeRequest, zonesForType } from '../session/instance-type.js';
+import { operatorBlock } from '../session/operator-block.js';
+import {
+  followsOperator,
+  isClosedTo,
+  resolveSettings,
+  type ResolvedSettings,
+} from '../session/resolve-settings.js';
+import { namesOf, usualDomain } from '../session/resolve-network.js';
+import { provisioningOf } from '../release/cluster-release.js';
+
+/** What a command works with: the stack to be, the image in it, and what differs from the cluster that exists. */
+export interface ChosenSpec {
+  readonly spec: ClusterSpec;
+  readonly image: ChosenImage;
+  readonly strategy: StrategyName;
+  /** Lines for an operator. */
+  readonly changes: readonly string[];
+  /** What may go wrong, a sentence each. */
+  readonly cautions: readonly string[];
+  /** Whether nobody gets in from here before Terraform has run. */
+  readonly isSshBlocked: boolean;
+}
+
+/**
+ * Chooses what Terraform is told: what was asked for, what exists already, and what nobody chose. Changes nothing.
+ * @throws {CommandFailed} with every reason why the cluster cannot be so.
+ */
+export async function chooseSpec(
+  session: ClusterSession,
+  existing: ClusterDescription | null,
+  /** What kept volumes know of where their nodes lived. */
+  kept: KnownPlacement = { block: null },
+): Promise<ChosenSpec> {
+  const { config, release, lifetime, stateBucket } = session;
+  const { settled, changes, refusals } = resolveSettings(config, {
+    has: existing,
+    release: release.name,
+    clientPorts: release.clientPorts,
+    seenFrom: await seenFrom(session, existing),
+    expires: lifetime.kind === 'throwaway' ? lifetime.expires : null,
+  });
+  if (refusals.length > 0) throw CommandFailed.of('setting-refused', 4, refusals);
+  const image = await chooseImage(session, settled.imageId);
+  const { instanceType, keyPair, nodes, dataVolumeGiB, strategy, operator } = settled;
+  const { cautions, ...place } = await choosePlacement(session, { has: existing, kept, nodes });
+  const living = zonesIn(place, settled);
+  const { architecture = null } = image;
+  const fitting = { name: instanceType, zones: living, architecture };
+  const isNew = existing?.choices?.instanceType !== instanceType;
+  const zones = isNew || living === null ? await chooseZones(session, fitting) : living;
+  const spec: ClusterSpec = {
+    ...clusterId(session),
+    release: release.name,
+    region: config.region,
+    zones,
+    ...place,
+    nodes,
+    instanceType,
+    keyPair,
+    dataVolumeGiB,
+    imageId: image.image.id,
+    ...(image.rootDevice === undefined ? {} : { rootDevice: image.rootDevice }),
+    operatorCidr: operator.cidr ?? (await newOperator(session, place)),
+    peerPorts: provisioningOf(release).peerPorts,
+    ...clientsIn(settled),
+    ...namesIn(session, existing),
+    userData: userDataOf(release.userData, await readSecretsNote(session)),
+    lifetime,
+    ...boundaryOf(config),
+    stateBucket,
+    choices: { strategy, operatorFrom: operator.from, imageFrom: settled.imageId === null ? 'name' : 'id' },
+  };
+  refuseMalformed(spec);
+  return {
+    spec,
+    image,
+    strategy,
+    changes,
+    cautions: [...cautions, ...secondaryBlockCautions(image, place.network)],
+    isSshBlocked: isClosedTo(operator.cidr, existing),
+  };
+}
+
+/** Subnets of others are where they are; else the zones of the cluster, null while it has none. */
+function zonesIn(
+  { network }: Pick<ClusterSpec, 'network'>,
+  { zones }: ResolvedSettings,
+): ResolvedSettings['zones'] {
+  return network === undefined ? zones : Object.keys(network.subnets);
+}
+
+/** Who may open SSH where nobody said so. To a private address nobody comes from the address that the internet sees. */
+async function newOperator(
+  session: ClusterSession,
+  { cidr, network }: Pick<ClusterSpec, 'cidr' | 'network'>,
+): Promise<string> {
+  const place = placeOf(session);
+  const isReached = place.kind === 'local' || place.via !== undefined || network?.publicAddresses !== 'no';
+  if (isReached) return operatorBlock(place, cidr, session.seenAs);
+  throw CommandFailed.of(
+    'operator-address-unknown',
+    1,
+    `Machines without public addresses are reached through a bastion or a VPN: name the bastion with ${sources.via.flag}, or give ${sources.operatorCidr.flag} with the address block that the VPC sees.`,
+  );
+}
+
+/** Absent where there are to be no records. */
+function namesIn(session: ClusterSession, existing: ClusterDescription | null): Pick<ClusterSpec, 'names'> {
+  const names = namesOf(session.config, existing, usualDomain(clusterId(session)));
+  return names === undefined ? {} : { names };
+}
+
+/** Absent where nobody ever might connect: an older release's stack does not know the field. */
+function clientsIn({ clients }: ResolvedSettings): Pick<ClusterSpec, 'clients'> {
+  return clients === undefined ? {} : { clients };
+}
+
+/** Absent where nobody gave one: an older release's stack does not know the field. */
+function boundaryOf({ permissionsBoundary }: Config): Pick<ClusterSpec, 'permissionsBoundary'> {
+  return permissionsBoundary === undefined ? {} : { permissionsBoundary };
+}
+
+/** Whether SSH to a cluster is open to another block than the one this command is typed from, or asks for. */
+export async function isLockedOut(session: ClusterSession, has: ClusterDescription): Promise<boolean> {
+  const { config, release } = session;
+  const standing = { has, release: release.name, seenFrom: await seenFrom(session, has), expires: null };
+  return isClosedTo(resolveSettings(config, standing).settled.operator.cidr, has);
+}
+
+/** The block this machine is seen with, where that matters and there is a cluster already; null when nobody knows. */
+async function seenFrom(
+  session: ClusterSession,
+  existing: ClusterDescription | null,
+): Promise<string | null> {
+  if (existing === null || !followsOperator(session.config, existing)) return null;
+  const { via, publicAddresses } = session.config;
+  // Safety rule: who forgets the bastion must not shut it out. From the address that the internet sees, nobody reaches a private one.
+  if (via === undefined && existing.network?.publicAddresses === 'no' && publicAddresses !== 'yes')
+    return null;
+  return operatorBlock(placeOf(session), existing.cidr, session.seenAs).catch(() => null);
+}
+
+/** What decides with which address the operator comes. */
+function placeOf({ cloud, config }: ClusterSession): Parameters<typeof operatorBlock>[0] {
+  return { kind: cloud.kind, ...(config.via === undefined ? {} : { via: config.via }) };
+}
+
+/** What a stack cannot be made of, in words that name the flag. */
+function refuseMalformed(spec: ClusterSpec): void {
+  const { error } = clusterSpecSchema.safeParse(spec);
+  if (error === undefined) return;
+  const sentences = error.issues.map(({ path: [field, ...rest], message }) => {
+    const name = String(field);
+    const where = name in sources ? typedIn(name as keyof Config) : name;
+    return `${[where, ...rest].join('.')}: ${message}.`;
+  });
+  throw CommandFailed.of('invalid-input', 1, sentences);
+}
+
+/** A type that is new to the cluster is looked at first; one that its machines have has shown that it fits. */
+async function chooseZones(
+  session: ClusterSession,
+  fitting: InstanceTypeRequest,
+): Promise<readonly string[]> {
+  const [seen, available] = await Promise.all([
+    session.typeSeen?.(fitting.name) ?? ({ type: 'unknown', zones: 'unknown' } as const),
+    fitting.zones ?? availableZones(session.clients.ec2Reads),
+  ]);
+  return zonesForType(fitting, seen, available);
+}

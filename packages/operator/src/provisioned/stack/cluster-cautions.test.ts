@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest';
+import { consul } from '@moult/consul-probe/service';
+import { newKeptAuthority } from '@moult/member-probe/certificates';
+import { account, testSession } from '../../testing/test-session.js';
+import { clusterCautions, endingLines, membersLines } from './cluster-cautions.js';
+import { writeSecretsNote } from './secrets-note.js';
+
+const day = 86_400_000;
+const certificateMs = 3_650 * day;
+
+test("Consul's certificates that end soon are said, beside a renewal that is not finished", async () => {
+  const { session: from } = testSession(account({}));
+  const made = Date.parse('2026-01-01');
+  const Value = await newKeptAuthority('test', {
+    notBefore: new Date(made),
+    notAfter: new Date(made + certificateMs),
+  });
+  const Parameters = [{ Name: '/moult/prod/consul-access/https-authority', Value }];
+  from.clients.ssm.send = () => Promise.resolve({ Parameters });
+  const release = { ...from.release, service: consul };
+  const leftDays = (days: number) => ({
+    ...from,
+    release,
+    now: () => new Date(made + certificateMs - days * day),
+  });
+  expect(await clusterCautions(leftDays(61))).toEqual([]);
+  const ends = expect.stringContaining('The certificates of the cluster end on 2035-12-30') as string;
+  expect(await clusterCautions(leftDays(59))).toEqual([ends]);
+  await writeSecretsNote(from, { edition: 1, stage: 'reread', writing: null });
+  const unfinished = expect.stringContaining('is not finished') as string;
+  expect(await clusterCautions(leftDays(59))).toEqual([unfinished, ends]);
+});
+
+const now = Date.parse('2027-01-10T12:00:00Z');
+const grant = (name: string, ends: string | null) => ({ name, may: 'read', ends });
+
+test('certificates of members are mentioned from two months before their end on', () => {
+  const said = (end: string | null): readonly string[] => membersLines(end, now, 'renew-certificates');
+  expect([said(null), said('2027-03-12T12:00:00Z')]).toEqual([[], []]);
+  expect(said('2027-03-11T12:00:00Z')[0]).toContain('end on 2027-03-11. To renew them: renew-certificates.');
+});
+
+test('access is mentioned from two weeks before its end on, with the command that issues it anew', () => {
+  const grants = [
+    grant('late', '2027-01-05T12:00:00Z'),
+    grant('soon', '2027-01-19T13:00:00Z'),
+    grant('well', '2027-01-25T12:00:00Z'),
+    grant('lasting', null),
+  ];
+  expect(endingLines(grants, now, (name) => `access issue ${name}`)).toEqual([
+    'The access of late ended on 2027-01-05. To issue it anew: access issue late',
+    'The access of soon ends on 2027-01-19, in 9 days. To issue it anew: access issue soon',
+  ]);
+});

@@ -1,0 +1,104 @@
+import { expect, test } from 'vitest';
+import type { ClusterSession } from '../session/cluster-session.js';
+import type { OperatorSecretsInput, Provisioning } from '@moult/service';
+import { account, testSession, description, instances } from '../../testing/test-session.js';
+import { etcd as etcdDefinition } from '@moult/etcd-probe/service';
+import { provisioningOf } from '../release/cluster-release.js';
+import { ensureSecrets, restoreSecrets } from './ensure-secrets.js';
+import { writeSecretsNote } from './secrets-note.js';
+
+/** A session whose parameters are empty, or whose operator may not look at all of them, and what the service was asked for. */
+function groundWith({
+  isDenied,
+  machines = [],
+}: {
+  readonly isDenied: boolean;
+  readonly machines?: readonly object[];
+}): {
+  readonly session: ClusterSession;
+  readonly parts: (OperatorSecretsInput | undefined)[];
+} {
+  const DescribeInstancesCommand = { Reservations: [{ Instances: machines }] };
+  const { session } = testSession(account({ DescribeInstancesCommand }));
+  const { ssm } = session.clients;
+  ssm.send = (command: { readonly input: { readonly Path?: string } }): Promise<object> =>
+    isDenied && command.input.Path?.endsWith('-access') === true
+      ? Promise.reject(Object.assign(new Error('not authorized'), { name: 'AccessDeniedException' }))
+      : Promise.resolve({ Parameters: [] });
+  const parts: (OperatorSecretsInput | undefined)[] = [];
+  const provisioning: Provisioning = {
+    ...provisioningOf(session.release),
+    ensureSecrets: (...[, , , part]) => Promise.resolve(void parts.push(part)),
+  };
+  const service = { ...session.release.service, provisioning };
+  const release = { ...session.release, service, access: 'tokens' } as const;
+  return { session: { ...session, release }, parts };
+}
+
+// Safety rule: what is added to a secret meanwhile would be lost with the next stage, or would bring an old value back.
+test('nothing is added beside the secrets of nodes while a renewal changes them', async () => {
+  const { session, parts } = groundWith({ isDenied: false });
+  await ensureSecrets(session, description);
+  await writeSecretsNote(session, { edition: 1, stage: 'both-trusted', writing: null });
+  await ensureSecrets(session, description);
+  expect(parts).toMatchObject([{ access: 'tokens' }, undefined]);
+});
+
+// Safety rule: a token that servers use is never made anew behind them.
+test('the service is told whether machines exist that use what is there', async () => {
+  for (const [machines, told] of [
+    [instances, 'running'],
+    [[], 'none'],
+  ] as const) {
+    const { session, parts } = groundWith({ isDenied: false, machines });
+    await ensureSecrets(session, description);
+    expect(parts).toMatchObject([{ machines: told }]);
+  }
+});
+
+test('a new cluster that is to ask for a login is not made by who may not keep its password', async () => {
+  const { session, parts } = groundWith({ isDenied: true });
+  await expect(ensureSecrets(session, description)).rejects.toThrow('You may not write below');
+  expect(parts).toEqual([]);
+});
+
+/** A cluster of etcd whose machines run, or do not, with these secrets. */
+function standing(names: readonly string[], machines: readonly object[]) {
+  const DescribeInstancesCommand = { Reservations: [{ Instances: machines }] };
+  const { session } = testSession(account({ DescribeInstancesCommand }));
+  session.clients.ssm.send = (command: { readonly input: { readonly Path?: string } }): Promise<object> => {
+    const { Path = '' } = command.input;
+    const Parameters = Path.endsWith('-access') ? [] : names.map((name) => ({ Name: `${Path}/${name}` }));
+    return Promise.resolve({ Parameters });
+  };
+  const asked: string[] = [];
+  const service = {
+    ...etcdDefinition,
+    provisioning: {
+      ...provisioningOf({ service: etcdDefinition }),
+      ensureSecrets: () => Promise.resolve(void asked.push('secrets')),
+    },
+  };
+  return { session: { ...session, release: { ...session.release, service } }, asked };
+}
+
+// Safety rule: with secrets of another making the next machine would be a stranger to all others.
+test('secrets that are all gone are made for machines to come, and never behind those that run', async () => {
+  const gone = standing([], instances);
+  await expect(ensureSecrets(gone.session, description)).rejects.toThrow(
+    'All secrets below /moult/prod/etcd are gone, and machines run that use them.',
+  );
+  expect(gone.asked).toEqual([]);
+  const fresh = standing([], []);
+  await ensureSecrets(fresh.session, description);
+  expect(fresh.asked).toEqual(['secrets']);
+});
+
+test('before a look, only a cluster that has lost what the look needs gets it again', async () => {
+  const whole = standing(['client-ca', 'operator', 'peer-ca'], instances);
+  await restoreSecrets(whole.session, description);
+  expect(whole.asked).toEqual([]);
+  const without = standing(['client-ca', 'peer-ca'], instances);
+  await restoreSecrets(without.session, description);
+  expect(without.asked).toEqual(['secrets']);
+});

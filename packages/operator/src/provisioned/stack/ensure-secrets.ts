@@ -1,0 +1,66 @@
+import { clusterInstances } from '@moult/aws';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import { type ClusterSession, clusterId } from '../session/cluster-session.js';
+import { CommandFailed } from '@moult/service';
+import { allowedOperatorSecrets, nodeSecrets } from './cluster-secrets.js';
+import { isSettled, readSecretsNote } from './secrets-note.js';
+import { withClusterLease } from './with-cluster-lease.js';
+import { provisioningOf } from '../release/cluster-release.js';
+
+/**
+ * Makes sure that the cluster has the secrets that the release needs, before machines start that read them. Under the lease, because nothing
+ * may be added while a renewal changes them.
+ */
+export async function ensureSecrets(from: ClusterSession, description: ClusterDescription): Promise<void> {
+  await withClusterLease(from, async ({ session }) => {
+    const { access } = session.release;
+    const provisioning = provisioningOf(session.release);
+    const now = session.now().getTime();
+    const secrets = nodeSecrets(session);
+    await refuseForgotten(session, secrets);
+    const operators = await allowedOperatorSecrets(session);
+    if (operators !== undefined && isSettled(await readSecretsNote(session))) {
+      const existing = await clusterInstances(session.clients.ec2Reads, clusterId(session));
+      const machines = existing.length === 0 ? 'none' : 'running';
+      const part = { operators, access: access ?? 'open', machines } as const;
+      await provisioning.ensureSecrets(secrets, description, now, part);
+      return;
+    }
+    // A cluster that exists goes on without; a new one would be open to everybody who gets in.
+    if (operators === undefined && access === 'tokens' && (await secrets.list()).length === 0) {
+      const because = `You may not write below ${secrets.path}-access, where the keys and passwords of a new cluster are kept.`;
+      throw CommandFailed.of('secrets-access-denied', 1, because, session.typed.other('policy'));
+    }
+    await provisioning.ensureSecrets(secrets, description, now);
+  });
+}
+
+/**
+ * The same for a cluster that has lost a secret without which no command can look at its members: they would all count as silent. One that
+ * has lost nothing stays as it is.
+ */
+export async function restoreSecrets(
+  session: ClusterSession,
+  description: ClusterDescription,
+): Promise<void> {
+  const { operatorSecrets } = provisioningOf(session.release);
+  if (operatorSecrets.length === 0) return;
+  const present = await nodeSecrets(session).list();
+  if (operatorSecrets.some((name) => !present.includes(name))) await ensureSecrets(session, description);
+}
+
+/** Safety rule: machines that run would refuse whoever comes with secrets of another making, and take these when they start again. */
+async function refuseForgotten(
+  session: ClusterSession,
+  secrets: ReturnType<typeof nodeSecrets>,
+): Promise<void> {
+  if (provisioningOf(session.release).operatorSecrets.length === 0 || (await secrets.list()).length > 0)
+    return;
+  const machines = await clusterInstances(session.clients.ec2Reads, clusterId(session));
+  if (machines.length === 0) return;
+  throw CommandFailed.of(
+    'secret-missing',
+    4,
+    `All secrets below ${secrets.path} are gone, and machines run that use them. Each of them has a copy below /run/*/secrets: store them again from there.`,
+  );
+}

@@ -1,0 +1,84 @@
+import { EC2Client } from '@aws-sdk/client-ec2';
+import type { ClusterSpec } from '@moult/cluster-stack';
+import { expect, test } from 'vitest';
+import { awsClients } from '../../testing/aws-clients.js';
+import {
+  grownLines,
+  grownVolumes,
+  tagVolumesWithBlock,
+  tagVolumesWithPlacements,
+} from './existing-volumes.js';
+
+const sent: object[] = [];
+
+/** An account with these volumes. */
+function account(sizes: Readonly<Record<string, number>>): { readonly ec2Reads: EC2Client } {
+  const ec2Reads = new EC2Client({ region: 'us-east-1' });
+  const Volumes = Object.entries(sizes).map(([VolumeId, Size]) => ({ VolumeId, Size }));
+  ec2Reads.send = (command: { readonly input: object }) => {
+    sent.push(command.input);
+    return Promise.resolve({ Volumes });
+  };
+  return { ec2Reads };
+}
+
+test('a volume that somebody has grown is taken as it is, and one that is to grow grows', async () => {
+  const volumes = { 'consul-1': 'vol-1', 'consul-2': 'vol-2', 'consul-3': 'vol-3' };
+  const clients = account({ 'vol-1': 20, 'vol-2': 8 });
+  expect(await grownVolumes(clients, volumes, 8)).toEqual({ 'consul-1': 20 });
+  expect(await grownVolumes(clients, volumes, 24)).toEqual({});
+  expect(grownLines({ volumeSizes: { 'consul-1': 20 }, dataVolumeGiB: 8 })).toEqual([
+    'the data volume of consul-1 has 20 GiB instead of 8, and keeps them',
+  ]);
+});
+
+// Safety rule: data comes back in the block that its volume names.
+test('a volume that is taken over says in which block its node lives now', async () => {
+  sent.length = 0;
+  await tagVolumesWithBlock(account({}), { adopt: { 'consul-1': 'vol-1' }, cidr: '10.7.0.0/16' }, []);
+  expect(sent).toEqual([{ Resources: ['vol-1'], Tags: [{ Key: 'moult:block', Value: '10.7.0.0/16' }] }]);
+});
+
+// Safety rule: the same, where a creation was killed after it had made volumes, and the next one chose another block.
+test('a volume of the state that names another block is corrected, and the others are left alone', async () => {
+  const tagged: object[] = [];
+  const volume = (VolumeId: string, Value: string) => ({ VolumeId, Tags: [{ Key: 'moult:block', Value }] });
+  const clients = awsClients({
+    DescribeVolumesCommand: { Volumes: [volume('vol-1', '10.6.0.0/16'), volume('vol-2', '10.7.0.0/16')] },
+    CreateTagsCommand: (input: object) => {
+      tagged.push(input);
+      return {};
+    },
+  });
+  await tagVolumesWithBlock(clients, { cidr: '10.7.0.0/16' }, ['vol-1', 'vol-2', 'vol-gone']);
+  expect(tagged).toEqual([{ Resources: ['vol-1'], Tags: [{ Key: 'moult:block', Value: '10.7.0.0/16' }] }]);
+});
+
+// Safety rule: the tags of a volume that exists are not Terraform's to change, and data comes back where they say.
+test('in a VPC of others a volume says where its node lives now, unless it does already', async () => {
+  sent.length = 0;
+  const spec = {
+    cluster: 'consul',
+    cidr: '10.0.0.0/16',
+    zones: ['a', 'b', 'c'],
+    nodes: 3,
+    network: {
+      subnets: { a: 'subnet-a', b: 'subnet-b', c: 'subnet-c' },
+      serviceAddresses: { 'consul-1': '10.0.0.9', 'consul-2': '10.0.1.9', 'consul-3': '10.0.2.9' },
+    },
+    adopt: { 'consul-1': 'vol-1' },
+  } as unknown as ClusterSpec;
+  const places = {
+    'consul-2': { volume: 'vol-2', subnet: 'subnet-b', address: '10.0.1.9' },
+    'consul-3': { volume: 'vol-3', subnet: 'subnet-c', address: '10.0.2.8' },
+  };
+  await tagVolumesWithPlacements(account({}), spec, { places: { places, hold: 'nothing' } });
+  const tags = (subnet: string, address: string) => [
+    { Key: 'moult:subnet', Value: subnet },
+    { Key: 'moult:service-address', Value: address },
+  ];
+  expect(sent).toEqual([
+    { Resources: ['vol-1'], Tags: tags('subnet-a', '10.0.0.9') },
+    { Resources: ['vol-3'], Tags: tags('subnet-c', '10.0.2.9') },
+  ]);
+});

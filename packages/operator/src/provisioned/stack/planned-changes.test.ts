@@ -1,0 +1,110 @@
+import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
+import type { ClusterSpec } from '@moult/cluster-stack';
+import { beforeEach, expect, test, vi } from 'vitest';
+import { type ClusterSession, currentStackState, stateLocation } from '../session/cluster-session.js';
+import { account, type Answers, testSession } from '../../testing/test-session.js';
+import { type LastPlan, plannedChanges } from './planned-changes.js';
+
+/** What AWS answers; a test changes it as somebody would by hand. */
+let answers: Record<string, object>;
+let session: ClusterSession;
+let said: readonly string[];
+let spec: ClusterSpec;
+
+beforeEach(() => {
+  answers = {};
+  const ec2 = account({});
+  ec2.send = (command: object) => Promise.resolve((answers as Answers)[command.constructor.name] ?? {});
+  const made = testSession(ec2);
+  said = made.said;
+  spec = { release: 'infra-v1' } as ClusterSpec;
+  const synthesise = (of: ClusterSpec, folder: string): string => {
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, 'cdk.tf.json'), JSON.stringify(of));
+    return folder;
+  };
+  session = { ...made.session, release: { ...made.session.release, synthesise } };
+  const program = join(session.folder, 'terraform-stand-in');
+  const change = { resource: { addr: 'aws_vpc.network', resource_type: 'aws_vpc' }, action: 'update' };
+  writeFileSync(
+    program,
+    `#!/bin/sh
+echo "$1" >> "${session.folder}/started"
+case "$1" in
+  plan) echo '${JSON.stringify({ type: 'planned_change', change })}' ;;
+  show) echo '{}' ;;
+esac
+`,
+  );
+  chmodSync(program, 0o700);
+  vi.stubEnv('MOULT_TERRAFORM', program);
+});
+
+/** What Terraform was started for by now. */
+function started(): readonly string[] {
+  const file = join(session.folder, 'started');
+  return existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n') : [];
+}
+
+async function changed(last: LastPlan = 'counts'): Promise<readonly string[]> {
+  const { signal } = new AbortController();
+  const leased = { session, signals: { leave: signal, stop: signal }, still: () => Promise.resolve() };
+  const state = await currentStackState(session);
+  const changes = await plannedChanges(leased, { spec, state, last });
+  return changes.map(({ action, address }) => `${action} ${address}`);
+}
+
+const update = ['update aws_vpc.network'];
+
+test('where nothing has changed, Terraform is not started, and its last plan is given', async () => {
+  expect(await changed()).toEqual(update);
+  const before = started();
+  expect(before).toEqual(['init', 'plan', 'show']);
+  expect(await changed()).toEqual(update);
+  expect(started()).toEqual(before);
+  expect(said.at(-1)).toBe('terraform: not started, because nothing has changed since its last plan');
+});
+
+/** Writes an object beside the state, or the state itself. */
+async function write(name: string, Body: string): Promise<void> {
+  const { bucket: Bucket, key } = stateLocation(session);
+  await session.clients.s3.send(new PutObjectCommand({ Bucket, Key: `${key}${name}`, Body }));
+}
+
+async function writtenState(): Promise<object> {
+  const { bucket: Bucket, key: Key } = stateLocation(session);
+  const { Body } = await session.clients.s3.send(new GetObjectCommand({ Bucket, Key }));
+  return JSON.parse((await Body?.transformToString()) ?? '') as object;
+}
+
+// Safety rule: each part of `plannedChanges` that compares something has its line here.
+test.each<readonly [string, () => Promise<void> | void]>([
+  ['somebody has changed a resource', () => void (answers['DescribeVpcsCommand'] = { Vpcs: ['changed'] })],
+  ['another release is planned', () => void (spec = { ...spec, release: 'infra-v2' })],
+  [
+    'the provider lock is another',
+    () => writeFileSync(join(session.folder, 'terraform/.terraform.lock.hcl'), 'x'),
+  ],
+  ['somebody holds the lock of the state', () => write('.tflock', '{}')],
+  ['the state was written', async () => write('', JSON.stringify({ ...(await writtenState()), serial: 2 }))],
+])('Terraform plans again where %s', async (_, change) => {
+  await changed();
+  await change();
+  await changed();
+  expect(started().filter((work) => work === 'plan')).toHaveLength(2);
+});
+
+test('what was changed while Terraform planned is planned again', async () => {
+  session.clients.ec2Reads.send = () => Promise.resolve({ Vpcs: [started().includes('plan')] });
+  await changed();
+  await changed();
+  expect(started().filter((work) => work === 'plan')).toHaveLength(2);
+});
+
+test('a proof that nothing is left to do does not rest on an earlier plan', async () => {
+  await changed();
+  await changed('ignored');
+  expect(started().filter((work) => work === 'plan')).toHaveLength(2);
+});

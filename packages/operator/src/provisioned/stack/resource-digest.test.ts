@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest';
+import { awsClients } from '../../testing/aws-clients.js';
+import { resourceDigest } from './resource-digest.js';
+
+const volume = {
+  VolumeId: 'vol-1',
+  Size: 8,
+  Tags: [
+    { Key: 'a', Value: '1' },
+    { Key: 'b', Value: '2' },
+  ],
+};
+const role = { RoleName: 'prod-consul', RoleLastUsed: { Region: 'eu-central-1' } };
+const resources = [
+  { type: 'aws_ebs_volume', attributes: { id: 'vol-1' } },
+  { type: 'aws_iam_role', attributes: { id: 'prod-consul' } },
+];
+const answers = {
+  DescribeVolumesCommand: { Volumes: [volume] },
+  GetRoleCommand: { Role: role },
+  ListRolePoliciesCommand: { PolicyNames: ['secrets'] },
+  GetRolePolicyCommand: { PolicyDocument: '{}' },
+  ListAttachedRolePoliciesCommand: { AttachedPolicies: [] },
+};
+const digest = (more: Parameters<typeof awsClients>[0] = {}) =>
+  resourceDigest(awsClients({ ...answers, ...more }), resources);
+
+test('it is the same in whatever order AWS answers, and whoever uses the role', async () => {
+  const first = await digest();
+  expect(first).toMatch(/^[0-9a-f]{64}$/);
+  const turned = { Tags: [...volume.Tags].reverse(), Size: 8, VolumeId: 'vol-1' };
+  const used = { ...role, RoleLastUsed: { Region: 'us-east-1' } };
+  expect(
+    await digest({ DescribeVolumesCommand: { Volumes: [turned] }, GetRoleCommand: { Role: used } }),
+  ).toBe(first);
+});
+
+// Safety rule: without it `plan` would not start Terraform, and not say what somebody has changed by hand.
+test.each([
+  ['a size', { DescribeVolumesCommand: { Volumes: [{ ...volume, Size: 9 }] } }],
+  ['a tag', { DescribeVolumesCommand: { Volumes: [{ ...volume, Tags: volume.Tags.slice(1) }] } }],
+  ['an inline policy', { GetRolePolicyCommand: { PolicyDocument: '{"Statement":[]}' } }],
+  ['an attached policy', { ListAttachedRolePoliciesCommand: { AttachedPolicies: [{ PolicyName: 'x' }] } }],
+])('%s that was changed by hand makes it another', async (_, changed) => {
+  expect(await digest(changed)).not.toBe(await digest());
+  expect(await digest(changed)).not.toBeNull();
+});
+
+test('there is none where AWS has more to say, or a resource is of a type that is not read here', async () => {
+  expect(await digest({ ListAttachedRolePoliciesCommand: { IsTruncated: true } })).toBeNull();
+  expect(await digest({ DescribeVolumesCommand: new Error('InvalidVolume.NotFound') })).toBeNull();
+  const record = { type: 'aws_route53_record', attributes: { id: 'Z1_consul_A' } };
+  expect(await resourceDigest(awsClients(answers), [...resources, record])).toBeNull();
+});

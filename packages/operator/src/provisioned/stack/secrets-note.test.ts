@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest';
+import { chooseSpec } from './choose-spec.js';
+import { etcd as etcdDefinition } from '@moult/etcd-probe/service';
+import { account, testSession, description } from '../../testing/test-session.js';
+import {
+  isSettled,
+  neverRenewed,
+  readSecretsNote,
+  renewalCautions,
+  userDataOf,
+  writeSecretsNote,
+} from './secrets-note.js';
+
+const stage = { edition: 2, stage: 'both-trusted', writing: null };
+
+test('a cluster without a note was never renewed, and its machines are launched as ever', async () => {
+  const { session } = testSession(account({}));
+  expect(await readSecretsNote(session)).toEqual(neverRenewed);
+  expect(isSettled(neverRenewed)).toBe(true);
+  expect(await renewalCautions(session)).toEqual([]);
+  for (const text of ['', '#!/bin/sh\n']) expect(userDataOf(text, neverRenewed)).toBe(text);
+});
+
+// Safety rule: by this line alone a node is replaced between two stages.
+test('every edition of the secrets has launch data of its own, in a line that no setting reads', () => {
+  expect(userDataOf('#!/bin/sh\n', { edition: 1 })).toBe('#!/bin/sh\n# moult secrets-edition=1\n');
+  expect(userDataOf('#!/bin/sh', { edition: 2 })).toBe('#!/bin/sh\n# moult secrets-edition=2\n');
+});
+
+test('the stack of a cluster launches machines for the edition that is noted', async () => {
+  const { session } = testSession(account({}));
+  expect((await chooseSpec(session, description)).spec.userData).toBe('');
+  await writeSecretsNote(session, stage);
+  expect((await chooseSpec(session, description)).spec.userData).toBe('# moult secrets-edition=2\n');
+});
+
+test('a renewal that is not finished is said with the command that goes on', async () => {
+  const { session } = testSession(account({}));
+  const there = {
+    ...session,
+    release: { ...session.release, service: { ...etcdDefinition, name: 'consul' } },
+  };
+  await writeSecretsNote(there, stage);
+  expect(await readSecretsNote(there)).toEqual(stage);
+  expect(await renewalCautions(there)).toEqual([
+    'The renewal of certificates and keys is not finished: the old and the new authorities are trusted. To continue: npx infra-v1 renew-certificates',
+  ]);
+  expect(await renewalCautions({ ...there, renewal: 'here' })).toEqual([]);
+});
+
+test('nodes that are replaced to read what somebody has stored are said with their own command', async () => {
+  const { session } = testSession(account({}));
+  await writeSecretsNote(session, { ...stage, stage: 'reread' });
+  expect(await renewalCautions(session)).toEqual([expect.stringMatching(/renew-certificates --reread$/)]);
+});
+
+test('a damaged note is an error that names the object, and no cluster that was never renewed', async () => {
+  const { session } = testSession(account({}));
+  await writeSecretsNote(session, { ...stage, edition: -1 });
+  await expect(readSecretsNote(session)).rejects.toThrow('s3://moult-state/moult/prod/consul/secrets.json');
+});

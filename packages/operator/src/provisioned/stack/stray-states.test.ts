@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest';
+import { readStackState } from '../session/stack-state.js';
+import { MemoryObjects } from '../../testing/memory-objects.js';
+import { strayLines, strayStates } from './stray-states.js';
+
+const bucket = 'moult-state';
+const at = { bucket, environment: 'prod', cluster: 'consul' };
+
+const state = (...ids: readonly string[]): string =>
+  JSON.stringify({
+    version: 4,
+    outputs: {},
+    resources: ids.map((id) => ({
+      mode: 'managed',
+      type: 'a',
+      name: id,
+      instances: [{ attributes: { id } }],
+    })),
+  });
+
+function storeWith(objects: Readonly<Record<string, string>>): ReturnType<MemoryObjects['client']> {
+  const store = new MemoryObjects();
+  for (const [key, text] of Object.entries(objects)) store.objects.set(key, text);
+  return store.client();
+}
+
+test('a state that a run with TF_WORKSPACE has made is named, with what the cluster does not use of it', async () => {
+  const s3 = storeWith({
+    'terraform/prod/consul': state('vpc-1', 'vol-1'),
+    'env:/staging/terraform/prod/consul': state('vpc-2', 'vol-2', 'vol-1', 'rtb-2'),
+  });
+  const lines = await strayLines(s3, at, await readStackState(s3, { bucket, key: 'terraform/prod/consul' }));
+  expect(lines).toEqual([
+    'a run with TF_WORKSPACE=staging has made a second state, s3://moult-state/env:/staging/terraform/prod/consul, and what it names is not used by this cluster (vpc-2, vol-2): remove that with all that belongs to it, then the state',
+  ]);
+});
+
+const unused = 'which Moult does not use: remove it';
+
+test('one whose things a new cluster takes over, and one that cannot be read, are named alone', async () => {
+  const s3 = storeWith({
+    'env:/staging/terraform/prod/consul': state('vpc-2'),
+    'env:/b/terraform/prod/consul': 'x',
+  });
+  expect(await strayLines(s3, at, null)).toEqual([
+    `a run with TF_WORKSPACE=staging has made a second state, s3://moult-state/env:/staging/terraform/prod/consul, ${unused}`,
+    `a run with TF_WORKSPACE=b has made a second state, s3://moult-state/env:/b/terraform/prod/consul, ${unused}`,
+  ]);
+});
+
+test('those of other clusters, other environments and other projects are left alone', async () => {
+  const keys = ['terraform/prod/etcd', 'terraform/prod/consul-2', 'terraform/test/consul', 'terraform/prod'];
+  const s3 = storeWith(Object.fromEntries(keys.map((key) => [`env:/staging/${key}`, state()])));
+  expect(await strayStates(s3, at)).toEqual([]);
+  expect((await strayStates(s3, { ...at, cluster: null })).map(({ key }) => key)).toEqual([
+    'env:/staging/terraform/prod/etcd',
+    'env:/staging/terraform/prod/consul-2',
+  ]);
+});

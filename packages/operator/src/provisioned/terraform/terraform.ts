@@ -1,0 +1,295 @@
+import { rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { withLoginProcess } from '@moult/aws';
+import { spanText } from '@moult/rolling-upgrade';
+import { childEnvironment } from '../../program/child-environment.js';
+import { deadlines, type TerraformWork } from './deadlines.js';
+import { differencesIn } from './differences.js';
+import { explain } from './explain.js';
+import { whyUnusable } from './find-terraform.js';
+import { InitNote } from './init-note.js';
+import { type LoggedEnd, type LoggedProcess, runLogged } from './logged-process.js';
+import {
+  type Diagnostic,
+  diagnosticsOf,
+  plain,
+  plainError,
+  type PlannedChange,
+  readMessage,
+  type TerraformMessage,
+} from './messages.js';
+import type { TerraformSettings } from './settings.js';
+
+/** Terraform refused or failed; the message is a sentence, `advice` the one thing to do. */
+export class TerraformFailed extends Error {
+  override readonly name = 'TerraformFailed';
+  readonly advice: string;
+  readonly diagnostics: readonly Diagnostic[];
+  readonly log: string;
+
+  constructor(diagnostics: readonly Diagnostic[], log: string) {
+    const { sentence, advice } = explain(diagnostics, log);
+    super(sentence);
+    this.advice = advice;
+    this.diagnostics = diagnostics;
+    this.log = log;
+  }
+}
+
+/** A saved plan and what it would do. */
+export interface SavedPlan {
+  readonly file: string;
+  /** Without reads and no-ops: empty means that nothing is to be done. */
+  readonly changes: readonly PlannedChange[];
+  /** Outputs that say something else afterwards, also when no resource changes. */
+  readonly outputs: readonly string[];
+}
+
+/** Name of the file that a plan is saved in, beside the configuration. */
+export const planFile = 'tfplan';
+
+/** Commands that let others work on the state meanwhile: a lock that is seen beside them is somebody else's. */
+const lockless: ReadonlySet<string> = new Set(['init', 'force-unlock', 'show']);
+
+/** Terraform in one folder. Each call starts the AWS provider, which takes seconds: `calls` says how many there were. */
+export class Terraform {
+  readonly #settings: TerraformSettings;
+  #calls = 0;
+  #workedMs = 0;
+  /** Set while it is only noted that the folder is initialised, and Terraform has not seen it yet. */
+  #initialiseAgain: (() => Promise<void>) | undefined;
+
+  constructor(settings: TerraformSettings) {
+    this.#settings = settings;
+  }
+
+  /** How often terraform was started. */
+  get calls(): number {
+    return this.#calls;
+  }
+
+  /** How long terraform ran in all, in milliseconds. */
+  get workedMs(): number {
+    return this.#workedMs;
+  }
+
+  /** Folder that holds the configuration. */
+  get folder(): string {
+    return this.#settings.folder;
+  }
+
+  /** Initialises the folder, unless it was initialised with the same before. */
+  async init(): Promise<void> {
+    const { binary, folder, account, backend, env } = this.#settings;
+    await bindAccount(folder, account ?? null);
+    const note = new InitNote(folder, [binary, env['TF_CLI_CONFIG_FILE'] ?? '', ...backend]);
+    const initialise = async (): Promise<void> => {
+      await this.#fit(() => this.#run('init', ['-input=false', '-reconfigure', ...this.#backend()]));
+      await note.write();
+    };
+    if (await note.isCurrent()) this.#initialiseAgain = initialise;
+    else await initialise();
+  }
+
+  /** Does what needs the folder initialised. Where it is not after all, because a provider was removed, Terraform says so. */
+  async #initialised<Value>(work: () => Promise<Value>): Promise<Value> {
+    const again = this.#initialiseAgain;
+    this.#initialiseAgain = undefined;
+    try {
+      return await work();
+    } catch (error) {
+      if (again === undefined || !(error instanceof TerraformFailed) || !asksForInit(error)) throw error;
+      await again();
+      return await work();
+    }
+  }
+
+  /** Initialises, and moves the state from where it was to where the configuration says. */
+  async migrate(): Promise<void> {
+    await bindAccount(this.#settings.folder, this.#settings.account ?? null);
+    // Terraform refuses to speak JSON here.
+    const args = ['-no-color', '-input=false', '-migrate-state', '-force-copy', ...this.#backend()];
+    await this.#fit(() => this.#plainly('init', ['init', ...args]));
+  }
+
+  /** Does what comes first. When that fails because there is no terraform, or one that is too old, it says so. */
+  async #fit(work: () => Promise<unknown>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      if (!(error instanceof TerraformFailed)) throw error;
+      const unfit = await whyUnusable(this.#settings.binary, this.#environment());
+      throw unfit === null ? error : this.#failed(plain(unfit));
+    }
+  }
+
+  /** Plans and saves the plan, so that what is shown and what is applied are the same. */
+  async plan(options: { readonly destroy?: boolean } = {}): Promise<SavedPlan> {
+    const destroy = options.destroy === true ? ['-destroy'] : [];
+    const args = ['-input=false', `-out=${planFile}`, ...destroy];
+    const messages = await this.#initialised(() => this.#run('plan', args));
+    const changes = messages.flatMap((message) => (message.kind === 'planned' ? [message.change] : []));
+    return {
+      file: planFile,
+      changes: changes.filter(({ action }) => action !== 'noop' && action !== 'read'),
+      outputs: messages.flatMap((message) => (message.kind === 'outputs' ? message.changed : [])),
+    };
+  }
+
+  /** The same plan with what differs in each thing that is changed in place: there Terraform says only that it is. */
+  async explained(plan: SavedPlan): Promise<SavedPlan> {
+    if (!plan.changes.some(({ action }) => action === 'update')) return plan;
+    const lines = await this.#plainly('plan', ['show', '-json', '-no-color', plan.file]);
+    const differences = differencesIn(lines.find((line) => line.startsWith('{')) ?? '{}');
+    return {
+      ...plan,
+      changes: plan.changes.map((change) => {
+        const own = differences.get(change.address);
+        return own === undefined ? change : { ...change, differences: own };
+      }),
+    };
+  }
+
+  async apply(plan: SavedPlan): Promise<void> {
+    await this.#run('apply', ['-input=false', plan.file]);
+  }
+
+  /** Takes the lock of a holder that is known to be dead. */
+  async unlock(lockId: string): Promise<void> {
+    await this.#plainly('record', ['force-unlock', '-force', '-no-color', lockId]);
+  }
+
+  /** Takes resources as they are that Terraform would make anew because their making was interrupted. */
+  async untaint(addresses: readonly string[]): Promise<void> {
+    for (const address of addresses)
+      await this.#initialised(() => this.#plainly('record', ['untaint', '-no-color', address]));
+  }
+
+  /** Forgets resources without touching them. */
+  async forget(addresses: readonly string[]): Promise<void> {
+    if (addresses.length > 0) await this.#plainly('record', ['state', 'rm', '-no-color', ...addresses]);
+  }
+
+  #backend(): readonly string[] {
+    return this.#settings.backend.map((setting) => `-backend-config=${setting}`);
+  }
+
+  /** Commands that speak no JSON line by line, and what they print. Most write the state, so only who insists stops them. */
+  async #plainly(work: TerraformWork, args: readonly string[]): Promise<readonly string[]> {
+    const lines: string[] = [];
+    const onLine = (line: string): void => void lines.push(line);
+    const failure = await this.#start(work, args, { signal: this.#settings.signals.stop, onLine });
+    if (failure !== null) throw this.#failed(plainError(lines.join('\n') || failure));
+    return lines;
+  }
+
+  async #run(work: 'init' | 'plan' | 'apply', args: readonly string[]): Promise<TerraformMessage[]> {
+    const { onMessage, signals } = this.#settings;
+    const messages: TerraformMessage[] = [];
+    const failure = await this.#start(work, [work, '-json', '-no-color', ...args], {
+      signal: work === 'apply' ? signals.stop : signals.leave,
+      onLine: (line) => {
+        const message = readMessage(line);
+        messages.push(message);
+        onMessage(message);
+      },
+    });
+    if (failure !== null) throw this.#failed(...diagnosticsOf(messages, failure));
+    return messages;
+  }
+
+  /** Gives why it failed, or null when it did not. Throws when it was stopped. */
+  async #start(
+    work: TerraformWork,
+    args: readonly string[],
+    how: Pick<LoggedProcess, 'signal' | 'onLine'>,
+  ): Promise<string | null> {
+    const { binary, folder, log, graceMs, onProcess, onEnd, mayStart } = this.#settings;
+    await mayStart?.();
+    if (how.signal.aborted) throw new DOMException('terraform was not started', 'AbortError');
+    this.#calls += 1;
+    const began = performance.now();
+    const ended = await runLogged({
+      ...how,
+      command: [binary, ...args],
+      folder,
+      log,
+      env: await withLoginProcess(this.#environment(), dirname(log)),
+      ...(graceMs === undefined ? {} : { graceMs }),
+      deadlineMs: this.#deadlineOf(work),
+      onStart: (pid) => onProcess?.(pid, lockless.has(args[0] ?? '') ? 'takes-none' : 'takes-lock'),
+    });
+    onEnd?.(isKilled(ended) ? 'killed' : 'by-itself');
+    this.#workedMs += performance.now() - began;
+    return this.#judged(work, ended, how.signal);
+  }
+
+  #judged(work: TerraformWork, ended: LoggedEnd, signal: AbortSignal): string | null {
+    switch (ended.kind) {
+      case 'ended':
+        return null;
+      case 'failed':
+        return ended.because;
+      case 'cancelled':
+        throw new DOMException(`terraform was interrupted; ${hasSaved}`, 'AbortError');
+      case 'overdue': {
+        const late = `${work} did not end within ${spanText(this.#deadlineOf(work))} and was`;
+        throw this.#failed(
+          plain(ended.by === 'kill' ? `${late} killed; ${keepsLock}` : `${late} interrupted; ${hasSaved}`),
+        );
+      }
+      case 'killed':
+        if (!signal.aborted) throw this.#failed(plain(`it was killed before its end; ${keepsLock}`));
+        throw new DOMException(`terraform did not end and was killed; ${keepsLock}`, 'AbortError');
+    }
+  }
+
+  #deadlineOf(work: TerraformWork): number {
+    return this.#settings.deadlines?.[work] ?? deadlines[work];
+  }
+
+  #failed(...diagnostics: readonly Diagnostic[]): TerraformFailed {
+    return new TerraformFailed(diagnostics, this.#settings.log);
+  }
+
+  #environment(): Record<string, string> {
+    return {
+      // Terraform starts the AWS provider three times for a plan, and each start is mostly Go's garbage collection. With rarer
+      // collections a plan takes a third less processor time, and 150 MB more memory. `MOULT_PASS_VARIABLES=GOGC` overrides it.
+      GOGC: '400',
+      ...childEnvironment('terraform', process.env),
+      TF_IN_AUTOMATION: '1',
+      CHECKPOINT_DISABLE: '1',
+      // Also against a workspace that somebody selected in the folder: Moult reads the state of this one.
+      TF_WORKSPACE: 'default',
+      ...this.#settings.env,
+    };
+  }
+}
+
+function asksForInit({ diagnostics }: TerraformFailed): boolean {
+  return diagnostics.some(({ summary, detail }) => `${summary} ${detail}`.includes('terraform init'));
+}
+
+function isKilled(ended: LoggedEnd): boolean {
+  return ended.kind === 'killed' || (ended.kind === 'overdue' && ended.by === 'kill');
+}
+
+const hasSaved = 'it has saved its state and released its lock';
+const keepsLock = 'its lock remains, and the next command removes it';
+
+/** Terraform merges files of this name into the configuration beside them, which stays as its release froze it. */
+const accountFile = 'account_override.tf.json';
+
+/**
+ * Has the AWS provider refuse every account but one, whatever credentials Terraform finds; null lets it work in any, as a local
+ * cloud needs it.
+ */
+async function bindAccount(folder: string, account: string | null): Promise<void> {
+  if (account === null) {
+    await rm(join(folder, accountFile), { force: true });
+    return;
+  }
+  const provider = { aws: [{ allowed_account_ids: [account] }] };
+  await writeFile(join(folder, accountFile), JSON.stringify({ provider }));
+}

@@ -1,0 +1,50 @@
+import { writeFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { terminalLine } from '@moult/image-builder';
+import {
+  differences,
+  diffHtml,
+  diffReports,
+  diffText,
+  parseReport,
+  renderHtml,
+  type RunReport,
+} from '@moult/report';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { CommandFailed, type ExitCode } from '@moult/service';
+import { openInBrowser } from '../program/open-in-browser.js';
+import { reportText } from './report-text.js';
+
+/** Writes a report as a page beside it, and opens the page in a browser unless only the page is wanted. */
+export async function openReport(
+  path: string,
+  { browser }: { readonly browser: boolean },
+  print: (text: string) => void,
+): Promise<ExitCode> {
+  const page = resolve(path.replace(/(\.json)?$/, '.html'));
+  await writeFile(page, renderHtml(await readReport(path)));
+  print(`${page}\n`);
+  if (browser) await openInBrowser(page);
+  return 0;
+}
+
+/** Compares two reports, also as a page where one is named. 2 when they differ. */
+export async function compareReports(
+  [a, b]: readonly [a: string, b: string],
+  { html }: { readonly html?: string },
+  print: (text: string) => void,
+): Promise<ExitCode> {
+  const diff = diffReports(await readReport(a), await readReport(b));
+  if (html !== undefined) await writeFile(html, diffHtml(diff));
+  print(diffText(diff).split('\n').map(terminalLine).join('\n'));
+  return differences(diff).length === 0 ? 0 : 2;
+}
+
+async function readReport(path: string): Promise<RunReport> {
+  const text = await reportText(path).catch((error: unknown) => {
+    throw CommandFailed.of('invalid-input', 1, `${path} cannot be read: ${errorMessage(error)}.`);
+  });
+  const parsed = parseReport(text);
+  if (parsed.kind === 'report') return parsed.report;
+  throw CommandFailed.of('invalid-input', 1, `${path} is not a report: ${parsed.because}`);
+}

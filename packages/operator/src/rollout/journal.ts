@@ -1,0 +1,77 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { listRuns } from '@moult/aws';
+import { spelledOut, terminalLine } from '@moult/image-builder';
+import type { Entry, Journal } from '@moult/rolling-upgrade';
+import type { ClusterSession } from '../provisioned/session/cluster-session.js';
+import { CommandFailed, type ExitCode } from '@moult/service';
+import { currentRunAt, journalAt, type RunRecords } from './current-run.js';
+
+/** How often a journal that is followed is asked for news (ms). */
+const followMs = 1_000;
+
+/** What is to be shown, as it was typed. */
+export interface JournalOptions {
+  /** Absent: the current run, or the last one. */
+  readonly run?: string;
+  readonly follow?: true;
+  readonly json?: true;
+}
+
+/** Prints the entries of a run's journal; with `follow` until it is finished or the person has seen enough. */
+export async function journal(
+  { interrupts, typed }: Pick<ClusterSession, 'interrupts' | 'typed'>,
+  records: RunRecords,
+  { run: named, follow, json }: JournalOptions,
+): Promise<ExitCode> {
+  const run = named ?? (await currentRunAt(records)).pointer.record?.run;
+  const { bucket, prefix } = records.place;
+  const runs = await listRuns(records.s3, { bucket, prefix: `${prefix}journal/` });
+  if (run === undefined || !runs.includes(run)) {
+    const known = runs.length === 0 ? 'no run was made yet' : `there are ${runs.join(', ')}`;
+    throw CommandFailed.of(
+      'no-run',
+      1,
+      `There is no run ${run ?? 'to show'}: ${known}.`,
+      typed.other('status'),
+    );
+  }
+  const asText = json === true ? spelledOut : terminalLine;
+  const print = (line: string): void => void process.stdout.write(`${asText(line)}\n`);
+  const { first } = interrupts;
+  await printed(
+    journalAt(records, run),
+    { follow: follow === true, json: json === true, print },
+    {
+      isStopped: () => first.aborted,
+      pause: () => sleep(followMs, undefined, { signal: first }).catch(() => undefined),
+    },
+  );
+  return 0;
+}
+
+/** Prints what is there, and while it is followed what comes, every entry once, until the run has finished or it is stopped. */
+export async function printed(
+  source: Pick<Journal, 'read'>,
+  how: { readonly follow: boolean; readonly json: boolean; readonly print: (line: string) => void },
+  person: { readonly isStopped: () => boolean; readonly pause: () => Promise<void> },
+): Promise<void> {
+  let next = 0;
+  for (;;) {
+    const entries = await source.read(next);
+    for (const entry of entries) how.print(how.json ? JSON.stringify(entry) : entryLine(entry));
+    next += entries.length;
+    const ended = entries.some(({ fact }) => fact.kind === 'finished');
+    if (!how.follow || ended || person.isStopped()) return;
+    await person.pause();
+  }
+}
+
+/** One line of a journal. Pure. */
+export function entryLine({ seq, at, by, fact }: Entry): string {
+  const { kind, ...rest } = fact;
+  const who = 'subject' in rest ? `${rest.subject} ${rest.step}` : '';
+  const what =
+    'effect' in rest ? rest.effect.kind : 'because' in rest ? rest.because : 'says' in rest ? rest.says : '';
+  const stamp = new Date(at).toISOString().slice(0, 19);
+  return `${String(seq).padStart(4)}  ${stamp}  ${kind.padEnd(16)}  ${who.padEnd(30)}  ${what}${what === '' ? '' : '  '}(${by})`;
+}

@@ -1,6 +1,6 @@
 import { type Pins, RootSshPool } from '@moult/aws';
 import { sshRoute } from '../account/ssh-route.js';
-import { hostOf } from '../provisioned/engine/open-cluster.js';
+import { hostOf } from '../account/host-of.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
 

@@ -30,6 +30,8 @@ const sshTimeoutMs = 3_000;
 /** An adopted cluster that is looked at, and the way to its members for whoever writes to them. */
 export interface SeenAdopted extends AsyncDisposable {
   readonly look: LookPorts;
+  /** The service's rules for the members that were observed. */
+  rules(seen: ServiceSeen, version: string): ServiceRules;
   /** The ports of a run of this name. `rules`: what its plan says of the service. */
   ports(run: string, rules: ServiceRules): Ports;
   writer(node: string): Promise<Pick<KeyValueClient, 'delete' | 'write'>>;
@@ -84,6 +86,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
       roots,
       driver: { ...looker, look: async (of) => withCautions(await looker.look(of)) },
     },
+    rules: (seen, version) => rulesFor(service, seen, version),
     ports: (run, rules) => ({
       clock,
       eyes: observer,

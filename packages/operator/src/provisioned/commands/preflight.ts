@@ -12,7 +12,8 @@ import { type ClusterSession, stateLocation } from '../session/cluster-session.j
 import { zonesForType, instanceTypeLookup } from '../session/instance-type.js';
 import { loginFor } from '../../account/login.js';
 import { defaultStateBucket } from '../../account/default-state-bucket.js';
-import { credentialsFailed, type SessionOptions } from '../session/open-session.js';
+import { credentialsFailed } from '../../account/credentials-failed.js';
+import type { SessionOptions } from '../session/open-session.js';
 import { requireBucket } from '../../account/state-bucket.js';
 import { type Finding, findingLine } from '../preflight/finding.js';
 import { type Need, needBeside, needHere } from '../preflight/need.js';

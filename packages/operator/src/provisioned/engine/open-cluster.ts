@@ -7,7 +7,6 @@ import {
   SshPool,
   Ec2Attachments,
   Ec2Machines,
-  type InstanceFacts,
   parameterFolders,
   type SshLogin,
   S3Journal,
@@ -19,6 +18,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import type { Clock, LookPorts, Ports, ServiceRules } from '@moult/rolling-upgrade';
 import type { ServiceDefinition, ClusterConnection } from '@moult/service';
 import { observerOf } from '../../rollout/members.js';
+import { hostOf } from '../../account/host-of.js';
 import { memoize } from '../../program/memoize.js';
 import { runnerClock } from '../../program/runner-clock.js';
 import { provisioningOf } from '../release/cluster-release.js';
@@ -169,14 +169,6 @@ async function operatorOnly({
   const secrets = new ClusterSecrets(clients.ssm, at);
   const names = await secrets.list();
   return secrets.read(operatorOnlySecrets.filter((name) => names.includes(name)));
-}
-
-/** The address an operator dials. */
-export function hostOf(
-  reachedAt: ClusterTarget['reachedAt'],
-): (instance: InstanceFacts) => string | undefined {
-  return ({ publicAddress, privateAddress }) =>
-    reachedAt === 'public' ? (publicAddress ?? privateAddress) : privateAddress;
 }
 
 /**

@@ -1,7 +1,7 @@
 import { closeClients, callerIdentity, newClients } from '@moult/aws';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { CloudAccess } from '../../account/cloud-access.js';
-import { credentialsFailed } from './open-session.js';
+import { credentialsFailed } from '../../account/credentials-failed.js';
 
 afterEach(() => vi.unstubAllEnvs());
 

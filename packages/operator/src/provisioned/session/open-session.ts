@@ -2,7 +2,6 @@ import { resolve } from 'node:path';
 import {
   egressAddress,
   callerIdentity,
-  certificateAdvice,
   closeClients,
   newClients,
   readVia,
@@ -11,7 +10,8 @@ import {
   viaAddress,
 } from '@moult/aws';
 import type { Lifetime } from '@moult/cluster-stack';
-import { errorMessage, type RunEvent } from '@moult/rolling-upgrade';
+import { type RunEvent } from '@moult/rolling-upgrade';
+import { credentialsFailed } from '../../account/credentials-failed.js';
 import { type Config, settingsProblems } from '../../config/config.js';
 import { childEnvironment } from '../../program/child-environment.js';
 import { CommandFailed } from '@moult/service';
@@ -100,28 +100,4 @@ export async function openSession(parts: SessionOptions): Promise<ClusterSession
       closeClients(clients);
     },
   };
-}
-
-/** The first call failed: what the operator is told. */
-export function credentialsFailed(error: unknown, cloud: CloudAccess): CommandFailed {
-  const because = errorMessage(error);
-  const where = cloud.client.endpoint ?? 'AWS';
-  if (!isAboutCredentials(error)) {
-    const advice = certificateAdvice(error);
-    const next = advice === null ? '' : `; ${advice}`;
-    return CommandFailed.of('endpoint-unreachable', 1, `${where} cannot be reached: ${because}${next}.`);
-  }
-  return CommandFailed.of(
-    'authentication-failed',
-    1,
-    `Authentication with ${where} failed: ${because}; check the AWS credentials.`,
-    'aws sts get-caller-identity',
-  );
-}
-
-/** Whether somebody answered, or there was nobody to ask as. Anything else happened on the way there. */
-function isAboutCredentials(error: unknown): boolean {
-  if (!(error instanceof Error)) return false;
-  const { $metadata } = error as { readonly $metadata?: { readonly httpStatusCode?: number } };
-  return $metadata?.httpStatusCode !== undefined || /Credential|Token|Signature/.test(error.name);
 }

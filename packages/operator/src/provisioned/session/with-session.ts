@@ -1,18 +1,12 @@
 import { pathVariable, variable } from '@moult/aws';
 import type { Config } from '../../config/config.js';
-import { loadConfigFile } from '../../config/load.js';
-import { mergeConfig } from '../../config/merge.js';
-import type { CloudAccess } from '../../account/cloud-access.js';
+import { configOf, lastingCredentials } from '../../account/command-setup.js';
 import { cloudFor } from '../../account/cloud-for.js';
-import { withKnownExpiry } from '../../account/credentials-expiry.js';
 import type { ClusterSession } from './cluster-session.js';
 import { type SessionOptions, openSession } from './open-session.js';
 import { commandHints } from '../../render/command-hints.js';
 import type { ClusterRelease } from '../release/cluster-release.js';
-import { CommandFailed } from '@moult/service';
-import { lineFrom, terminalOf } from '../../program/confirm.js';
-import { configFlags } from '../../config/flags.js';
-import { type Interrupts, onSignals } from '../../program/interrupts.js';
+import { onSignals } from '../../program/interrupts.js';
 import { typedOptions } from './typed-options.js';
 import { say } from '../../program/say.js';
 import { withNext } from '../../account/with-next.js';
@@ -70,23 +64,4 @@ export async function withSessionOptions<Code extends number>(
   } catch (error) {
     throw withNext(error, typed);
   }
-}
-
-/** Flags, variables and the file of this folder. Throws {@link CommandFailed} (1) with everything that is wrong. */
-export async function configOf({
-  options,
-  environment,
-  fixed,
-}: Pick<Invocation, 'options' | 'environment' | 'fixed'>): Promise<Config> {
-  const file = await loadConfigFile(process.cwd());
-  const merged = mergeConfig({ flags: { ...configFlags(options), ...fixed }, environment, file });
-  if (merged.kind === 'config') return merged.config;
-  throw CommandFailed.of('invalid-input', 1, merged.problems);
-}
-
-/** Credentials that last as long as a roll, or that are said to end before. */
-export function lastingCredentials(cloud: CloudAccess, { first }: Interrupts): Promise<CloudAccess> {
-  const terminal = terminalOf(first);
-  const question = terminal.answers ? (text: string) => lineFrom(terminal, `${text} `) : null;
-  return withKnownExpiry(cloud, { say, question, now: () => new Date() });
 }

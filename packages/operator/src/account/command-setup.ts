@@ -1,0 +1,33 @@
+import { CommandFailed } from '@moult/service';
+import type { Config } from '../config/config.js';
+import { configFlags } from '../config/flags.js';
+import { loadConfigFile } from '../config/load.js';
+import { mergeConfig } from '../config/merge.js';
+import { lineFrom, terminalOf } from '../program/confirm.js';
+import type { Interrupts } from '../program/interrupts.js';
+import { say } from '../program/say.js';
+import type { CloudAccess } from './cloud-access.js';
+import { withKnownExpiry } from './credentials-expiry.js';
+
+/** Merges flags, variables and this folder's configuration file. Throws {@link CommandFailed} (1) with every problem. */
+export async function configOf({
+  options,
+  environment,
+  fixed,
+}: {
+  readonly options: Readonly<Record<string, unknown>>;
+  readonly environment: NodeJS.ProcessEnv;
+  readonly fixed?: Readonly<Partial<Config>>;
+}): Promise<Config> {
+  const file = await loadConfigFile(process.cwd());
+  const merged = mergeConfig({ flags: { ...configFlags(options), ...fixed }, environment, file });
+  if (merged.kind === 'config') return merged.config;
+  throw CommandFailed.of('invalid-input', 1, merged.problems);
+}
+
+/** Credentials that outlast a run, or whose expiry is known. */
+export function lastingCredentials(cloud: CloudAccess, { first }: Interrupts): Promise<CloudAccess> {
+  const terminal = terminalOf(first);
+  const question = terminal.answers ? (text: string) => lineFrom(terminal, `${text} `) : null;
+  return withKnownExpiry(cloud, { say, question, now: () => new Date() });
+}

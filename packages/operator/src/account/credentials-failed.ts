@@ -1,0 +1,28 @@
+import { certificateAdvice } from '@moult/aws';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { CommandFailed } from '@moult/service';
+import type { CloudAccess } from './cloud-access.js';
+
+/** The failure for an error of the first AWS request. */
+export function credentialsFailed(error: unknown, cloud: CloudAccess): CommandFailed {
+  const because = errorMessage(error);
+  const where = cloud.client.endpoint ?? 'AWS';
+  if (!isAboutCredentials(error)) {
+    const advice = certificateAdvice(error);
+    const next = advice === null ? '' : `; ${advice}`;
+    return CommandFailed.of('endpoint-unreachable', 1, `${where} cannot be reached: ${because}${next}.`);
+  }
+  return CommandFailed.of(
+    'authentication-failed',
+    1,
+    `Authentication with ${where} failed: ${because}; check the AWS credentials.`,
+    'aws sts get-caller-identity',
+  );
+}
+
+/** Whether AWS responded or no credentials were found. Any other error is one of the network. */
+function isAboutCredentials(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  const { $metadata } = error as { readonly $metadata?: { readonly httpStatusCode?: number } };
+  return $metadata?.httpStatusCode !== undefined || /Credential|Token|Signature/.test(error.name);
+}

@@ -1,0 +1,7 @@
+import type { InstanceFacts } from '@moult/aws';
+
+/** Selects the address at which SSH reaches an instance. */
+export function hostOf(reachedAt: 'private' | 'public'): (instance: InstanceFacts) => string | undefined {
+  return ({ publicAddress, privateAddress }) =>
+    reachedAt === 'public' ? (publicAddress ?? privateAddress) : privateAddress;
+}

@@ -41,7 +41,7 @@ test('unit tests may pin a message, and a library’s tests are not compared wit
 const sentence = 'The example volume is too small for this release, so enlarge it first.';
 const source = { path: 'packages/cli/src/volume/check.ts', text: `say('${sentence}');` };
 const pin = { path: 'packages/cli/src/volume/check.test.ts', text: `expect(said).toBe('${sentence}');` };
-const other = 'packages/operator/src/rollout/plan.test.ts';
+const other = 'packages/cli/src/rollout/plan.test.ts';
 
 test.each([
   pin.text,
@@ -64,7 +64,7 @@ test.each([
 });
 
 test('two source files with the same sentence may each have a pin beside them', () => {
-  const second = { ...source, path: 'packages/operator/src/rollout/plan.ts' };
+  const second = { ...source, path: 'packages/cli/src/rollout/plan.ts' };
   expect(quotedMessages([source, second, pin, { ...pin, path: other }])).toEqual([]);
 });
 

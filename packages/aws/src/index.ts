@@ -163,7 +163,14 @@ export { bootModeProblems } from './adopted/image-features.js';
 export { type ImageFit, imageNamed, type InstanceFit, instancesFit, unfitFor } from './adopted/image-fit.js';
 export { readParameter } from './adopted/secret-parameter.js';
 export { adoptedPolicy, type AdoptedScope } from './adopted/adopted-policy.js';
-export { type Listening, type MachineSurvey, type ServerSurvey, surveyMachine } from './adopted/survey.js';
+export { type MachineSurvey, type ServerSurvey, surveyMachine } from './adopted/compat.js';
+export {
+  inspectMachine,
+  type Listening,
+  type MachineFacts,
+  type ServerFacts,
+  type ServerSearch,
+} from './adopted/survey.js';
 export { type InstanceSelection, type InstanceSurvey, surveyInstances } from './adopted/survey-instances.js';
 export { shownHostKey } from './ssh/shown-host-key.js';
 export { trialEnvironment } from './adopted/trial-policy.js';

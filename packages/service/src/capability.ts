@@ -9,6 +9,7 @@ export type Capability = Exclude<
 
 const purposes: Readonly<Record<Capability, string>> = {
   provisioning: 'create or manage its clusters',
+  adoption: 'adopt its clusters',
   rotations: 'rotate its secrets',
   access: 'issue access to applications',
   client: 'connect its command line',

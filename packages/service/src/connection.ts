@@ -3,6 +3,29 @@ import type { Duplex } from 'node:stream';
 /** Opens a new connection to one port of one node. */
 export type Dial = () => Promise<Duplex>;
 
+/** PEM texts: the CA that verifies members, and the operator's client certificate and key. */
+export interface ClientTls {
+  readonly ca?: string;
+  readonly cert?: string;
+  readonly key?: string;
+}
+
+/** The API of one member of an adopted cluster. */
+export interface MemberEndpoint {
+  /** `host` is the name to verify the certificate against. Connect with `dial`. */
+  readonly address: { readonly scheme: 'http' | 'https'; readonly host: string; readonly port: number };
+  readonly dial: Dial;
+  /** Present if the scheme is `https`. */
+  readonly tls?: ClientTls;
+}
+
+/** The owner of an adopted cluster has chosen its ports and credentials. */
+export interface AdoptedConnection {
+  endpoint(node: string): Promise<MemberEndpoint>;
+  /** The operator's token, or user and password. Never log or store it. */
+  readonly login?: { readonly user?: string; readonly secret: string };
+}
+
 /** Connects a service's clients to the members of a cluster. */
 export interface ClusterConnection {
   readonly nodes: readonly string[];
@@ -12,6 +35,8 @@ export interface ClusterConnection {
   secrets(): Promise<ReadonlyMap<string, string>>;
   /** Those of `Provisioning.operatorOnlySecrets` that exist, read once. Absent if members need no authentication. */
   operatorOnly?(): Promise<ReadonlyMap<string, string>>;
+  /** Present for an adopted cluster, which has no secrets in Moult's store. */
+  readonly adopted?: AdoptedConnection;
   /** Milliseconds since the epoch. */
   readonly now: () => number;
 }

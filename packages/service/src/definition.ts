@@ -1,5 +1,6 @@
 import type { ServiceDriver, ServiceRules, ServiceSeen } from '@moult/rolling-upgrade';
 import type { ApplicationAccess } from './access.js';
+import type { AdoptionSupport } from './adoption.js';
 import type { ClientSupport, KeyValueClient } from './client.js';
 import type { ClusterConnection } from './connection.js';
 import type { Provisioning } from './provisioning.js';
@@ -31,6 +32,8 @@ export interface ServiceDefinition {
   observer?(connection: ClusterConnection): Pick<ServiceDriver, 'look'>;
   /** Lets Moult create clusters of the service. */
   readonly provisioning?: Provisioning;
+  /** Lets Moult adopt clusters that it did not create. */
+  readonly adoption?: AdoptionSupport;
   /** For `renew-certificates`. `default` runs without an option; the stages of any other rotation begin with its name and a dash. */
   readonly rotations?: Readonly<Record<string, Rotation>>;
   /** For `access`: issues credentials to applications. */

@@ -8,11 +8,20 @@ export type {
   AccessWanted,
   ApplicationAccess,
 } from './access.js';
+export type {
+  AdoptionSupport,
+  CertificatePort,
+  ClusterHealth,
+  LoginVariables,
+  MemberApi,
+  ServerPattern,
+  UserDataHazard,
+} from './adoption.js';
 export { type Capability, requireCapability } from './capability.js';
 export type { ClientSettings, ClientSupport, ClientValue, KeyValueClient, RequestLimits } from './client.js';
 export type { ClusterLayout, SecretStore } from './cluster.js';
 export { CommandFailed, type ExitCode } from './command-failed.js';
-export type { ClusterConnection, Dial } from './connection.js';
+export type { AdoptedConnection, ClientTls, ClusterConnection, Dial, MemberEndpoint } from './connection.js';
 export type { DriverInput, ServiceDefinition } from './definition.js';
 export { DeadlinePassed, poll, type PollOptions, type PollResult } from './poll.js';
 export type {

@@ -1,6 +1,7 @@
 import type { Call, EffectOf, Guests, Outcome } from '@moult/rolling-upgrade';
 import { changeGuest } from '../guest/change-guest.js';
 import type { AdoptedObserverOptions } from './adopted-observer.js';
+import { withLeaveCommand } from './leave-command.js';
 import { mountScript } from './scripts/mount.js';
 import { startScript } from './scripts/start.js';
 import { stopScript } from './scripts/stop.js';
@@ -54,6 +55,10 @@ export class AdoptedGuests implements Guests {
       return { kind: 'refused', because: `${instance} is not an instance of ${site.name}.` };
     const way = { open: () => sshPool.open(instance, openMs, root), drop: () => sshPool.drop(instance) };
     const words = [site.unit, node.data, node.volume, ...(more?.(node) ?? [])];
-    return changeGuest(way, { script, arguments: words }, { notAfter: call.notAfter, now });
+    return changeGuest(
+      way,
+      { script: withLeaveCommand(script, site.leaveCommand), arguments: words },
+      { notAfter: call.notAfter, now },
+    );
   }
 }

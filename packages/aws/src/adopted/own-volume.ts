@@ -17,8 +17,9 @@ import { changeGuest } from '../guest/change-guest.js';
 import type { SshSession } from '../ssh/session.js';
 import { poll } from '../wait/poll.js';
 import type { RootSessionSource } from './adopted-observer.js';
+import { withLeaveCommand } from './leave-command.js';
 import { moveDataScript } from './scripts/move-data.js';
-import type { AdoptedNode } from './site.js';
+import type { AdoptedNode, AdoptedSite } from './site.js';
 
 /** EC2 makes and attaches a volume within seconds (ms). */
 const visibleMs = 120_000;
@@ -93,10 +94,10 @@ async function createLike(
 export function moveData(
   {
     unit,
+    leaveCommand,
     sessions,
     still,
-  }: {
-    readonly unit: string;
+  }: Pick<AdoptedSite, 'leaveCommand' | 'unit'> & {
     readonly sessions: RootSessionSource;
     readonly still: () => Promise<void>;
   },
@@ -108,6 +109,6 @@ export function moveData(
     return session;
   };
   const way = { open, drop: () => sessions.drop(instance) };
-  const what = { script: moveDataScript, arguments: [unit, data, volume] };
+  const what = { script: withLeaveCommand(moveDataScript, leaveCommand), arguments: [unit, data, volume] };
   return changeGuest(way, what, { notAfter: Infinity, now: () => Date.now() });
 }

@@ -1,10 +1,12 @@
 import type { ClusterSite } from '../ec2/cluster.js';
 
-/** A cluster whose machines somebody else made. Everything of it is found by id; nothing of it has a tag of ours. */
+/** A cluster that Moult did not create. Its resources are found by id, and have none of Moult's tags. */
 export interface AdoptedSite {
   readonly name: string;
   /** Its systemd unit, without `.service`. */
   readonly unit: string;
+  /** The words of the command that removes a server from its cluster. A unit that runs it on stop is never stopped. */
+  readonly leaveCommand?: readonly string[];
   readonly nodes: readonly AdoptedNode[];
 }
 

@@ -1,3 +1,4 @@
+import type { ServerPattern } from '@moult/service';
 import { z } from 'zod';
 import { queryGuest } from '../guest/query-guest.js';
 import type { SshSession } from '../ssh/session.js';
@@ -12,21 +13,21 @@ export interface Listening {
   readonly port: number;
 }
 
-/** What a machine tells of the cluster member that runs on it. */
-export interface MachineSurvey {
+/** What a machine reports about the cluster member that runs on it. */
+export interface MachineFacts {
   /** As `uname -m` has it. */
   readonly arch: string;
   /** The version of systemd; null if `systemctl` reports none. */
   readonly systemd?: number | null;
-  /** The service of every server that runs there: etcd, consul. */
+  /** The service of every server that runs there. */
   readonly servers: readonly string[];
   /** Null where none, or more than one of those that are asked for, runs. */
-  readonly server: ServerSurvey | null;
+  readonly server: ServerFacts | null;
 }
 
 /** A server, and what it needs of its machine. */
-export interface ServerSurvey {
-  readonly service: 'consul' | 'etcd';
+export interface ServerFacts {
+  readonly service: string;
   /** Its systemd unit without `.service`; empty where no unit of the system started it. */
   readonly unit: string;
   /** As `systemctl is-enabled` has it. */
@@ -62,7 +63,7 @@ export interface ServerSurvey {
   readonly needed: readonly string[];
   /** Its unit, drop-ins, environment files and program, where they were changed since. */
   readonly own: readonly string[];
-  /** Everything on the root volume that was changed since, in so far as it may be somebody's; a folder ends in a slash. */
+  /** Everything on the root volume that the owner may have changed since; a folder ends in a slash. */
   readonly changed: readonly string[];
 }
 
@@ -70,7 +71,7 @@ const yes = z.enum(['yes', 'no']).transform((word) => word === 'yes');
 const names = z.array(z.string());
 
 /** Reads what {@link surveyScript} prints. */
-export const surveySchema: z.ZodType<MachineSurvey> = z.object({
+export const surveySchema: z.ZodType<MachineFacts> = z.object({
   arch: z.string(),
   systemd: z
     .string()
@@ -79,7 +80,7 @@ export const surveySchema: z.ZodType<MachineSurvey> = z.object({
   servers: names,
   server: z
     .object({
-      service: z.enum(['consul', 'etcd']),
+      service: z.string(),
       unit: z.string(),
       state: z.string(),
       stop: z.string().default(''),
@@ -109,16 +110,26 @@ export const surveySchema: z.ZodType<MachineSurvey> = z.object({
     .nullable(),
 });
 
-/** Asks a machine for the server of a service, or of any. Changes nothing. Rejects with an Error that has the machine's own words. */
-export function surveyMachine(
-  session: SshSession,
-  service: ServerSurvey['service'] | null,
-): Promise<MachineSurvey> {
-  // The first three belong to the beginning that all scripts have; the survey finds them out.
-  const words = ['', '', '', service ?? ''];
+/** The servers to look for. */
+export interface ServerSearch {
+  /** By service name. */
+  readonly patterns: Readonly<Record<string, ServerPattern>>;
+  /** The service whose server is described; null for any. */
+  readonly wanted: string | null;
+}
+
+/** The arguments of {@link surveyScript}. The first three are the preamble's, which the survey determines itself. */
+export function surveyArguments({ patterns, wanted }: ServerSearch): readonly string[] {
+  const prefixes = Object.values(patterns).flatMap(({ environmentPrefix }) => environmentPrefix ?? []);
+  const servers = Object.entries(patterns).flatMap(([name, one]) => [name, one.process, one.openFile]);
+  return ['', '', '', wanted ?? '', ['SSL_', ...prefixes].join(' '), ...servers];
+}
+
+/** Finds and describes the server on a machine. Changes nothing. Rejects with an Error that quotes the machine. */
+export function inspectMachine(session: SshSession, search: ServerSearch): Promise<MachineFacts> {
   return queryGuest(session, {
     script: surveyScript,
-    arguments: words,
+    arguments: surveyArguments(search),
     schema: surveySchema,
     deadlineMs: surveyMs,
   });

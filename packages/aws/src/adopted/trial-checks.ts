@@ -4,19 +4,25 @@ import { changeGuest } from '../guest/change-guest.js';
 import { queryGuest } from '../guest/query-guest.js';
 import { SshFailed } from '../ssh/ssh-failed.js';
 import type { RootSessionSource } from './adopted-observer.js';
+import { withLeaveCommand } from './leave-command.js';
 import { emptyStartScript, trialScript } from './scripts/trial.js';
 import type { AdoptedNode } from './site.js';
 
 const openMs = 4_000;
 
 /** Has the trial machine bring its service up on its data; to be called until it is done, or refused. Nothing is thrown. */
-export function tryImage(sshPool: RootSessionSource, unit: string, node: AdoptedNode): Promise<Outcome> {
+export function tryImage(
+  sshPool: RootSessionSource,
+  unit: string,
+  node: AdoptedNode,
+  leaveCommand?: readonly string[],
+): Promise<Outcome> {
   const { instance, data, volume, address, mount } = node;
   const way = { open: () => sshPool.open(instance, openMs), drop: () => sshPool.drop(instance) };
   // XFS refuses a copy while the kernel has the original mounted, and the local cloud's machines share one kernel.
   const options = mount.type === 'xfs' ? `${mount.options},nouuid` : mount.options;
   const what = {
-    script: trialScript,
+    script: withLeaveCommand(trialScript, leaveCommand),
     arguments: [unit, data, volume, address, mount.at, mount.uuid, mount.type, options],
   };
   return changeGuest(way, what, { notAfter: Infinity, now: () => Date.now() });

@@ -16,8 +16,12 @@ const ownTokens: readonly string[] = [moult, management];
 /** The same with the token of people who look. */
 export const operatorTokens: readonly string[] = [...ownTokens, operator];
 
-/** A way to the API of a node's member, on the loopback of its machine. */
+/** A transport to the API of a node's member. */
 export async function consulTransport(reach: ClusterConnection, node: string): Promise<Transport> {
+  if (reach.adopted !== undefined) {
+    const { address, ...options } = await reach.adopted.endpoint(node);
+    return httpTransport(address, { ...options, label: node });
+  }
   const dial = await reach.forward(node, api.port);
   return httpTransport(api, { label: node, dial });
 }
@@ -32,9 +36,11 @@ export function tokenOfPeople(secrets: ReadonlyMap<string, string>): string | un
   return secrets.get(operator) ?? secrets.get(management);
 }
 
-/** As whom Moult asks: with a token where the cluster has one for it. */
+/** The token for Moult's requests, if there is one. */
 export async function callerOf(reach: ClusterConnection): Promise<{ readonly token?: string }> {
   const known = await reach.operatorOnly?.();
-  const token = ownTokens.map((name) => known?.get(name)).find((one) => one !== undefined);
+  const token =
+    reach.adopted?.login?.secret.trim() ??
+    ownTokens.map((name) => known?.get(name)).find((one) => one !== undefined);
   return token === undefined ? {} : { token };
 }

@@ -20,6 +20,7 @@ import {
   operatorTokens,
   tokenOfPeople,
 } from '../access/consul-api.js';
+import { consulAdoption } from './adoption.js';
 import { gossipKeyName, newGossipKey } from './gossip-key.js';
 import { gossipStageSays, nextGossipStage, writeGossipStage } from './gossip-renewal.js';
 import { sharedGossipKey } from './shared-gossip-key.js';
@@ -110,6 +111,7 @@ export const consulLoopback: ServiceDefinition = {
       now: connection.now,
     }),
   provisioning: loopbackProvisioning,
+  adoption: consulAdoption,
   rotations: { default: gossipRotation },
   client: consulCommandLine,
   workload: async () => (await import('../workload/index.js')).workload,

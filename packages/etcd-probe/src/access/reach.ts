@@ -1,7 +1,8 @@
 import type { Dial, Tls } from '@moult/member-probe';
+import type { AdoptedConnection } from '@moult/service';
 import { type EtcdAuth, etcdAuth } from '../client/auth.js';
 import { etcdClient, type EtcdClient } from '../client/client.js';
-import type { Credentials, Login } from '../client/login.js';
+import { type Credentials, type Login, newLogin } from '../client/login.js';
 import { loginWhenAsked } from '../client/login-when-asked.js';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
 import { credentialsOf } from '../secrets/passwords.js';
@@ -19,6 +20,8 @@ export interface EtcdReach {
    * Those of `etcdService.operatorOnlySecrets` that exist, by name. Asked for when a member wants a login. Absent: nobody logs in.
    */
   operatorOnly?(): Promise<ReadonlyMap<string, string>>;
+  /** Present for a cluster that Moult did not create. It replaces `forward` and the secrets. */
+  readonly adopted?: AdoptedConnection;
   readonly now: () => number;
 }
 
@@ -37,7 +40,11 @@ export async function transportTo(
 
 /** A client of that member, as the operator. */
 export async function memberOf(reach: EtcdReach, node: string): Promise<EtcdClient> {
-  return etcdClient(await transportTo(reach, node, await operatorTls(reach)), { login: loginOf(reach) });
+  if (reach.adopted === undefined)
+    return etcdClient(await transportTo(reach, node, await operatorTls(reach)), { login: loginOf(reach) });
+  const { address, ...options } = await reach.adopted.endpoint(node);
+  const transport = httpTransport(address, { ...options, label: node });
+  return etcdClient(transport, reach.adopted.login === undefined ? {} : { login: loginOf(reach) });
 }
 
 /** The same for users and roles, of the first member that answers. Rejects with why the last one does not. */
@@ -62,14 +69,18 @@ export async function firstToAnswer(reach: EtcdReach): Promise<Transport> {
 
 const logins = new WeakMap<EtcdReach, Login>();
 
-/** Moult's, one for all members of a cluster, however many clients there are: each checks a password slowly on purpose. */
+/** One login per connection, shared by all its clients, because etcd checks passwords slowly on purpose. */
 export function loginOf(reach: EtcdReach): Login {
   const known = logins.get(reach);
   if (known !== undefined) return known;
-  const login = loginWhenAsked(async (): Promise<Credentials | null> => {
-    const secrets = await reach.operatorOnly?.();
-    return secrets === undefined ? null : credentialsOf('root', secrets);
-  });
+  const given = reach.adopted?.login;
+  const login =
+    given !== undefined
+      ? newLogin({ name: given.user ?? '', password: given.secret })
+      : loginWhenAsked(async (): Promise<Credentials | null> => {
+          const secrets = await reach.operatorOnly?.();
+          return secrets === undefined ? null : credentialsOf('root', secrets);
+        });
   logins.set(reach, login);
   return login;
 }

@@ -101,6 +101,8 @@ export const etcdService = {
       snapshots: snapshotFolder(snapshots),
       now: reach.now,
     });
+    // The cautions are about certificates and passwords that Moult manages.
+    if (reach.adopted !== undefined) return driver;
     return { ...driver, look: async (nodes) => withCertificates(await driver.look(nodes), reach) };
   },
   /** How an operator looks at a member by hand, once on its machine as root. */

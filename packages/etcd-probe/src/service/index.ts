@@ -8,6 +8,7 @@ import type {
 import { memberOf } from '../access/reach.js';
 import type { EtcdClient } from '../client/client.js';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
+import { etcdAdoption } from './adoption.js';
 import { accessToEtcd } from './application-access.js';
 import { etcdService } from './etcd-service.js';
 
@@ -81,6 +82,7 @@ export const etcd: ServiceDefinition = {
   rules: () => etcdService.rules(),
   driver: ({ connection, rules, snapshots }) => etcdService.driver(rules, connection, snapshots),
   provisioning,
+  adoption: etcdAdoption,
   rotations: {
     default: {
       ...etcdService.renewal,

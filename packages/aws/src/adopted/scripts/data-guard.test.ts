@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { withLeaveCommand } from '../leave-command.js';
 import { mountScript } from './mount.js';
 import { startScript } from './start.js';
 import { statusScript } from './status.js';
@@ -81,7 +82,16 @@ describe('on systemd 219', () => {
 
   test('a unit that runs consul leave is not stopped', () => {
     setUnit({ ActiveState: 'active', ExecStop: '{ path=/usr/bin/consul ; argv[]=consul leave }' });
-    expect(run(stopScript).answer).toMatchObject({ kind: 'refused' });
+    expect(run(withLeaveCommand(stopScript)).answer).toMatchObject({ kind: 'refused' });
+  });
+
+  test.each([
+    [['ledger', "it's gone"], 'refused'],
+    [['ledger', '*'], 'done'],
+    [[], 'done'],
+  ])('with the leave command %j, stopping is %s', (words, kind) => {
+    setUnit({ ActiveState: 'active', ExecStop: "{ argv[]=ledger --now it's gone }" });
+    expect(run(withLeaveCommand(stopScript, words)).answer).toMatchObject({ kind });
   });
 
   test('an empty state is an error', () => {

@@ -22,10 +22,11 @@ is_stopped() {
   esac
   return 1
 }
-# A server that leaves is no peer any more, and comes back only where others are named.
+# A server that leaves is no longer a peer, and may not rejoin. withLeaveCommand sets both variables.
 refuse_leave() {
+  [ -n "\${leave_command:-}" ] || return 0
   case $(property ExecStop) in
-    *consul*leave*) answer refused "$unit.service stops Consul by consul leave, which takes the server out of its cluster: remove ExecStop from the unit" ;;
+    $leave_glob) answer refused "$unit.service runs $leave_command to stop, which takes the server out of its cluster: remove ExecStop from the unit" ;;
   esac
 }
 last_words() { journalctl -q -u "$unit.service" -n 8 -o cat --no-pager 2>/dev/null; }

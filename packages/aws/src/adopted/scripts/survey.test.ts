@@ -12,7 +12,8 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { surveySchema } from '../survey.js';
+import { releasedPatterns } from '../compat.js';
+import { type ServerSearch, surveyArguments, surveySchema } from '../survey.js';
 import { dataGuard } from './data-guard.js';
 import { moveDataScript } from './move-data.js';
 import { preamble } from './preamble.js';
@@ -88,7 +89,9 @@ function run(script: string, ...args: readonly string[]) {
   return { status, stdout: stdout.replaceAll(root, ''), stderr };
 }
 
-const survey = () => surveySchema.parse(JSON.parse(run(surveyScript, '', '', '', '').stdout));
+const builtIn: ServerSearch = { patterns: releasedPatterns, wanted: null };
+const survey = (search = builtIn) =>
+  surveySchema.parse(JSON.parse(run(surveyScript, ...surveyArguments(search)).stdout));
 const moveData = (): unknown => JSON.parse(run(moveDataScript, 'etcd', `${root}/srv/etcd`, 'vol-1').stdout);
 
 test('on systemd 219 the survey reads the version, ExecStop, and the unit’s files that were written after the first boot', () => {
@@ -103,11 +106,43 @@ test('on systemd 219 the survey reads the version, ExecStop, and the unit’s fi
   expect(survey()).toMatchObject({ systemd: 219, server: { unit: 'etcd', stop: '{ path=/bin/kill }', own } });
 });
 
+/** Adds a process that has one file open. */
+function addProcess(pid: number, comm: string, file: string, environ = ''): void {
+  const proc = `proc/${String(pid)}`;
+  for (const [name, text] of Object.entries({ comm, cgroup: '', cmdline: comm, environ }))
+    write(`${proc}/${name}`, text);
+  write(file, '');
+  mkdirSync(join(root, proc, 'fd'));
+  symlinkSync(join(root, file), join(root, proc, 'fd/3'));
+}
+
+test('etcd and Consul servers are found by their open databases, and a client agent is not', () => {
+  addProcess(43, 'consul', 'opt/consul/raft/wal/1.wal');
+  addProcess(44, 'consul', 'opt/agent/serf/local.snapshot');
+  expect(survey()).toMatchObject({ servers: ['consul', 'etcd'], server: null });
+  expect(survey({ ...builtIn, wanted: 'consul' }).server).toMatchObject({
+    service: 'consul',
+    data: '/opt/consul',
+  });
+  expect(survey({ ...builtIn, wanted: 'etcd' }).server).toMatchObject({ service: 'etcd', data: '/srv/etcd' });
+});
+
+test('another service is found by its pattern, which is data and not shell text', () => {
+  const environ = `LEDGER_CONFIG=${root}/etc/ledger.conf\0OTHER_LEDGER_CONFIG=${root}/etc/other.conf\0`;
+  for (const file of ['etc/ledger.conf', 'etc/other.conf']) write(file, '');
+  addProcess(43, '-[ledger] $x', 'srv/books/open books/1.db', environ);
+  const ledger = { process: '-[ledger] $x', openFile: 'open books/*.db', environmentPrefix: 'LEDGER_' };
+  expect(survey({ patterns: { ledger }, wanted: null })).toMatchObject({
+    servers: ['ledger'],
+    server: { service: 'ledger', data: '/srv/books', configuration: ['/etc/ledger.conf'] },
+  });
+});
+
 // Safety rule: an empty answer would hide `ExecStop=consul leave`.
 test('the survey and the move fail with systemctl’s error if it reports no state', () => {
   endFirstBoot();
   program('systemctl', 'echo "Failed to connect to bus" >&2; exit 1');
-  const { status, stderr } = run(surveyScript, '', '', '', '');
+  const { status, stderr } = run(surveyScript, ...surveyArguments(builtIn));
   expect(status).toBe(1);
   expect(stderr.trim().split('\n').at(-1)).toContain('Failed to connect to bus');
   expect(moveData()).toMatchObject({

@@ -2,12 +2,14 @@ import { fstabNote } from './move-data.js';
 import { preamble } from './preamble.js';
 
 /**
- * Prints what a machine tells of its etcd member or Consul server, by the database that a process has open: the process, its unit, where
- * its data is and how that is mounted, what it listens on, which files it needs, and what was changed on the root volume since the first
- * boot. Names of files alone are printed, never what is in them. It changes nothing.
+ * Prints what a machine reports about its server, which is recognized by the database that it has open: the process, its unit, its data
+ * directory and mount, its ports, the files that it needs, and the changes on the root volume since the first boot. It prints file names,
+ * never contents, and changes nothing. `surveyArguments` builds its arguments.
  */
 export const surveyScript: string = `${preamble}
 wanted=$4
+prefixes=$5
+shift 5
 lines() { # as a JSON array; each line as a string
   awk 'BEGIN { printf "[" } { gsub(/[\\\\"]/, "\\\\\\\\&"); gsub(/[[:cntrl:]]/, ""); printf "%s\\"%s\\"", (NR > 1 ? "," : ""), substr($0, 1, 180) } END { printf "]" }'
 }
@@ -24,13 +26,14 @@ open_files() { as_owner "$1" find "/proc/$1/fd" -lname "$2" -printf '%l\\n'; }
 
 # Every server here, as "service pid folder": clients have no database open.
 servers=$(
-  for comm in $(grep -lE 'etcd|consul' /proc/[0-9]*/comm 2>/dev/null); do
-    pid=\${comm#/proc/}
-    pid=\${pid%/comm}
-    case $(cat "$comm" 2>/dev/null) in
-      *consul*) database=$(open_files "$pid" '*/raft/*' | head -n 1) && [ -z "$database" ] || printf 'consul %s %s\\n' "$pid" "\${database%/raft/*}" ;;
-      *) database=$(open_files "$pid" '*/member/snap/db' | head -n 1) && [ -z "$database" ] || printf 'etcd %s %s\\n' "$pid" "\${database%/member/snap/db}" ;;
-    esac
+  while [ $# -ge 3 ]; do # service, process, open file
+    for comm in $(grep -lF -e "$2" /proc/[0-9]*/comm 2>/dev/null); do
+      pid=\${comm#/proc/}
+      pid=\${pid%/comm}
+      database=$(open_files "$pid" "*/$3" | head -n 1)
+      [ -z "$database" ] || printf '%s %s %s\\n' "$1" "$pid" "\${database%/$3}"
+    done
+    shift 3
   done
 )
 chosen=$(printf '%s\\n' "$servers" | awk -v wanted="$wanted" 'NF && (wanted == "" || $1 == wanted)')
@@ -70,8 +73,9 @@ listens=$(
 # Files that the command line names, then those that these name in turn: configuration, certificates, keys.
 program=$(as_owner "$pid" readlink "/proc/$pid/exe" | head -n 1)
 files_in() { grep -aoE '/[^][:space:]"'"'"',;=:()[]+' "$@" 2>/dev/null | sort -u; }
+with_prefix() { awk -v prefixes="$prefixes" 'BEGIN { split(prefixes, all, " ") } { for (i in all) if (index($0, all[i]) == 1) { print; next } }'; }
 said=$(
-  { tr '\\0' '\\n' <"/proc/$pid/cmdline" | sed 1d; as_owner "$pid" cat "/proc/$pid/environ" | tr '\\0' '\\n' | grep -E '^(ETCD|CONSUL|SSL)_'; } | files_in - |
+  { tr '\\0' '\\n' <"/proc/$pid/cmdline" | sed 1d; as_owner "$pid" cat "/proc/$pid/environ" | tr '\\0' '\\n' | with_prefix; } | files_in - |
     while read -r one; do
       case $one in "$data" | "$data"/* | "$program") continue ;; esac
       if [ -f "$one" ]; then printf '%s\\n' "$one"; elif [ -d "$one" ]; then find "$one" -maxdepth 1 \\( -name '*.json' -o -name '*.hcl' \\) 2>/dev/null; fi

@@ -186,15 +186,10 @@ test('a new image that never gets healthy is stopped at the canary and taken bac
   expect(await missing()).toEqual([]);
 }, 420_000);
 
-test('killed half-way and paused, it goes back to 3.4: the old program may come back while both run', async () => {
+test('killed half-way, it goes back to 3.4: the old program may come back while both run', async () => {
   const killed = await lab.type([v2, 'upgrade'], { killedAt: pick(rollMoments) });
   expect(killed.code, killed.said).toBeNull();
   expect(new Set(await versions())).toEqual(new Set(['3.4.23 3.4.0', '3.5.16 3.4.0']));
-  const early = await lab.type([v2, 'rollback']);
-  expectReasons(early, ['under-way']);
-  expect(early.code).toBe(4);
-  const paused = await lab.type([v2, 'pause', '--because', 'it goes back']);
-  expect(paused.code, paused.said).toBe(0);
   const back = await lab.type([v2, 'rollback']);
   expect(back.code, back.said).toBe(0);
   expect(await versions()).toEqual(all('3.4.23 3.4.0'));

@@ -5,25 +5,18 @@ export { sshKeyPaths, type SshKeyPaths } from './account/ssh-config.js';
 export { sshRoute, type SshRoute, type SshRouteRequest } from './account/ssh-route.js';
 export { adopt, checkBeforeMove } from './adopted/adopt.js';
 export { hintsFor } from './adopted/adopted-command-hints.js';
-export { type AdoptedSession, runRecordsOf } from './adopted/adopted-run.js';
 export { checkImage } from './adopted/check-image.js';
+export { imageFor } from './adopted/choose-image.js';
 export { type Account, withAccount } from './adopted/cluster/account.js';
 export type { AdoptedCluster } from './adopted/cluster/record.js';
 export { withSavedRoute } from './adopted/cluster/saved-route.js';
-export {
-  adoptedCluster,
-  controlAdopted,
-  planAdopted,
-  releaseAdopted,
-  rollbackAdopted,
-  upgradeAdopted,
-} from './adopted/commands.js';
+export { adoptableService, type ServiceEntry } from './adopted/cluster/services.js';
+export { adoptedCluster, releaseAdopted } from './adopted/commands.js';
 export { connectAdopted } from './adopted/connect-adopted.js';
+export { readManagedAdopted, runRecordsOf } from './adopted/managed-adopted.js';
 export { moveRootData } from './adopted/move-root-data.js';
 export { openAdopted } from './adopted/open-adopted.js';
-export { imageFor } from './adopted/plan-adopted-rollout.js';
 export { policyFor } from './adopted/policy-for.js';
-export { statusAdopted } from './adopted/status.js';
 export { surveyCluster } from './adopted/survey/survey-cluster.js';
 export { readTerraformState, type TerraformSeen } from './adopted/survey/terraform-state.js';
 export type { Config } from './config/config.js';
@@ -50,6 +43,7 @@ export {
 export { connect } from './provisioned/commands/connect.js';
 export { create, type Created } from './provisioned/commands/create.js';
 export { destroy, type DestroyRequest } from './provisioned/commands/destroy.js';
+export { plan, rollback, status, type Status, upgrade } from './provisioned/commands/operate.js';
 export { outputs } from './provisioned/commands/outputs.js';
 export { policy, type PolicyRequest } from './provisioned/commands/policy.js';
 export { preflight } from './provisioned/commands/preflight.js';
@@ -68,15 +62,16 @@ export {
 export {
   type ClusterTarget,
   type ObservedCluster,
-  type OpenCluster,
   openCluster,
+  type OpenCluster,
   openForObservation,
   type RunTarget,
 } from './provisioned/engine/open-cluster.js';
 export { releaseOf, type ReleaseParts } from './provisioned/engine/release-of.js';
 export { type Finding, findingLine } from './provisioned/preflight/finding.js';
 export type { ClusterRelease } from './provisioned/release/cluster-release.js';
-export type { ClusterSession } from './provisioned/session/cluster-session.js';
+export { readProvisioned } from './provisioned/rollout/provisioned-cluster.js';
+export { type ClusterSession, recordsOf } from './provisioned/session/cluster-session.js';
 export { openSession, type SessionOptions } from './provisioned/session/open-session.js';
 export { defaults } from './provisioned/session/resolve-settings.js';
 export { type Invocation, withSession, withSessionOptions } from './provisioned/session/with-session.js';
@@ -86,6 +81,7 @@ export { findTerraform } from './provisioned/terraform/find-terraform.js';
 export { type Forbidden, forbiddenChanges } from './provisioned/terraform/guard.js';
 export type { TerraformSettings } from './provisioned/terraform/settings.js';
 export { Terraform, TerraformFailed } from './provisioned/terraform/terraform.js';
+export { toolVersions } from './provisioned/terraform/tool-versions.js';
 export { type CommandHints, commandHints, type ReleaseCommandName } from './render/command-hints.js';
 export { describeRunEnd, type RunEnding } from './render/describe-run-end.js';
 export { type Leadership, leadershipOf } from './render/leadership.js';
@@ -93,14 +89,13 @@ export { printedPlan } from './render/plan-lines.js';
 export { linesFor, nothingShown, type Shown } from './render/run-lines.js';
 export { shellWord } from './render/shell-word.js';
 export { withAppliedChanges } from './report/applied-changes.js';
-export { machineDescription, toolVersions } from './report/environment.js';
-export { withReport } from './report/with-report.js';
+export { machineDescription } from './report/environment.js';
 export { controlRun } from './rollout/control-run.js';
-export { recordsOf } from './rollout/current-run.js';
+export { rulesForRun } from './rollout/execute-run.js';
 export { journal, type JournalOptions } from './rollout/journal.js';
+export type { ManagedCluster } from './rollout/managed-cluster.js';
 export { clusterValues, observerOf } from './rollout/members.js';
-export { plan } from './rollout/plan.js';
-export { rollback } from './rollout/rollback.js';
-export { rulesForRun } from './rollout/run-rollout.js';
-export { status, type Status } from './rollout/status.js';
-export { upgrade } from './rollout/upgrade.js';
+export { planCluster } from './rollout/plan.js';
+export { rollBackCluster } from './rollout/rollback.js';
+export { clusterStatus } from './rollout/status.js';
+export { upgradeCluster } from './rollout/upgrade.js';

@@ -7,6 +7,7 @@ import { commandHints } from './render/command-hints.js';
 import { describeRunEnd } from './render/describe-run-end.js';
 import { nextAction } from './rollout/next-action.js';
 import type { Situation } from './rollout/situation.js';
+import { adoptable } from './testing/adopted-account.js';
 
 // Machine tests assert the codes of these messages. Their wording is pinned here.
 
@@ -58,7 +59,7 @@ test('a Consul server that rejects the token blocks the adoption, and the variab
   const members = [
     { node: 'consul-1', at: 0, answer: { kind: 'silent', heard: 'no-rights', because: '403' } },
   ] as const;
-  expect(memberFindings('consul', [], { members, unsafe: [] })).toMatchObject([
+  expect(memberFindings(adoptable.consul.adoption, [], { members, unsafe: [] })).toMatchObject([
     {
       reason: 'not-let-in',
       next: 'Set CONSUL_HTTP_TOKEN to a management token: Consul gives a snapshot to no other.',

@@ -136,6 +136,8 @@ export const reasonCodes = [
   'several-local-clouds',
   'ssh-key-mismatch',
   'ssh-key-unusable',
+  'name-taken',
+  'other-service',
   'stack-lost',
   'state-locked',
   'subnet-full',

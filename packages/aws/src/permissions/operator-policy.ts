@@ -148,15 +148,15 @@ function launchStatements(scope: PolicyScope): readonly Statement[] {
 }
 
 function roleStatements(scope: PolicyScope): readonly Statement[] {
-  // IAM knows no path of what does not exist (yet), so whether it does can only be asked by the bare name.
-  // Its end is the region, or nothing.
-  const name = `${scope.environment}-${scope.cluster}*`;
+  // IAM authorises a request for a role that does not exist by its bare name, without a path. Older roles have no region in their name.
+  const name = `${scope.environment}-${scope.cluster}`;
+  const readable = ['moult/*', name, `${name}-${scope.region}`];
   // IAM rejects a wildcard as the resource type of its own ARNs.
   const both = (path: string): readonly string[] =>
     ['role', 'instance-profile'].map((type) => role(scope, type, path));
   return [
     allow('ChangeRole', actionsOn(scope, 'roles of the cluster'), both(own(scope))),
-    allow('Read', actionsOn(scope, 'roles below /moult/'), [...both('moult/*'), ...both(name)]),
+    allow('Read', actionsOn(scope, 'roles below /moult/'), readable.flatMap(both)),
   ];
 }
 
@@ -168,13 +168,13 @@ function recordStatements(scope: PolicyScope): readonly Statement[] {
   const parameters = `arn:${partition}:ssm:${region}:${account}:parameter/moult/${environment}`;
   const { nodes, operators, outputs } = parameterFolders(cluster);
   return [
-    // The whole bucket may be listed: to who may not, S3 calls an object forbidden that does not exist.
+    // Without ListBucket, S3 returns 403 instead of 404 for a missing object.
     allow('Records', actionsOn(scope, 'state bucket'), [
-      ...[bucket, state, `${state}.tflock`, `${bucket}/${own(scope)}`],
+      bucket, state, `${state}.tflock`, `${bucket}/${own(scope)}`,
     ]),
     allow('Secrets', actionsOn(scope, 'secrets of the cluster'), [
-      ...[`${parameters}/${nodes}`, `${parameters}/${nodes}/*`],
-      // With one star for the folder and what is in it: the policy has to stay short.
+      `${parameters}/${nodes}`, `${parameters}/${nodes}/*`,
+      // One wildcard covers a folder and its contents, to keep the policy short. No cluster name may contain these suffixes.
       ...[operators, outputs].map((folder) => `${parameters}/${folder}*`),
     ]),
   ];

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { adoptedSettings } from './cluster-commands.js';
+import { adoptedSettings, type MoultInvocation } from './cluster-commands.js';
 import type { ExitCode } from '@moult/service';
 import { withConfigFlags } from '@moult/operator/flags';
 
@@ -8,7 +8,7 @@ export interface AdoptOptions {
   readonly instances?: string;
   readonly names?: string;
   readonly tag?: string;
-  readonly service?: 'consul' | 'etcd';
+  readonly service?: string;
   readonly user?: string;
   readonly reachedAt: 'private' | 'public';
   readonly terraform?: 'ignores-ami' | 'none';
@@ -23,10 +23,7 @@ const options: readonly Option[] = [
   new Option('--instances <ids>', 'ids of the instances of all members, separated by commas'),
   new Option('--names <names>', 'or the values of their tag Name'),
   new Option('--tag <key=value>', 'or a tag that all of them have, and no other instance'),
-  new Option('--service <service>', 'service of the cluster; default: the one that runs there').choices([
-    'etcd',
-    'consul',
-  ]),
+  new Option('--service <service>', 'service of the cluster; default: the one that runs there'),
   new Option('--user <name>', 'login user; default: the usual ones are tried'),
   new Option('--reached-at <address>', 'which address of the instances this machine connects to')
     .choices(['private', 'public'])
@@ -42,10 +39,10 @@ const options: readonly Option[] = [
   new Option('--json', 'print the findings as JSON'),
 ];
 
-/** Adds `adopt` to a command of commander's. `args`: everything after `moult`. */
+/** Adds `adopt` to a command of commander's. */
 export function adoptCommand(
   program: Command,
-  { args, environment }: { readonly args: readonly string[]; readonly environment: NodeJS.ProcessEnv },
+  invocation: MoultInvocation,
   ended: (code: ExitCode) => void,
 ): void {
   const command = program
@@ -55,8 +52,8 @@ export function adoptCommand(
     );
   for (const option of options) command.addOption(option);
   withConfigFlags(command, adoptedSettings).action(async (name: string, typed: AdoptOptions) => {
-    // What does the work takes long to load, which a help text has no use for.
+    // Loaded on demand, to keep `--help` fast.
     const { runAdoptCommand: adoptWork } = await import('./run-adopt-command.js');
-    ended(await adoptWork(name, { options: typed, args, environment }));
+    ended(await adoptWork(name, { ...invocation, options: typed }));
   });
 }

@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import type { ServiceEntry } from '@moult/operator';
 import type { Config } from '@moult/operator';
 import { withConfigFlags } from '@moult/operator/flags';
 import { connectCommand } from './release-commands.js';
@@ -109,10 +110,18 @@ const commands: readonly {
   },
 ];
 
-/** Adds the commands for an adopted cluster to a command of commander's. `args`: everything after `moult`. */
+/** How `moult` was started. */
+export interface MoultInvocation {
+  /** Everything after `moult`, verbatim. */
+  readonly args: readonly string[];
+  readonly environment: NodeJS.ProcessEnv;
+  readonly services: readonly ServiceEntry[];
+}
+
+/** Adds the commands for an adopted cluster to a command of commander's. */
 export function clusterCommands(
   program: Command,
-  { args, environment }: { readonly args: readonly string[]; readonly environment: NodeJS.ProcessEnv },
+  invocation: MoultInvocation,
   ended: (code: number) => void,
 ): void {
   for (const { name, says, options, operands } of commands) {
@@ -128,8 +137,7 @@ export function clusterCommands(
           cluster,
           operands: command.args.slice(1),
           options: typed,
-          args,
-          environment,
+          ...invocation,
         }),
       );
     });
@@ -139,7 +147,7 @@ export function clusterCommands(
 /** Adds `check` to `moult image`: the same as `moult cluster check-image`, for whoever thinks of the image first. */
 export function imageCheckCommand(
   program: Command,
-  { args, environment }: { readonly args: readonly string[]; readonly environment: NodeJS.ProcessEnv },
+  invocation: MoultInvocation,
   ended: (code: number) => void,
 ): void {
   const command = program
@@ -150,7 +158,7 @@ export function imageCheckCommand(
     async (wanted: string, typed: Readonly<Record<string, unknown>> & { readonly cluster: string }) => {
       const { runClusterCommand: clusterWork } = await import('./run-cluster-command.js');
       const options = { ...typed, image: wanted };
-      ended(await clusterWork('check-image', { cluster: typed.cluster, options, args, environment }));
+      ended(await clusterWork('check-image', { cluster: typed.cluster, options, ...invocation }));
     },
   );
 }

@@ -1,16 +1,26 @@
 import { Command } from 'commander';
+import type { ServiceDefinition } from '@moult/service';
+import { builtInServices } from '../built-in.js';
 import { adoptCommand } from './adopt-command.js';
-import { clusterCommands, imageCheckCommand } from './cluster-commands.js';
+import { clusterCommands, imageCheckCommand, type MoultInvocation } from './cluster-commands.js';
 import { reportCommands } from './report-commands.js';
 import { runProgram } from './run-program.js';
 
-/** `moult`: what belongs to no release. The commands of a release are its own: `infra-v2 upgrade`. */
+/**
+ * `moult`: the commands that belong to no release. `definitions` are further services whose clusters it can adopt; each replaces a built-in
+ * service of the same name.
+ */
 export async function moultProgram(
   args: readonly string[],
   given: NodeJS.ProcessEnv = process.env,
+  definitions: readonly ServiceDefinition[] = [],
 ): Promise<number> {
   process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
-  const typed = { args, environment: given };
+  const services = [
+    ...builtInServices.filter(({ name }) => !definitions.some((one) => one.name === name)),
+    ...definitions.map((one) => ({ name: one.name, load: () => Promise.resolve(one) })),
+  ];
+  const typed = { args, environment: given, services };
   if (!args.includes('image')) return runProgram((ended) => moultCommand(typed, ended), args);
   // What builds images takes long to load, which other commands have no use for.
   const { withImageCommands } = await import('./image-commands.js');
@@ -19,7 +29,7 @@ export async function moultProgram(
 
 /** `addImageCommands`: absent where only the heading of them is shown. */
 function moultCommand(
-  typed: { readonly args: readonly string[]; readonly environment: NodeJS.ProcessEnv },
+  typed: MoultInvocation,
   ended: (code: number) => void,
   addImageCommands: (image: Command) => void = () => undefined,
 ): Command {

@@ -11,7 +11,7 @@ test.each([
   [{}, /one of --instances, --names and --tag/],
   [{ instances: 'i-1', tag: 'a=b' }, /one of --instances/],
   [{ instances: 'kv-1' }, /kv-1 is not an instance id/],
-  [{ tag: 'Role' }, /Role is not a tag like Role=etcd/],
+  [{ tag: 'Role' }, /Role is not a tag like Role=database/],
   [{ names: ' , ' }, /No instance is named/],
 ])('%o is told what is wrong', (options, says) => {
   expect(() => instanceSelection(options)).toThrow(says);

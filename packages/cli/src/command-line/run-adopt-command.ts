@@ -2,6 +2,7 @@ import type { InstanceSelection } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import {
   adopt,
+  adoptableService,
   checkBeforeMove,
   confirmer,
   type Terminal,
@@ -17,29 +18,29 @@ import {
   type TerraformSeen,
 } from '@moult/operator';
 import type { AdoptOptions } from './adopt-command.js';
+import type { MoultInvocation } from './cluster-commands.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
 
 /** The state of a large account has some megabytes (MiB). */
 const longestState = 256;
 
 /** How `moult adopt` was typed. */
-export interface AdoptInvocation {
+export interface AdoptInvocation extends MoultInvocation {
   readonly options: AdoptOptions;
-  /** Everything after `moult`, to the letter. */
-  readonly args: readonly string[];
-  readonly environment: NodeJS.ProcessEnv;
 }
 
 /** Does what was typed after `moult adopt`. Gives the exit code. */
 export async function runAdoptCommand(
   name: string,
-  { options, args, environment }: AdoptInvocation,
+  { options, args, environment, services }: AdoptInvocation,
 ): Promise<ExitCode> {
+  // Refuses an unsuitable service before the first AWS call.
+  if (options.service !== undefined) await adoptableService(services, options.service);
   const meant = instanceSelection(options);
   const state = await stateIn(options.terraformState);
   const given = { ...options } as Readonly<Record<string, unknown>>;
   const typed = hintsFor(name, { options: given, args, environment });
-  return withAccount({ options: given, typed, environment }, async (account) => {
+  return withAccount({ options: given, typed, environment, services }, async (account) => {
     const terminal = terminalOf(account.interrupts.first);
     const ask = terminal.answers ? asker(terminal) : null;
     const asked = {
@@ -75,8 +76,8 @@ export async function runAdoptCommand(
 }
 
 /**
- * Which instances somebody named. Pure.
- * @throws {CommandFailed} (1) unless they did so in exactly one way.
+ * The instances that the options select. Pure.
+ * @throws {CommandFailed} (1) unless exactly one option is given.
  */
 export function instanceSelection({
   instances,
@@ -101,7 +102,7 @@ export function instanceSelection({
   if (tag !== undefined) {
     const [, key, value] = /^\s*([^=]+?)\s*=(.*)$/.exec(tag) ?? [];
     if (key === undefined || value === undefined)
-      throw CommandFailed.of('invalid-input', 1, `--tag: ${tag} is not a tag like Role=etcd.`);
+      throw CommandFailed.of('invalid-input', 1, `--tag: ${tag} is not a tag like Role=database.`);
     return { by: 'tag', key, value: value.trim() };
   }
   const named = list(first);

@@ -4,16 +4,17 @@ import {
   type Account,
   withAccount,
   runRecordsOf,
-  type AdoptedSession,
+  type ManagedCluster,
   checkImage,
   connectAdopted,
   adoptedCluster,
-  planAdopted,
+  planCluster,
   releaseAdopted,
-  rollbackAdopted,
-  upgradeAdopted,
-  controlAdopted,
-  statusAdopted,
+  rollBackCluster,
+  upgradeCluster,
+  controlRun,
+  clusterStatus,
+  readManagedAdopted,
   imageFor,
   openAdopted,
   policyToPrint,
@@ -22,18 +23,15 @@ import {
   withSavedRoute,
   hintsFor,
 } from '@moult/operator';
-import type { ClusterCommandName } from './cluster-commands.js';
+import type { ClusterCommandName, MoultInvocation } from './cluster-commands.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
 
 /** A command for an adopted cluster, as it was typed. */
-export interface ClusterInvocation {
+export interface ClusterInvocation extends MoultInvocation {
   readonly cluster: string;
   readonly options: Readonly<Record<string, unknown>>;
   /** What stands after the name of the cluster and is no option. */
   readonly operands?: readonly string[];
-  /** Everything after `moult`, to the letter. */
-  readonly args: readonly string[];
-  readonly environment: NodeJS.ProcessEnv;
 }
 
 /** What Commander makes of the options. */
@@ -59,20 +57,17 @@ type Does = (
   operands: readonly string[],
 ) => Promise<number>;
 
-/** Work that may replace root volumes. */
-const working =
-  (does: (work: AdoptedSession, options: Options) => Promise<ExitCode>): Does =>
+/** A command of the operator flow. */
+const managed =
+  (command: (cluster: ManagedCluster, options: Options) => Promise<ExitCode>): Does =>
   async (account, cluster, options) => {
     await using opened = await openAdopted(account, cluster);
-    // Awaited: the sessions are closed when this returns.
-    return await does(
-      { account, cluster, opened, writes: options.writes === false ? 'left' : 'tried' },
-      options,
-    );
+    // Awaited, because the SSH sessions close when this returns.
+    return await command(await readManagedAdopted({ account, cluster, opened }, options), options);
   };
 
-const wish = (kind: 'abort' | 'pause' | 'resume'): Does =>
-  working((work, { because = '' }) => controlAdopted(work, { kind, because }));
+const control = (kind: 'abort' | 'pause' | 'resume'): Does =>
+  managed((cluster, { because = '' }) => controlRun(cluster, { kind, because }));
 
 const readerOf = ({ json }: Options): ((data: unknown) => void) =>
   json === true ? printJson : () => undefined;
@@ -82,9 +77,9 @@ const works: Readonly<Record<ClusterCommandName, Does>> = {
     if (image === undefined) throw CommandFailed.of('invalid-input', 1, 'Which image? Give --image.');
     return checkImage(account, cluster, await imageFor(account, cluster, image), snapshot);
   },
-  plan: (account, cluster, options) => planAdopted(account, cluster, options, readerOf(options)),
-  upgrade: working(upgradeAdopted),
-  rollback: working((work) => rollbackAdopted(work)),
+  plan: managed((cluster, options) => planCluster(cluster, readerOf(options))),
+  upgrade: managed(upgradeCluster),
+  rollback: managed((cluster) => rollBackCluster(cluster)),
   connect: (account, cluster, { ui }, command) =>
     connectAdopted(account, cluster, {
       command,
@@ -92,14 +87,16 @@ const works: Readonly<Record<ClusterCommandName, Does>> = {
       environment: account.environment,
       print: (line) => process.stdout.write(`${line}\n`),
     }),
-  status: (account, cluster, options) => statusAdopted(account, cluster, readerOf(options)),
-  pause: wish('pause'),
-  resume: wish('resume'),
-  abort: wish('abort'),
+  status: managed((cluster, options) => clusterStatus(cluster, readerOf(options))),
+  pause: control('pause'),
+  resume: control('resume'),
+  abort: control('abort'),
   journal: (account, cluster, options) => journal(account, runRecordsOf(account, cluster), options),
-  policy: (account, cluster, { checkImage: isChecked, part }) => {
-    printJson(policyToPrint(policyFor(account, cluster, isChecked === true ? 'checked' : 'unchecked'), part));
-    return Promise.resolve(0);
+  policy: async (account, cluster, { checkImage: isChecked, part }) => {
+    printJson(
+      policyToPrint(await policyFor(account, cluster, isChecked === true ? 'checked' : 'unchecked'), part),
+    );
+    return 0;
   },
   release: (account, cluster, { deleteSnapshots }) =>
     releaseAdopted(account, cluster, deleteSnapshots === true ? 'remove' : 'keep'),
@@ -111,13 +108,16 @@ const lasting: ReadonlySet<ClusterCommandName> = new Set(['abort', 'resume', 'ro
 /** Does what was typed after `moult cluster`. Gives the exit code. */
 export function runClusterCommand(
   command: ClusterCommandName,
-  { cluster, options, operands = [], args, environment }: ClusterInvocation,
+  { cluster, options, operands = [], args, environment, services }: ClusterInvocation,
 ): Promise<number> {
   const typed = hintsFor(cluster, { options, args, environment });
   const credentials = lasting.has(command) ? ({ credentials: 'to-last' } as const) : {};
   const interrupts = command === 'connect' ? ({ interrupts: 'unsaid' } as const) : {};
-  return withAccount({ options, typed, environment, ...credentials, ...interrupts }, async (account) => {
-    const record = await adoptedCluster(account, cluster);
-    return works[command](await withSavedRoute(account, cluster), record, options, operands);
-  });
+  return withAccount(
+    { options, typed, environment, services, ...credentials, ...interrupts },
+    async (account) => {
+      const record = await adoptedCluster(account, cluster);
+      return works[command](await withSavedRoute(account, cluster), record, options, operands);
+    },
+  );
 }

@@ -24,7 +24,7 @@ import {
   type ReleaseCommandName,
   type ClusterSession,
   type SessionOptions,
-  withReport,
+  readProvisioned,
   recordsOf,
   confirmer,
   terminalOf,
@@ -67,6 +67,7 @@ const readerOf = ({ json }: Json): ((data: unknown) => void) => (json === true ?
 const rolling = (session: ClusterSession, { writes }: Rolling): ClusterSession => ({
   ...session,
   writes: writes ? 'tried' : 'left',
+  report: 'on',
 });
 
 /** Work on the environment that is named. */
@@ -89,12 +90,9 @@ const lasting =
   (invocation) =>
     work({ ...invocation, credentials: 'to-last' });
 
-/** A wish that a runner carries out, which writes a report of what it then does. */
-const carriedOut = (kind: 'resume' | 'abort'): Work =>
-  lasting(
-    onSession((session, typed: Because & Rolling) =>
-      withReport(rolling(session, typed), (there) => controlRun(there, { kind, because: typed.because })),
-    ),
+const control = (kind: 'abort' | 'pause' | 'resume'): Work =>
+  onSession(async (session, typed: Because & Rolling) =>
+    controlRun(await readProvisioned(rolling(session, typed)), { kind, because: typed.because }),
   );
 
 /** Throwaway environments need no name and no key pair: they get their own. */
@@ -119,7 +117,7 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
   preflight: onSessionOptions({}, (parts, typed: Json) => preflight(parts, readerOf(typed))),
   create: lasting(onSession((session, typed: Json) => create(session, readerOf(typed)))),
   plan: onSession((session, typed: Json) => plan(session, readerOf(typed))),
-  upgrade: lasting(onSession((session, typed: Rolling) => withReport(rolling(session, typed), upgrade))),
+  upgrade: lasting(onSession((session, typed: Rolling) => upgrade(rolling(session, typed)))),
   rollback: lasting(
     onSession((session, typed: Rolling & { yes: Flag; previousRelease: Flag }) => {
       const to = typed.previousRelease === true ? 'previous-release' : 'previous-image';
@@ -128,7 +126,7 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
         to === 'previous-release' ? '--previous-release --yes' : '--yes',
       );
       const confirm = confirmer({ yes: typed.yes === true, next }, terminalOf(session.interrupts.first));
-      return withReport(rolling(session, typed), (there) => rollback(there, confirm, to));
+      return rollback(rolling(session, typed), confirm, to);
     }),
   ),
   'renew-certificates': lasting(
@@ -163,9 +161,9 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
   connect: connecting,
   outputs: onSession((session, typed: Json) => outputs(session, readerOf(typed))),
   status: onSession((session, typed: Json) => status(session, readerOf(typed))),
-  pause: onSession((session, { because }: Because) => controlRun(session, { kind: 'pause', because })),
-  resume: carriedOut('resume'),
-  abort: carriedOut('abort'),
+  pause: control('pause'),
+  resume: lasting(control('resume')),
+  abort: lasting(control('abort')),
   journal: onSession((session, typed: JournalOptions) => journal(session, recordsOf(session), typed)),
   destroy: lasting(
     onSession((session, { yes, deleteData }: { yes: Flag; deleteData: Flag }) => {

@@ -32,7 +32,7 @@ export function moultCommandTable(): string {
 
 /** The commands of `moult` for clusters that somebody else made, each with the options that it alone has. */
 export function adoptedCommandTable(): string {
-  const invocation = { args: [], environment: {} };
+  const invocation = { args: [], environment: {}, services: [] };
   const top = new Command('');
   adoptCommand(top, invocation, () => undefined);
   const cluster = new Command('cluster');

@@ -6,6 +6,7 @@ const keys = Object.keys(sources) as (keyof Config)[];
 
 /** What is found out where nothing is given. */
 const found: Partial<Readonly<Record<keyof Config, string>>> = {
+  cluster: "the service's name",
   zones: 'the first three that have the instance type',
   cidr: 'a free /16 of 10.0.0.0/8',
   identityFile: "the key pair's key, where SSH finds it",
@@ -13,7 +14,7 @@ const found: Partial<Readonly<Record<keyof Config, string>>> = {
   publicAddresses: '`no`',
   reserveAddresses: '`no`',
   hostedZone: 'none',
-  domain: '`SERVICE.ENVIRONMENT`',
+  domain: '`CLUSTER.ENVIRONMENT`',
   clients: 'nobody',
   via: 'as `ssh` goes',
   operatorCidr: "this machine's public address, or the private one of what `--via` names",

@@ -51,8 +51,8 @@ export interface Adoption {
 }
 
 /**
- * Looks at a cluster that somebody else made, says what was found and what stands in the way, and after a yes writes a record of it. Nothing
- * of its owner's is changed. 4 when Moult cannot upgrade it as it is.
+ * Surveys a cluster that Moult did not create, prints the findings, and records the cluster after confirmation. The cluster is not changed.
+ * Returns 4 if Moult cannot upgrade it as it is.
  */
 export async function adopt(
   account: Account,

@@ -2,8 +2,9 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { newKeptAuthority, readAuthority } from '@moult/etcd-probe';
 import { afterEach, expect, test } from 'vitest';
+import { adoptable } from '../testing/adopted-account.js';
 import { certificateCautions, endingLines, endShownOn } from './certificate-ends.js';
-import type { MemberReach } from './cluster/members.js';
+import { connectionOf, type MemberReach } from './cluster/member-reach.js';
 
 const dayMs = 86_400_000;
 const now = Date.parse('2027-01-10T12:00:00Z');
@@ -68,10 +69,13 @@ test('of an adopted cluster the certificates are mentioned that its members show
     access: { tls: {} },
     now: () => now,
   } as unknown as MemberReach;
-  const cluster = { service: 'etcd', nodes: [node('etcd-1'), node('etcd-2')] } as unknown as Parameters<
-    typeof certificateCautions
-  >[0];
-  const [said, ...more] = await certificateCautions(cluster, reach);
+  const nodes = [node('etcd-1'), node('etcd-2')];
+  const [said, ...more] = await certificateCautions(
+    adoptable.etcd.adoption,
+    nodes,
+    reach,
+    connectionOf(reach),
+  );
   expect(said).toContain(
     `Certificates end on 2027-01-22, in 11 days: of etcd-1 (port ${String(port)}). Members and clients refuse them`,
   );

@@ -3,6 +3,7 @@ import { makeTrialMachine, tryImage } from '@moult/aws';
 import { errorMessage, type Image } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
 import type { Account } from './cluster/account.js';
+import { adoptableService } from './cluster/services.js';
 import type { AdoptedCluster } from './cluster/record.js';
 import {
   applyVerdict,
@@ -60,12 +61,13 @@ async function bootWithData(
   snapshot: string | undefined,
 ): Promise<ExitCode> {
   const { cluster, image } = candidate;
+  const { leaveCommand = [] } = (await adoptableService(account.services, cluster.service)).adoption;
   const { answer, wasReached } = await withTrial(account, candidate, async (request) => {
     account.say(
       `${image.name} boots with a copy of the data of ${request.node.name}, without access to the members`,
     );
     const node = { ...request.node, ...(await makeTrialMachine({ ...request, snapshot })), name: 'trial' };
-    return pollTrial(account, cluster, (sessions) => tryImage(sessions, cluster.unit, node));
+    return pollTrial(account, cluster, (sessions) => tryImage(sessions, cluster.unit, node, leaveCommand));
   });
   if (answer.kind === 'done') {
     account.say(`✓ ${cluster.unit} comes up on the data that it finds`);

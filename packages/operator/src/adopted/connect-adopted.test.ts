@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { adoptable } from '../testing/adopted-account.js';
 import { adoptedSettings } from './connect-adopted.js';
 import type { MemberNode } from './cluster/record.js';
 
@@ -16,7 +17,7 @@ const node = (api: MemberNode['api']): MemberNode => ({
 test('the owner’s own variables stay, and only the addresses are those of the tunnel', () => {
   const nodes = [node({ scheme: 'https', host: '10.0.0.1', port: 2379 })];
   const addresses = ['127.0.0.1:4001', '127.0.0.1:4002'];
-  expect(adoptedSettings({ service: 'etcd', nodes }, addresses).variables).toEqual({
+  expect(adoptedSettings(adoptable.etcd, { nodes }, addresses).variables).toEqual({
     ETCDCTL_API: '3',
     ETCDCTL_ENDPOINTS: 'https://127.0.0.1:4001,https://127.0.0.1:4002',
   });
@@ -24,7 +25,7 @@ test('the owner’s own variables stay, and only the addresses are those of the 
 
 test('consul compares the certificate with the name that the member has', () => {
   const nodes = [node({ scheme: 'https', host: '10.0.0.1', port: 8501, name: 'server.dc1.consul' })];
-  expect(adoptedSettings({ service: 'consul', nodes }, ['127.0.0.1:4001']).variables).toEqual({
+  expect(adoptedSettings(adoptable.consul, { nodes }, ['127.0.0.1:4001']).variables).toEqual({
     CONSUL_HTTP_ADDR: 'https://127.0.0.1:4001',
     CONSUL_TLS_SERVER_NAME: 'server.dc1.consul',
   });

@@ -1,14 +1,14 @@
-import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { currentRunAt } from '../rollout/current-run.js';
+import { planRollout } from '../rollout/plan-rollout.js';
+import { startRun } from '../rollout/run-rollout.js';
 import { adoptedAccount } from '../testing/adopted-account.js';
+import { adoptedScenario } from '../testing/adopted-scenario.js';
 import { clusterTags, recordedSession } from '../testing/recorded-session.js';
-import { instances } from '../testing/test-session.js';
-import { type AdoptedSession, runRecordsOf, startAdoptedRun } from './adopted-run.js';
+import { adoptedTarget } from './adopted-target.js';
 import type { AdoptedCluster } from './cluster/record.js';
+import { readManagedAdopted } from './managed-adopted.js';
 import { moveRootData } from './move-root-data.js';
 import { pruneAdopted } from './old-snapshots.js';
-import { planAdoptedRollout } from './plan-adopted-rollout.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
 import { withAdoptedLease } from './with-adopted-lease.js';
 
@@ -28,66 +28,35 @@ test('pruning deletes only expired snapshots that no rollback needs', async () =
   expect(writes).toEqual([{ name: 'DeleteSnapshot', input: { SnapshotId: 'snap-expired' } }]);
 });
 
-/** A simulated cluster whose user data formats the data disk, and the instances whose service a run has stopped. */
+/** A simulated cluster whose user data formats the data disk, and a plan from before the user data changed. */
 async function withHarmfulUserData() {
-  const scenario = new Scenario({ seed: 1, nodes: 3, strategy: 'replace-root-volume' });
+  const { scenario, session, stopped, lines } = await adoptedScenario('#!/bin/sh\nmkfs.ext4 /dev/sdf\n');
   const plan = await scenario.mustPlan('upgrade', '2');
-  const nodes = (await scenario.observe()).cloud.instances.map(({ id, node }) => ({
-    name: node,
-    instance: id,
-    data: '/srv/etcd/member',
-    mount: { at: '/srv/etcd' },
-  }));
-  const Instances = nodes.map(({ instance }) => ({ ...instances[0], InstanceId: instance }));
-  const { session } = recordedSession({
-    DescribeInstancesCommand: { Reservations: [{ Instances }] },
-    DescribeInstanceAttributeCommand: { UserData: { Value: btoa('#!/bin/sh\nmkfs.ext4 /dev/sdf\n') } },
-  });
-  const { ports } = scenario.hands();
-  const stopped: string[] = [];
-  const guests: typeof ports.guests = {
-    ...ports.guests,
-    stopService: (effect, call) => {
-      stopped.push(effect.instance);
-      return ports.guests.stopService(effect, call);
-    },
-  };
-  const work = {
-    account: { ...adoptedAccount(), clients: session.clients },
-    cluster: { name: 'kv', service: 'etcd', nodes },
-    opened: { ports: () => ({ ...ports, guests }) },
-    writes: 'left',
-  } as unknown as AdoptedSession;
-  const currentRun = () => currentRunAt(runRecordsOf(work.account, work.cluster));
-  return { work, plan, stopped, currentRun };
+  const cluster = await readManagedAdopted(session);
+  const planned = { kind: 'planned', plan, seen: await scenario.observe() } as const;
+  const rollout = { target: adoptedTarget(session, { image: plan.image }), planned, last: cluster.last };
+  return { cluster, rollout, stopped, lines };
 }
 
 test('no upgrade is planned if user data would format the data disk', async () => {
-  const { work, plan, currentRun } = await withHarmfulUserData();
-  const { account, cluster, opened } = work;
-  const request = {
-    opened,
-    intent: 'upgrade',
-    target: { image: plan.image },
-    last: await currentRun(),
-  } as const;
-  await expect(planAdoptedRollout(account, cluster, request)).rejects.toMatchObject({
+  const { target, last } = (await withHarmfulUserData()).rollout;
+  await expect(planRollout(target, { intent: 'upgrade', last })).rejects.toMatchObject({
     reasons: expect.arrayContaining(['user-data-destroys-data']) as unknown,
   });
 });
 
 test('a run halts before it stops a member whose user data would format the data disk', async () => {
-  const { work, plan, stopped, currentRun } = await withHarmfulUserData();
-  expect(await startAdoptedRun(work, plan, await currentRun())).toMatchObject({ kind: 'halted' });
+  const { cluster, rollout, stopped, lines } = await withHarmfulUserData();
+  expect(await startRun(cluster, rollout)).toBe(3);
+  expect(lines).toContain('reason: halted');
   expect(stopped).toEqual([]);
 });
 
 test('an adopted cluster’s run does not begin if another one began after it was planned', async () => {
-  const { work, plan, currentRun } = await withHarmfulUserData();
-  const before = await currentRun();
-  await startAdoptedRun(work, plan, before);
-  const later = { ...work, account: { ...work.account, now: () => new Date(1_000) } };
-  await expect(startAdoptedRun(later, plan, before)).rejects.toMatchObject({ exitCode: 3 });
+  const { cluster, rollout } = await withHarmfulUserData();
+  await startRun(cluster, rollout);
+  const later = { ...cluster, runner: { ...cluster.runner, now: () => new Date(1_000) } };
+  await expect(startRun(later, rollout)).rejects.toMatchObject({ exitCode: 3, reasons: ['other-plan'] });
 });
 
 /** A survey of a cluster whose only node has its data on the root volume. */

@@ -3,15 +3,17 @@ import { errorMessage, type Guests, type Intent } from '@moult/rolling-upgrade';
 import type { Account } from './cluster/account.js';
 import { recheckInstances } from './recheck-instances.js';
 import type { AdoptedCluster } from './cluster/record.js';
+import { adoptableServices } from './cluster/services.js';
 import { type Finding, findingLines } from './survey/finding.js';
 
 /** What stands in the way of giving these nodes the root volume of an image, by what EC2 tells of them at this moment. */
 export async function findObstacles(
-  { clients }: Pick<Account, 'clients'>,
+  { clients, services }: Pick<Account, 'clients' | 'services'>,
   cluster: Pick<AdoptedCluster, 'name' | 'nodes'>,
 ): Promise<readonly Finding[]> {
   const ids = cluster.nodes.map(({ instance }) => instance);
-  return recheckInstances(cluster, await surveyInstances(clients.ec2Reads, { by: 'id', ids }));
+  const instances = await surveyInstances(clients.ec2Reads, { by: 'id', ids });
+  return recheckInstances(cluster, instances, await adoptableServices(services));
 }
 
 /**

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { giveOwnVolume, moveData, type RootSessionSource } from '@moult/aws';
+import { giveOwnVolume, moveData } from '@moult/aws';
 import { CommandFailed } from '@moult/service';
 import type { Account } from './cluster/account.js';
 import type { MemberNode } from './cluster/record.js';
@@ -14,11 +14,7 @@ const everyMs = 1_000;
  */
 export async function moveNode(
   { clients, interrupts, say }: Pick<Account, 'clients' | 'interrupts' | 'say'>,
-  at: {
-    readonly unit: string;
-    readonly sessions: RootSessionSource;
-    readonly still: () => Promise<void>;
-  },
+  at: Parameters<typeof moveData>[0],
   node: MemberNode,
 ): Promise<void> {
   const volume = await giveOwnVolume(clients, node, interrupts.first);

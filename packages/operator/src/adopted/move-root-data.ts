@@ -6,6 +6,7 @@ import { moveOneByOne } from './move-one-by-one.js';
 import { moveNode } from './move-node.js';
 import { openAdopted } from './open-adopted.js';
 import type { AdoptedCluster, MemberNode } from './cluster/record.js';
+import { adoptableService } from './cluster/services.js';
 import { findingLines, obstacleReasons } from './survey/finding.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
 import { withAdoptedLease } from './with-adopted-lease.js';
@@ -49,6 +50,7 @@ export async function moveRootData(
   const leads = (node: MemberNode): boolean =>
     members.some((one) => one.name === node.name && one.role === 'leader');
   const order = [...nodes.filter((node) => !leads(node)), ...nodes.filter(leads)];
+  const { leaveCommand = [] } = (await adoptableService(account.services, cluster.service)).adoption;
   await using opened = await openAdopted(account, cluster);
   const move = (): Promise<void> =>
     withAdoptedLease(account, { cluster, lease: 'lease.json' }, (leased, still) =>
@@ -62,7 +64,11 @@ export async function moveRootData(
           move: async (moving) => {
             const node = order.find((one) => one.name === moving);
             if (node !== undefined)
-              await moveNode(leased, { unit: cluster.unit, sessions: opened.sessions, still }, node);
+              await moveNode(
+                leased,
+                { unit: cluster.unit, leaveCommand, sessions: opened.sessions, still },
+                node,
+              );
           },
         },
       ),

@@ -1,6 +1,6 @@
 import { adoptedEnvironment, type KeptSnapshot, keptSnapshots, removeResource } from '@moult/aws';
 import type { KnownRoot } from '@moult/rolling-upgrade';
-import { prunableSnapshots } from '../rollout/kept-snapshots.js';
+import { prunableSnapshots } from '../rollout/prunable-snapshots.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
 

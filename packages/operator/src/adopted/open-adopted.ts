@@ -10,7 +10,7 @@ import {
   siteOf,
 } from '@moult/aws';
 import type { LookPorts, Machines, Outcome, Ports, ServiceRules, ServiceSeen } from '@moult/rolling-upgrade';
-import { journalAt } from '../rollout/current-run.js';
+import { journalOf } from '../rollout/current-run.js';
 import type { KeyValueClient } from '@moult/service';
 import { memoize } from '../program/memoize.js';
 import { runnerClock } from '../program/runner-clock.js';
@@ -18,8 +18,9 @@ import type { Account } from './cluster/account.js';
 import { certificateCautions } from './certificate-ends.js';
 import { machineSessions } from './machine-sessions.js';
 import { memberAccess } from './cluster/member-access.js';
-import { consulMember, driverFor, etcdMember, type MemberReach, rulesFor } from './cluster/members.js';
+import { connectionOf, memberObserver, type MemberReach } from './cluster/member-reach.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
+import { adoptableService } from './cluster/services.js';
 
 /** A snapshot is the only way back once the new version has written: kept for two weeks. */
 const keepSnapshotsMs = 14 * 86_400_000;
@@ -27,14 +28,15 @@ const keepSnapshotsMs = 14 * 86_400_000;
 /** Getting in takes a second on a machine that runs; longer means that the member is not to be had now. */
 const sshTimeoutMs = 3_000;
 
-/** An adopted cluster that is looked at, and the way to its members for whoever writes to them. */
+/** An open connection to the machines and members of an adopted cluster. */
 export interface SeenAdopted extends AsyncDisposable {
   readonly look: LookPorts;
   /** The service's rules for the members that were observed. */
   rules(seen: ServiceSeen, version: string): ServiceRules;
   /** The ports of a run of this name. `rules`: what its plan says of the service. */
   ports(run: string, rules: ServiceRules): Ports;
-  writer(node: string): Promise<Pick<KeyValueClient, 'delete' | 'write'>>;
+  /** Absent if the service lacks the capability `keyValue`. */
+  readonly writer?: (node: string) => Promise<Pick<KeyValueClient, 'delete' | 'write'>>;
   /** SSH sessions to its machines. */
   readonly sessions: RootSshPool;
   /** As for `MemberReach`. */
@@ -45,15 +47,17 @@ export interface SeenAdopted extends AsyncDisposable {
 export async function openAdopted(account: Account, cluster: AdoptedCluster): Promise<SeenAdopted> {
   const { clients, stateBucket: bucket } = account;
   const { ec2, ec2Reads, s3 } = clients;
-  const { service, name, unit, nodes } = cluster;
+  const { name, unit, nodes } = cluster;
+  const service = await adoptableService(account.services, cluster.service);
+  const { adoption } = service;
   const place = adoptedPlace(bucket, name);
   const clock = runnerClock();
   const now = (): number => clock.now();
-  const site = { name, unit, nodes };
+  const site = { name, unit, nodes, leaveCommand: adoption.leaveCommand ?? [] };
   const pins = new S3Pins(s3, { ...place, prefix: `${place.prefix}pins/` });
   const [sshPool, access] = await Promise.all([
     machineSessions(account, cluster, pins),
-    memberAccess(service, account),
+    memberAccess(adoption, account),
   ]);
   const reach: MemberReach = {
     nodes,
@@ -62,19 +66,20 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
     forward: async (node, { host, port }) => {
       const instance = nodes.find((one) => one.name === node)?.instance ?? '';
       await sshPool.open(instance, sshTimeoutMs);
-      // One that has ended meanwhile is opened anew.
+      // Reopens a session that has ended in the meantime.
       return async () => (await sshPool.open(instance, sshTimeoutMs)).forward(host, port);
     },
   };
+  const connection = connectionOf(reach);
+  const keyValue = service.keyValue?.bind(service, connection);
   const parts = { ec2, ec2Reads, now };
   const snapshots = join(account.folder, name, 'snapshots');
   const inside = { site, doors: sshPool, now };
   const observer = new AdoptedObserver({ ...inside, ec2Reads });
   const roots = new Ec2Roots({ ...parts, site }, { keepSnapshotsMs });
-  // A look reads no rules.
-  const looker = driverFor(service, { rules: rulesFor(service, noMembersSeen, ''), snapshots }, reach);
-  // Asked once, however often a plan looks; a run does not ask.
-  const ending = memoize(() => certificateCautions(cluster, reach));
+  const members = memberObserver(service, connection);
+  // Checked once, however often a plan observes the members, and never during a run.
+  const ending = memoize(() => certificateCautions(adoption, nodes, reach, connection));
   const withCautions = async (seen: ServiceSeen): Promise<ServiceSeen> => {
     const more = await ending();
     return more.length === 0 ? seen : { ...seen, cautions: [...(seen.cautions ?? []), ...more] };
@@ -84,9 +89,9 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
       clock,
       eyes: observer,
       roots,
-      driver: { ...looker, look: async (of) => withCautions(await looker.look(of)) },
+      driver: { look: async (of) => withCautions(await members.look(of)) },
     },
-    rules: (seen, version) => rulesFor(service, seen, version),
+    rules: (seen, version) => service.rules(seen, version),
     ports: (run, rules) => ({
       clock,
       eyes: observer,
@@ -94,24 +99,16 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
       machines,
       belongings: new Ec2Attachments({ ...parts, site: siteOf(site) }, { keepSnapshotsMs, per: 'attempt' }),
       guests: new AdoptedGuests(inside),
-      driver: driverFor(service, { rules, snapshots }, reach),
-      journal: journalAt({ s3, place }, run),
+      driver: service.driver({ connection, rules, snapshots }),
+      journal: journalOf({ s3, place }, run),
       lease: new S3Lease(s3, { ...place, name: 'lease.json' }, now),
     }),
     forward: (node, to) => reach.forward(node, to),
-    writer: async (node) => {
-      const member = await (service === 'etcd' ? etcdMember(reach, node) : consulMember(reach, node));
-      return {
-        write: async (key, value, limits) => void (await member.writeKey({ key, value }, limits)),
-        delete: (key, limits) => member.deleteKey(key, limits),
-      };
-    },
+    ...(keyValue === undefined ? {} : { writer: keyValue }),
     sessions: sshPool,
     [Symbol.asyncDispose]: () => sshPool[Symbol.asyncDispose](),
   };
 }
-
-const noMembersSeen: ServiceSeen = { members: [], guard: { kind: 'unread' }, unsafe: [] };
 
 const never = (): Promise<Outcome> =>
   Promise.resolve({ kind: 'refused', because: 'The instances of an adopted cluster stay as they are.' });

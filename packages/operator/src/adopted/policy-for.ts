@@ -3,16 +3,18 @@ import { partitionOf } from '@moult/cluster-stack';
 import type { Account } from './cluster/account.js';
 import { accessParameter } from './cluster/member-access.js';
 import type { AdoptedCluster } from './cluster/record.js';
+import { adoptableService } from './cluster/services.js';
 
-/** The least that whoever upgrades the cluster must be allowed. `images`: whether they try images with `check-image`, too. */
-export function policyFor(
-  { id, region, stateBucket, environment }: Account,
+/** The least permissions for upgrading the cluster. `images`: whether they include `check-image`. */
+export async function policyFor(
+  { id, region, stateBucket, environment, services }: Account,
   { name, nodes, unit, service }: AdoptedCluster,
   images: 'checked' | 'unchecked' = 'unchecked',
-): PolicyDocument {
+): Promise<PolicyDocument> {
   const site = { name, unit, nodes };
   const groups = [...new Set(nodes.flatMap(({ group }) => group ?? []))];
-  const parameter = accessParameter(service, environment);
+  const { adoption } = await adoptableService(services, service);
+  const parameter = accessParameter(adoption.login, environment);
   return adoptedPolicy({
     partition: partitionOf(region),
     account: id,

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { adoptable } from '../testing/adopted-account.js';
 import { instanceSurvey } from '../testing/surveys.js';
 import { recheckInstances } from './recheck-instances.js';
 
@@ -21,7 +22,10 @@ const cluster = {
 const said = (
   of: Parameters<typeof instanceSurvey>[0],
   at: Parameters<typeof recheckInstances>[0] = cluster,
-) => recheckInstances(at, [instanceSurvey(of)]).map(({ node, says }) => `${node ?? ''}: ${says}`);
+) =>
+  recheckInstances(at, [instanceSurvey(of)], Object.values(adoptable)).map(
+    ({ node, says }) => `${node ?? ''}: ${says}`,
+  );
 
 test('a cluster that is as it was when it was adopted is upgraded', () => {
   expect(said({ userData: Buffer.from('#!/bin/sh\nsystemctl start etcd\n') })).toEqual([]);
@@ -33,6 +37,7 @@ test('user data that was changed since is judged again', () => {
     'a: user data formats a disk: "mkfs.ext4 -F /dev/sdf".',
   ]);
   expect(said({ userData: Buffer.from('#!/bin/sh\nrm -rf /srv/etcd/*\n') })).toHaveLength(1);
+  expect(said({ userData: Buffer.from('#!/bin/sh\netcdctl member remove 1\n') })).toHaveLength(1);
 });
 
 // Safety rule: only the groups that the record names are held off while a node reboots.
@@ -44,7 +49,7 @@ test('a group that an instance joined since is no group that an upgrade holds of
 });
 
 test('an instance that is gone or stopped has no root volume to replace', () => {
-  expect(recheckInstances(cluster, [])).toMatchObject([
+  expect(recheckInstances(cluster, [], [])).toMatchObject([
     { reason: 'instance-not-found', says: expect.stringContaining('i-1') as string },
   ]);
   expect(said({ state: 'stopped' })).toEqual(['kv-1 (i-1): the instance is stopped.']);

@@ -1,5 +1,6 @@
 import type { InstanceSurvey } from '@moult/aws';
 import type { AdoptedCluster, MemberNode } from './cluster/record.js';
+import type { AdoptableService } from './cluster/services.js';
 import type { Finding } from './survey/finding.js';
 import { groupOf, judgeInstances } from './survey/instances.js';
 import { userDataText } from './survey/user-data-text.js';
@@ -12,6 +13,7 @@ import { judgeUserData } from './survey/user-data.js';
 export function recheckInstances(
   { name, nodes }: Pick<AdoptedCluster, 'name' | 'nodes'>,
   found: readonly InstanceSurvey[],
+  services: readonly AdoptableService[],
 ): readonly Finding[] {
   const ids = nodes.map(({ instance }) => instance);
   const findings = [
@@ -22,15 +24,20 @@ export function recheckInstances(
     ),
     ...nodes.flatMap((node) => {
       const instance = found.find(({ id }) => id === node.instance);
-      return instance === undefined ? [] : judgeNode(name, node, instance);
+      return instance === undefined ? [] : judgeNode(name, node, instance, services);
     }),
   ];
   return findings.filter(({ kind }) => kind === 'refused');
 }
 
-function judgeNode(cluster: string, node: MemberNode, instance: InstanceSurvey): readonly Finding[] {
+function judgeNode(
+  cluster: string,
+  node: MemberNode,
+  instance: InstanceSurvey,
+  services: readonly AdoptableService[],
+): readonly Finding[] {
   const userData = instance.userData === null ? '' : userDataText(instance.userData);
-  const harms = judgeUserData(userData, { data: node.data, mountedAt: node.mount.at });
+  const harms = judgeUserData(userData, { data: node.data, mountedAt: node.mount.at }, services);
   const group = groupOf(instance.tags);
   const other: readonly Finding[] =
     group === undefined || group === node.group

@@ -7,6 +7,27 @@ import {
   type ServiceSeen,
 } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
+import type { AdoptedSession } from './adopted-target.js';
+
+/**
+ * Checks that the version `to` can read the data of every node after the run that `progress` describes.
+ * @throws {CommandFailed} (4) if it cannot.
+ */
+export async function requireDowngradable(
+  { cluster, opened }: AdoptedSession,
+  progress: Progress,
+  to: string,
+): Promise<void> {
+  const isOver = progress.phase.kind === 'finished';
+  const written = await writtenVersions(opened.look, progress);
+  if (isOver && written.size === 0) return;
+  const seen = await opened.look.driver.look(cluster.nodes.map(({ name }) => name));
+  // After the run, the rollback plan checks the members that respond.
+  if (isOver && !seen.members.some(({ node, answer }) => answer.kind === 'silent' && written.has(node)))
+    return;
+  const more = isOver ? [] : ['The upgrade is not aborted.'];
+  refuseDowngrade(opened.rules(seen, to), seen, { to, written }, more);
+}
 
 /**
  * The nodes that an upgrade left out on a new root, with the version that may have written to their data. A member can serve and crash

@@ -1,22 +1,21 @@
-import type { Progress } from '@moult/rolling-upgrade';
+import type { LookPorts, Progress } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
-import { reasonPlaceholder } from '../render/command-hints.js';
-import type { RunSeen } from '../rollout/current-run.js';
-import type { AdoptedSession } from './adopted-run.js';
+import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
 
 /**
- * An abort after a halt leaves a member stopped that was taken down, and a way back needs the snapshot of its old root volume, which is still in place.
+ * Refuses to abort a halted run while a member is stopped and its old root volume, which a rollback needs, has no snapshot yet.
  * @throws {CommandFailed} (4) that names such nodes, and how they come back.
  */
 export async function refuseStranded(
-  { account: { typed }, opened }: AdoptedSession,
-  { progress }: RunSeen,
+  look: Pick<LookPorts, 'driver'>,
+  progress: Progress,
+  hints: CommandHints,
 ): Promise<void> {
-  // One that runs, or is paused, brings the node in hand to its end first.
+  // A running or paused run finishes the current node before it aborts.
   const names = progress.phase.kind === 'halted' ? strandedNodes(progress) : [];
   if (names.length === 0) return;
-  // Somebody may have started it by hand.
-  const { members } = await opened.look.driver.look(names);
+  // The member may have been started by hand.
+  const { members } = await look.driver.look(names);
   const stopped = members.flatMap(({ node, answer }) =>
     answer.kind === 'answered' && answer.healthy ? [] : [node],
   );
@@ -25,7 +24,7 @@ export async function refuseStranded(
     'member-stopped',
     4,
     `The member of ${stopped.join(', ')} is stopped, and its root volume is not replaced yet: there is nothing to go back to before that is done. Resume the upgrade, or mount its data and start it by hand first.`,
-    typed.other('resume', reasonPlaceholder),
+    hints.other('resume', reasonPlaceholder),
   );
 }
 

@@ -1,14 +1,17 @@
 import { S3Lease } from '@moult/aws';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { goneRunnerLines } from '../rollout/status.js';
-import { currentRunAt } from '../rollout/current-run.js';
-import { newRun } from '../rollout/run-rollout.js';
+import { consul } from '@moult/consul-probe/service';
+import { currentRun, newRun } from '../rollout/current-run.js';
+import { rollBackCluster } from '../rollout/rollback.js';
+import { situationLines } from '../rollout/status.js';
 import { holderName } from '../account/stale-lease.js';
 import { adoptedAccount } from '../testing/adopted-account.js';
 import { recordedSession } from '../testing/recorded-session.js';
-import { type AdoptedSession, runRecordsOf } from './adopted-run.js';
-import { rollbackAdopted } from './commands.js';
+import type { AdoptedSession } from './adopted-target.js';
+import { readManagedAdopted, runRecordsOf } from './managed-adopted.js';
+
+const rollbackAdopted = async (session: AdoptedSession) => rollBackCluster(await readManagedAdopted(session));
 
 const alive = holderName('operator', new Date(0));
 // No process has an id above the kernel's limit of 2^22.
@@ -18,7 +21,7 @@ function consulSession(nodes: readonly object[], look: object): AdoptedSession {
   return {
     account: { ...adoptedAccount(), clients: recordedSession({}).session.clients },
     cluster: { name: 'kv', service: 'consul', nodes },
-    opened: { look },
+    opened: { look, rules: consul.rules.bind(consul) },
   } as unknown as AdoptedSession;
 }
 
@@ -32,12 +35,19 @@ async function runningUpgrade(holder: string | null) {
   const { service } = await scenario.observe();
   const work = consulSession(plan.nodes, { driver: { look: () => Promise.resolve(service) } });
   const records = runRecordsOf(work.account, work.cluster);
-  const after = await currentRunAt(records);
-  const { journal } = newRun(work.account, records, { intent: 'upgrade', release: '2', after });
+  const after = await currentRun(records);
+  const { journal } = newRun({ ...work.account, hints: work.account.typed }, records, {
+    intent: 'upgrade',
+    release: '2',
+    after,
+  });
   await journal.append({ seq: 0, id: 'a/1', at: 0, by: 'a', fact: { kind: 'plan-accepted', plan } });
   const lease = new S3Lease(records.s3, { ...records.place, name: 'lease.json' }, Date.now);
   if (holder !== null) await lease.acquire(holder, 60_000);
-  const status = async () => goneRunnerLines(records, await currentRunAt(records), work.account.typed);
+  const status = async () => {
+    const { situation, context } = await readManagedAdopted(work);
+    return situationLines(situation, context);
+  };
   return { work, records, status };
 }
 
@@ -52,7 +62,7 @@ test.each([null, killed])(
   async (holder) => {
     const { work, records } = await runningUpgrade(holder);
     await expect(rollbackAdopted(work)).rejects.toMatchObject({ reasons: ['no-way-back'] });
-    expect((await currentRunAt(records)).progress.phase).toEqual({ kind: 'running' });
+    expect((await currentRun(records)).progress.phase).toEqual({ kind: 'running' });
   },
 );
 
@@ -68,8 +78,12 @@ test('after an abort, rollback refuses to downgrade a member that wrote and then
   await scenario.runOnce(null);
   const work = consulSession(plan.nodes, scenario.hands().ports);
   const records = runRecordsOf(work.account, work.cluster);
-  const after = await currentRunAt(records);
-  const { journal } = newRun(work.account, records, { intent: 'upgrade', release: '2', after });
+  const after = await currentRun(records);
+  const { journal } = newRun({ ...work.account, hints: work.account.typed }, records, {
+    intent: 'upgrade',
+    release: '2',
+    after,
+  });
   for (const entry of await world.journal.read(0)) await journal.append(entry);
   await expect(rollbackAdopted(work)).rejects.toMatchObject({ reasons: ['no-way-back'] });
 });

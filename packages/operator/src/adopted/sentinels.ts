@@ -1,8 +1,8 @@
 import { listRuns } from '@moult/aws';
 import { errorMessage, nothingYet, type Plan, replay } from '@moult/rolling-upgrade';
-import { journalAt } from '../rollout/current-run.js';
+import { journalOf } from '../rollout/current-run.js';
 import type { Account } from './cluster/account.js';
-import { runRecordsOf } from './adopted-run.js';
+import { runRecordsOf } from './managed-adopted.js';
 import { openAdopted } from './open-adopted.js';
 import type { AdoptedCluster } from './cluster/record.js';
 
@@ -15,7 +15,7 @@ export async function removeSentinels(account: Account, cluster: AdoptedCluster)
   const { bucket, prefix: own } = records.place;
   const runs = await listRuns(records.s3, { bucket, prefix: `${own}journal/` });
   const plans = await Promise.all(
-    runs.map(async (run) => replay(nothingYet, await journalAt(records, run).read(0)).plan ?? []),
+    runs.map(async (run) => replay(nothingYet, await journalOf(records, run).read(0)).plan ?? []),
   );
   const keys = sentinelsOf(plans.flat());
   if (keys.length === 0) return;
@@ -27,9 +27,10 @@ export async function removeSentinels(account: Account, cluster: AdoptedCluster)
   }
 }
 
-/** Through whichever member lets it. Rejects with why the last one does not, or why there is no way to them, as to a cluster that is gone. */
+/** Tries each member in turn. Rejects with the last member's error, or if the cluster is unreachable. */
 async function removeKeys(account: Account, cluster: AdoptedCluster, keys: readonly string[]): Promise<void> {
   await using opened = await openAdopted(account, cluster);
+  if (opened.writer === undefined) throw new Error(`${cluster.service} lacks the capability "keyValue"`);
   let why: unknown;
   for (const { name } of cluster.nodes) {
     try {

@@ -1,15 +1,19 @@
+import { etcd } from '@moult/etcd-probe/service';
 import { type LookPorts, nothingYet, type Progress } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
 import { type CommandFailed } from '@moult/service';
 import type { RunSeen } from '../rollout/current-run.js';
+import { planRollout } from '../rollout/plan-rollout.js';
+import { upgradeCluster } from '../rollout/upgrade.js';
 import { adoptedAccount } from '../testing/adopted-account.js';
 import { type AwsAnswers, awsClients, named } from '../testing/aws-clients.js';
 import { checkReplacement } from './check-replacement.js';
 import type { AdoptedCluster } from './cluster/record.js';
-import { upgradeAdopted } from './commands.js';
+import { readManagedAdopted } from './managed-adopted.js';
 import { storedVerdict } from './image-verdicts.js';
 import type { SeenAdopted } from './open-adopted.js';
-import { imageFor, planAdoptedRollout } from './plan-adopted-rollout.js';
+import { adoptedTarget } from './adopted-target.js';
+import { imageFor } from './choose-image.js';
 
 // The checks between `plan`, `upgrade` or `rollback` and the first change, on a cluster of one node.
 
@@ -115,16 +119,13 @@ function openedWith(version: string | null): SeenAdopted {
     },
     driver: { look: () => Promise.resolve({ members, guard: { kind: 'not-needed' }, unsafe: [] }) },
   };
-  return { look } as SeenAdopted;
+  return { look, rules: etcd.rules.bind(etcd) } as SeenAdopted;
 }
 
 function planned(running: string | null, serviceVersion: string) {
-  const what = {
-    opened: openedWith(running),
-    target: { image, serviceVersion },
-    last: { progress: nothingYet } as RunSeen,
-  };
-  return planAdoptedRollout(accountWith(), cluster, { ...what, intent: 'upgrade' });
+  const session = { account: accountWith(), cluster, opened: openedWith(running) };
+  const last = { progress: nothingYet } as RunSeen;
+  return planRollout(adoptedTarget(session, { image, serviceVersion }), { intent: 'upgrade', last });
 }
 
 const failure = (reason: string, text: string): Partial<Record<keyof CommandFailed, unknown>> => ({
@@ -196,9 +197,8 @@ test.each([
     account: accountWith(dryRun(error)),
     cluster,
     opened: openedWith('3.5.16'),
-    writes: 'left',
   } as const;
-  await expect(upgradeAdopted(work, { image: 'ami-2' })).rejects.toMatchObject(
+  await expect(upgradeCluster(await readManagedAdopted(work, { image: 'ami-2' }))).rejects.toMatchObject(
     failure(reason, error.message),
   );
 });
@@ -252,13 +252,11 @@ test('a refused rollback names the snapshots of the data from the last upgrade',
   const last = {
     progress: { ...nothingYet, plan: { hash: 'p1', moves: [], nodes: [] } } as unknown as Progress,
   } as RunSeen;
-  const what = {
-    opened: openedWith('3.5.30'),
-    intent: 'rollback',
-    target: { image, serviceVersion: '3.4.23' },
-    last,
-  } as const;
-  await expect(planAdoptedRollout(account, cluster, what)).rejects.toMatchObject(
+  const target = adoptedTarget(
+    { account, cluster, opened: openedWith('3.5.30') },
+    { image, serviceVersion: '3.4.23' },
+  );
+  await expect(planRollout(target, { intent: 'rollback', last })).rejects.toMatchObject(
     failure('no-way-back', 'from the upgrade: kv-1 snap-data.'),
   );
 });
@@ -267,8 +265,8 @@ test('a refused rollback names the snapshots of the data from the last upgrade',
 test('an upgrade to an image that is known to be unsafe is refused before it begins', async () => {
   const account = accountWith(dryRun(named('DryRunOperation', '')));
   await (await storedVerdict(account, cluster, 'ami-2')).write({ kind: 'unsafe', because: 'it started' });
-  const work = { account, cluster, opened: openedWith('3.5.16'), writes: 'left' } as const;
-  await expect(upgradeAdopted(work, { image: 'ami-2' })).rejects.toMatchObject({
+  const work = { account, cluster, opened: openedWith('3.5.16') } as const;
+  await expect(upgradeCluster(await readManagedAdopted(work, { image: 'ami-2' }))).rejects.toMatchObject({
     reasons: ['image-starts-without-data'],
   });
 });

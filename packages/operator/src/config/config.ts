@@ -9,10 +9,13 @@ import {
   regionSchema,
 } from '@moult/cluster-stack';
 import { z } from 'zod';
+import { clusterNameSchema } from './cluster-name.js';
 
 /** Everything an operator chooses. What depends on the machine (credentials, operator's address) is not in here. */
 export interface Config {
   readonly environment: string;
+  /** The cluster's name within the environment. Default: the name of its service. */
+  readonly cluster?: string;
   readonly cloud: 'aws' | 'local';
   readonly region: string;
   /** Absent: the first three zones of the region. */
@@ -130,6 +133,7 @@ export const configSchema: z.ZodType<Config> = z.strictObject({
   environment: z
     .string()
     .regex(/^[a-z][a-z0-9-]{0,23}$/, 'must be 1 to 24 lower-case letters, digits and dashes, a letter first'),
+  cluster: clusterNameSchema.exactOptional(),
   cloud: z.enum(['aws', 'local'], 'must be aws or local').default('aws'),
   region: regionSchema,
   zones: zones.exactOptional(),

@@ -5,6 +5,7 @@ import { sources } from './sources.js';
 /** What each setting means, for the help text and the reference. */
 export const meanings: Readonly<Record<keyof Config, string>> = {
   environment: 'name of the environment',
+  cluster: "name of the cluster in the environment; default: the service's name",
   cloud: 'aws, or local for a local cloud on this machine',
   region: 'AWS region',
   zones: 'three availability zones, separated by commas',

@@ -3,6 +3,7 @@ import type { Config } from './config.js';
 /** Where each value may come from: `--flag`, environment variable, key of `moult.config.ts`. */
 export const sources: Readonly<Record<keyof Config, { readonly flag: string; readonly variable: string }>> = {
   environment: { flag: '--environment', variable: 'ENV' },
+  cluster: { flag: '--cluster', variable: 'MOULT_CLUSTER' },
   cloud: { flag: '--cloud', variable: 'MOULT_CLOUD' },
   region: { flag: '--region', variable: 'AWS_REGION' },
   zones: { flag: '--zones', variable: 'MOULT_ZONES' },

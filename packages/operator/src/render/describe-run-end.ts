@@ -11,12 +11,12 @@ export interface RunEnding {
 
 /** Prints how a run ended, and gives the exit code that says it. `wayOut`: the command that brings back what an abort left out. */
 export function reportRunEnd(
-  session: { readonly say: (line: string) => void; readonly typed: CommandHints },
+  { say, hints }: { readonly say: (line: string) => void; readonly hints: CommandHints },
   end: RunEnd,
   wayOut: string,
 ): RunEnding['exitCode'] {
-  const { lines, exitCode } = describeRunEnd(end, session.typed, wayOut);
-  for (const line of lines) session.say(line);
+  const { lines, exitCode } = describeRunEnd(end, hints, wayOut);
+  for (const line of lines) say(line);
   return exitCode;
 }
 

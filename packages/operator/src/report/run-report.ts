@@ -51,7 +51,7 @@ function isDone(entries: readonly Entry[]): boolean {
   return last?.kind === 'finished' && last.outcome === 'done';
 }
 
-/** Exit code 0 means that a second plan of Terraform and a second plan of the roll were empty. */
+/** Exit code 0 means that the final convergence check passed. */
 function provedCheck(ended: CommandEnd): ReportParts['checks'][number] {
   const name = 'the run ended with the proof that nothing is left to do';
   if (ended.kind === 'failed') return { name, held: 'no', evidence: ended.says };

@@ -1,42 +1,43 @@
 import { ask, type Ask, type Journal } from '@moult/rolling-upgrade';
-import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
-import { currentRun, journalOf } from './current-run.js';
-import { decideAction } from '../provisioned/rollout/observe-situation.js';
 import { runnerClock } from '../program/runner-clock.js';
-import { resumeRun } from './resume-run.js';
+import { journalOf } from './current-run.js';
+import type { ManagedCluster, Runner } from './managed-cluster.js';
+import { decideAction } from './next-action.js';
+import { resumeRun } from './run-rollout.js';
 
-/**
- * Records a wish in the journal. A runner at work reads it before its next step; when nobody is at work, `resume` and
- * `abort` are carried out here.
- */
-export async function controlRun(
-  session: ClusterSession,
-  what: Pick<Ask, 'kind' | 'because'>,
-): Promise<ExitCode> {
-  const { action, seen } = await decideAction(session, what.kind);
-  if (action.kind === 'resume') return resumeRun(session, { run: action.run, seen });
-  await recordControl(session, journalOf(session, action.run.record.run), what);
-  session.say(`${what.kind} is recorded: ${what.because}`);
-  if (action.kind === 'record') {
-    session.say('the runner stops at its next safe point');
-    return 0;
+/** A request to pause, resume or abort a run, with the reason for the journal. */
+export type ControlRequest = Pick<Ask, 'kind' | 'because'>;
+
+/** Records a request in the journal. A live runner reads it before its next step; without one, this command resumes or aborts the run. */
+export async function controlRun(cluster: ManagedCluster, request: ControlRequest): Promise<ExitCode> {
+  const { runner, records } = cluster;
+  const { kind, record } = decideAction(request.kind, cluster);
+  if (kind !== 'resume') {
+    if (request.kind === 'abort') await cluster.checkAbort?.();
+    await recordControl(runner, journalOf(records, record.run), request);
+    runner.say(`${request.kind} is recorded: ${request.because}`);
   }
-  return resumeRun(session, { run: action.run, seen: await currentRun(session) });
+  if (kind !== 'record') return resumeRun(cluster, record);
+  runner.say('the runner stops at its next safe point');
+  return 0;
 }
 
-/** Writes a wish into the journal of a run. Throws {@link CommandFailed} (1) when the run does not take it any more. */
+/**
+ * Writes a request into a run's journal.
+ * @throws {CommandFailed} (1) if the run no longer accepts it.
+ */
 export async function recordControl(
-  { holder, typed }: Pick<ClusterSession, 'holder' | 'typed'>,
+  { holder, hints }: Pick<Runner, 'hints' | 'holder'>,
   journal: Journal,
-  what: Pick<Ask, 'kind' | 'because'>,
+  request: ControlRequest,
 ): Promise<void> {
-  const asked = await ask({ journal, clock: runnerClock() }, { ...what, by: holder });
-  if (asked.kind === 'recorded') return;
+  const answer = await ask({ journal, clock: runnerClock() }, { ...request, by: holder });
+  if (answer.kind === 'recorded') return;
   throw CommandFailed.of(
     'request-rejected',
     1,
-    `${what.kind} is not possible: ${asked.because}.`,
-    typed.other('status'),
+    `${request.kind} is not possible: ${answer.because}.`,
+    hints.other('status'),
   );
 }

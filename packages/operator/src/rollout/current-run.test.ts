@@ -3,7 +3,7 @@ import { type Entry, type Journal, nothingYet, replay } from '@moult/rolling-upg
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { MemoryObjects } from '../testing/memory-objects.js';
-import { currentRunAt, journalAt, onceBegun, runName, type RunSeen, runUnderWay } from './current-run.js';
+import { currentRun, journalOf, onceBegun, runName, type RunSeen, runUnderWay } from './current-run.js';
 
 const record = (run: string): RunRecord => ({
   run,
@@ -92,8 +92,8 @@ test('every look sees the newest entries, and asks for no entry twice', async ()
   const records = { s3: store.client(), place, entries: new Map<string, readonly Entry[]>() };
   store.objects.set(`${place.prefix}current.json`, JSON.stringify(record('run-a')));
   const first = await accepted();
-  await journalAt(records, 'run-a').append(first);
-  expect((await currentRunAt(records)).entries).toEqual([first]);
+  await journalOf(records, 'run-a').append(first);
+  expect((await currentRun(records)).entries).toEqual([first]);
   const second: Entry = {
     seq: 1,
     id: 'two',
@@ -101,10 +101,10 @@ test('every look sees the newest entries, and asks for no entry twice', async ()
     by: 'grace',
     fact: { kind: 'runner-attached', epoch: 7 },
   };
-  await journalAt(records, 'run-a').append(second);
+  await journalOf(records, 'run-a').append(second);
   // Whoever reads it again finds nothing there.
   store.objects.set(`${place.prefix}journal/run-a/0000000000.json`, 'unreadable');
-  const { entries, progress } = await currentRunAt(records);
+  const { entries, progress } = await currentRun(records);
   expect(entries).toEqual([first, second]);
   expect(progress.runner).toMatchObject({ by: 'grace', epoch: 7 });
 });

@@ -1,4 +1,14 @@
-import { type Clients, type CurrentRun, type RunRecord, S3CurrentRun, S3Journal } from '@moult/aws';
+import { randomBytes } from 'node:crypto';
+import {
+  type Clients,
+  type CurrentRun,
+  processHost,
+  processLives,
+  type RunRecord,
+  S3CurrentRun,
+  S3Journal,
+  S3Lease,
+} from '@moult/aws';
 import {
   type Entry,
   type Journal,
@@ -7,41 +17,32 @@ import {
   type Progress,
   replay,
 } from '@moult/rolling-upgrade';
-import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
 import { CommandFailed } from '@moult/service';
+import { hasDiedHere } from '../account/stale-lease.js';
+import type { CommandHints } from '../render/command-hints.js';
 
-/** The run a cluster is in, or was in last. */
+/** A cluster's current or last run. */
 export interface RunSeen {
   readonly pointer: CurrentRun;
   readonly entries: readonly Entry[];
   readonly progress: Progress;
 }
 
-/** Where a cluster's runs are on record. */
+/** The location of a cluster's runs. */
 export interface RunRecords {
   readonly s3: Clients['s3'];
   readonly place: { readonly bucket: string; readonly prefix: string };
-  /** Entries that were read already, by journal: none is ever changed, so only newer ones are asked for. Absent: all are read. */
-  readonly entries?: Map<string, readonly Entry[]>;
+  /** Cached entries by journal. Entries never change, so only newer ones are fetched. */
+  readonly entries?: Map<string, readonly Entry[]> | undefined;
 }
 
-/** The journal of one run of a cluster. */
-export function journalOf(session: ClusterSession, run: string): S3Journal {
-  return journalAt(recordsOf(session), run);
-}
-
-/** The same by where its runs are on record. */
-export function journalAt({ s3, place }: RunRecords, run: string): S3Journal {
+/** The journal of one run. */
+export function journalOf({ s3, place }: RunRecords, run: string): S3Journal {
   return new S3Journal(s3, { bucket: place.bucket, prefix: `${place.prefix}journal/${run}/` });
 }
 
-/** Reads pointer and journal. Throws an Error that names the object when either is damaged. */
-export function currentRun(session: ClusterSession): Promise<RunSeen> {
-  return currentRunAt(recordsOf(session));
-}
-
-/** The same by where the cluster's runs are on record. */
-export async function currentRunAt(records: RunRecords): Promise<RunSeen> {
+/** Reads the pointer and the journal. Throws an Error that names the object if either is damaged. */
+export async function currentRun(records: RunRecords): Promise<RunSeen> {
   const pointer = await pointerOf(records).read();
   const entries = pointer.record === null ? [] : await entriesOf(records, pointer.record.run);
   return { pointer, entries, progress: replay(nothingYet, entries) };
@@ -50,7 +51,7 @@ export async function currentRunAt(records: RunRecords): Promise<RunSeen> {
 async function entriesOf(records: RunRecords, run: string): Promise<readonly Entry[]> {
   const journal = `${records.place.prefix}${run}`;
   const known = records.entries?.get(journal) ?? [];
-  const all = [...known, ...(await journalAt(records, run).read(known.length))];
+  const all = [...known, ...(await journalOf(records, run).read(known.length))];
   records.entries?.set(journal, all);
   return all;
 }
@@ -60,7 +61,7 @@ export function runUnderWay({ pointer, progress }: Pick<RunSeen, 'pointer' | 'pr
   return progress.plan === null || progress.phase.kind === 'finished' ? null : pointer.record;
 }
 
-/** The run that is gone on with, and the plan in its journal. */
+/** The unfinished run, and the plan in its journal. */
 export function runToResume({ pointer, progress }: Pick<RunSeen, 'pointer' | 'progress'>): {
   readonly run: string;
   readonly plan: Plan;
@@ -69,6 +70,29 @@ export function runToResume({ pointer, progress }: Pick<RunSeen, 'pointer' | 'pr
   const run = pointer.record?.run;
   if (plan === null || run === undefined) throw new Error('there is no run to go on with');
   return { run, plan };
+}
+
+/** Whether the journal shows a run in progress that no process works on. One killed on another host counts as live until its lease expires. */
+export async function isRunnerGone({ s3, place }: RunRecords, last: RunSeen): Promise<boolean> {
+  const { kind } = last.progress.phase;
+  if (runUnderWay(last) === null || (kind !== 'running' && kind !== 'aborting')) return false;
+  const holder = await new S3Lease(s3, { ...place, name: 'lease.json' }, Date.now).holder();
+  return holder === null || hasDiedHere(holder, processHost(), processLives);
+}
+
+/** Names a new run. Its journal begins only if no other run has begun since `after` was read. */
+export function newRun(
+  { holder, now, hints }: { readonly holder: string; readonly now: () => Date; readonly hints: CommandHints },
+  records: RunRecords,
+  {
+    after,
+    ...record
+  }: Omit<RunRecord, 'by' | 'run' | 'since'> & { readonly after: Pick<RunSeen, 'pointer'> },
+): { readonly run: string; readonly journal: Journal } {
+  const run = runName(now(), randomBytes(2).toString('hex'));
+  const next = { run, ...record, by: holder, since: now().toISOString() };
+  const status = hints.other('status');
+  return { run, journal: pointedJournalAt(records, { next, after: after.pointer, status }) };
 }
 
 /** Name of a new run: sorts by time, and two of one second differ. */
@@ -88,10 +112,10 @@ export function pointedJournalAt(
   const pointer = pointerOf(records);
   const begin = async (): Promise<'begun' | 'taken'> => {
     if ((await pointer.begin(next, after)) === 'begun') return 'begun';
-    // An answer that was lost may have been a yes.
+    // The write may have succeeded with its response lost.
     return (await pointer.read()).record?.run === next.run ? 'begun' : 'taken';
   };
-  return onceBegun(journalAt(records, next.run), begin, status);
+  return onceBegun(journalOf(records, next.run), begin, status);
 }
 
 /**
@@ -116,12 +140,6 @@ export function onceBegun(journal: Journal, begin: () => Promise<'begun' | 'take
       return journal.append(entry);
     },
   };
-}
-
-/** Where the cluster's runs are on record. */
-export function recordsOf(session: ClusterSession): RunRecords {
-  const { clients, entries } = session;
-  return { s3: clients.s3, place: recordsLocation(session), ...(entries === undefined ? {} : { entries }) };
 }
 
 function pointerOf({ s3, place }: RunRecords): S3CurrentRun {

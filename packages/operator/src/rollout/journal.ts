@@ -2,9 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { listRuns } from '@moult/aws';
 import { spelledOut, terminalLine } from '@moult/image-builder';
 import type { Entry, Journal } from '@moult/rolling-upgrade';
-import type { ClusterSession } from '../provisioned/session/cluster-session.js';
+import type { Interrupts } from '../program/interrupts.js';
+import type { CommandHints } from '../render/command-hints.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
-import { currentRunAt, journalAt, type RunRecords } from './current-run.js';
+import { currentRun, journalOf, type RunRecords } from './current-run.js';
 
 /** How often a journal that is followed is asked for news (ms). */
 const followMs = 1_000;
@@ -19,11 +20,11 @@ export interface JournalOptions {
 
 /** Prints the entries of a run's journal; with `follow` until it is finished or the person has seen enough. */
 export async function journal(
-  { interrupts, typed }: Pick<ClusterSession, 'interrupts' | 'typed'>,
+  { interrupts, typed }: { readonly interrupts: Interrupts; readonly typed: CommandHints },
   records: RunRecords,
   { run: named, follow, json }: JournalOptions,
 ): Promise<ExitCode> {
-  const run = named ?? (await currentRunAt(records)).pointer.record?.run;
+  const run = named ?? (await currentRun(records)).pointer.record?.run;
   const { bucket, prefix } = records.place;
   const runs = await listRuns(records.s3, { bucket, prefix: `${prefix}journal/` });
   if (run === undefined || !runs.includes(run)) {
@@ -39,7 +40,7 @@ export async function journal(
   const print = (line: string): void => void process.stdout.write(`${asText(line)}\n`);
   const { first } = interrupts;
   await printed(
-    journalAt(records, run),
+    journalOf(records, run),
     { follow: follow === true, json: json === true, print },
     {
       isStopped: () => first.aborted,

@@ -2,17 +2,24 @@ import type { Entry } from '@moult/rolling-upgrade';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { recordedSession } from '../testing/recorded-session.js';
+import { readProvisioned, runnerOf } from '../provisioned/rollout/provisioned-cluster.js';
+import { stackDeployment } from '../provisioned/rollout/stack-target.js';
+import { recordsOf } from '../provisioned/session/cluster-session.js';
 import { description } from '../testing/test-session.js';
-import { currentRun, recordsOf } from './current-run.js';
-import { newRun, startRollout } from './run-rollout.js';
+import { currentRun, newRun } from './current-run.js';
+import { startRun } from './run-rollout.js';
 
 test('only the first of two runs that were planned from the same state begins', async () => {
   const { session } = recordedSession();
   const plan = await new Scenario({ seed: 1, nodes: 3 }).mustPlan('upgrade', '2');
   const entry: Entry = { seq: 0, id: 'one', at: 0, by: 'ada', fact: { kind: 'plan-accepted', plan } };
   const planRun = async (second: number) => {
-    const request = { intent: 'upgrade', release: 'infra-v2', after: await currentRun(session) } as const;
-    return newRun({ ...session, now: () => new Date(second * 1_000) }, recordsOf(session), request);
+    const request = {
+      intent: 'upgrade',
+      release: 'infra-v2',
+      after: await currentRun(recordsOf(session)),
+    } as const;
+    return newRun({ ...runnerOf(session), now: () => new Date(second * 1_000) }, recordsOf(session), request);
   };
   await (await planRun(0)).journal.append(entry);
   const [first, second] = [await planRun(1), await planRun(2)];
@@ -20,19 +27,20 @@ test('only the first of two runs that were planned from the same state begins', 
   expect(await first.journal.append(entry)).toBe('appended');
   await expect(second.journal.append(entry)).rejects.toMatchObject({ exitCode: 3 });
   expect(await second.journal.read(0)).toEqual([]);
-  expect((await currentRun(session)).pointer.record?.run).toBe(first.run);
+  expect((await currentRun(recordsOf(session))).pointer.record?.run).toBe(first.run);
 });
 
 test('a rollout does not begin if another run began after it was planned', async () => {
   const { session, store, writes } = recordedSession();
   const plan = await new Scenario({ seed: 1, nodes: 3 }).mustPlan('upgrade', '2');
-  const after = await currentRun(session);
-  const other = { run: 'run-a', intent: 'upgrade', release: 'infra-v2', by: 'grace', since: '2026-01-01' };
-  store.objects.set('moult/prod/consul/current.json', JSON.stringify(other));
   const onEvent = (): never => {
     throw new Error('the run has begun');
   };
-  const request = { intent: 'upgrade', description, plan, after } as Parameters<typeof startRollout>[1];
-  await expect(startRollout({ ...session, onEvent }, request)).rejects.toMatchObject({ exitCode: 3 });
+  const cluster = await readProvisioned({ ...session, onEvent });
+  const other = { run: 'run-a', intent: 'upgrade', release: 'infra-v2', by: 'grace', since: '2026-01-01' };
+  store.objects.set('moult/prod/consul/current.json', JSON.stringify(other));
+  const target = { deployment: stackDeployment(session, { description }) };
+  const rollout = { target, planned: { plan }, last: cluster.last } as Parameters<typeof startRun>[1];
+  await expect(startRun(cluster, rollout)).rejects.toMatchObject({ exitCode: 3 });
   expect(writes).toEqual([]);
 });

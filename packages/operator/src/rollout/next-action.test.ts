@@ -1,5 +1,4 @@
 import type { RunRecord } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
 import type { Halt } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
 import { commandHints } from '../render/command-hints.js';
@@ -13,17 +12,15 @@ const who: CommandContext = {
   state: 's3://bucket/terraform/prod',
   typed: commandHints('infra-v2', 'x', 'nx', { variables: { ENV: 'prod' }, flags: {}, args: [] }),
 };
-const description = { release: 'infra-v2' } as ClusterDescription;
 const run = (intent: RunRecord['intent'], release = 'infra-v2') => ({
   record: { run: 'r1', intent, release, by: 'ada', since: '2026-01-02T03:04:05Z' },
-  description,
 });
 const halt = {} as Halt;
 
 const nothing: Situation = { kind: 'nothing-yet' };
 const unfinished: Situation = { kind: 'stack-unfinished' };
-const empty: Situation = { kind: 'no-machines', description };
-const created = (...releases: string[]): Situation => ({ kind: 'created', description, releases });
+const empty: Situation = { kind: 'no-machines' };
+const created = (...releases: string[]): Situation => ({ kind: 'created', applied: 'infra-v2', releases });
 const left = (intent: RunRecord['intent']): Situation => ({
   kind: 'aborted-incomplete',
   ...run(intent),
@@ -31,7 +28,6 @@ const left = (intent: RunRecord['intent']): Situation => ({
 });
 const leftWithinRelease: Situation = {
   kind: 'aborted-incomplete',
-  description,
   record: { ...run('rollback').record, from: { release: 'infra-v2', imageId: 'ami-a' } },
   left: ['consul-2'],
 };
@@ -87,6 +83,7 @@ const table: readonly (readonly [ActionCommand, Situation, Expected])[] = [
   ['rollback', created('infra-v2'), 'roll'],
   ['rollback', left('upgrade'), 'roll'],
   ['rollback', going('upgrade'), [v2(`pause ${because}`)]],
+  ['rollback', { ...run('upgrade'), kind: 'under-way', runnerGone: true }, 'abort-and-roll'],
   ['rollback', halted('upgrade'), 'abort-and-roll'],
   ['rollback', paused, 'abort-and-roll'],
   ['rollback', aborting, 'abort-and-roll'],
@@ -118,11 +115,11 @@ const table: readonly (readonly [ActionCommand, Situation, Expected])[] = [
   ['abort', halted('upgrade'), 'record-and-resume'],
   ['abort', aborting, 'resume'],
   ['abort', going('upgrade', 'infra-v7'), [`ENV=prod npx nx run infra-v7:abort ${because}`]],
-  ['plan', nothing, 'show-creation'],
-  ['plan', unfinished, 'show-creation'],
-  ['plan', empty, 'show-creation'],
-  ['plan', created('infra-v1'), 'show-roll'],
-  ['plan', going('upgrade'), 'show-roll'],
+  ['plan', nothing, 'show'],
+  ['plan', unfinished, 'show'],
+  ['plan', empty, 'show'],
+  ['plan', created('infra-v1'), 'show'],
+  ['plan', going('upgrade'), 'show'],
   ['create', strays, [undefined]],
   ['upgrade', gone, [v2('destroy')]],
 ];
@@ -149,8 +146,8 @@ test('a refusal is a sentence, and its next is one command', () => {
 });
 
 test('what is made is a creation as long as no machine runs, and else is mended', () => {
-  expect(nextAction('create', empty, who)).toEqual({ kind: 'make', has: description, intent: 'create' });
-  expect(nextAction('create', nothing, who)).toEqual({ kind: 'make', has: null, intent: 'create' });
+  expect(nextAction('create', empty, who)).toEqual({ kind: 'make', intent: 'create' });
+  expect(nextAction('create', nothing, who)).toEqual({ kind: 'make', intent: 'create' });
   expect(nextAction('create', created('infra-v2'), who)).toMatchObject({
     kind: 'make',
     intent: 'heal',

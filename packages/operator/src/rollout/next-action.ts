@@ -1,44 +1,41 @@
 import type { RunRecord } from '@moult/aws';
-import type { ClusterDescription } from '@moult/cluster-stack';
-import type { ExitCode, Reason } from '@moult/service';
-import { reasonPlaceholder, type CommandHints } from '../render/command-hints.js';
+import { CommandFailed, type ExitCode, type Reason } from '@moult/service';
+import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
 import { recoveryCommand } from './recovery-command.js';
-import { type OngoingRun, isOngoing, type Run, type Situation } from './situation.js';
+import { isOngoing, type OngoingRun, type Situation } from './situation.js';
 
-/** The run in the journal, to its end. */
-type Resume = { readonly kind: 'resume'; readonly run: Run };
-/** A new run on a cluster that stands. */
-type Roll = { readonly kind: 'roll'; readonly description: ClusterDescription };
-/** The wish is written into the journal, where a runner at work reads it, and the run carried on here. */
-type RecordAndResume = { readonly kind: 'record-and-resume'; readonly run: Run };
+/** Continue the unfinished run. */
+type Resume = { readonly kind: 'resume'; readonly record: RunRecord };
+/** Plan a new run. */
+type Roll = { readonly kind: 'roll' };
+/** Write the request into the journal, then continue the run unless another runner does. */
+type RecordAndResume = { readonly kind: 'record-and-resume'; readonly record: RunRecord };
 
-/**
- * What each command may do, by situation. `status`, `journal` and `destroy` are not here: they do the same in every one.
- */
+/** The actions of each command. `status`, `journal` and `destroy` do the same in every situation. */
 export interface Actions {
-  /** `make`: Terraform first, then a new run that makes the cluster or mends it. */
-  readonly create:
-    | { readonly kind: 'make'; readonly has: ClusterDescription | null; readonly intent: 'create' | 'heal' }
-    | Resume;
-  readonly plan:
-    | { readonly kind: 'show-creation' }
-    | { readonly kind: 'show-roll'; readonly description: ClusterDescription };
+  /** `make`: apply Terraform, then create or repair the nodes. */
+  readonly create: { readonly kind: 'make'; readonly intent: 'create' | 'heal' } | Resume;
+  readonly plan: { readonly kind: 'show' };
   readonly upgrade: Roll | Resume;
-  /** `abort-and-roll`: the run in the journal is ended first, and the wish to do so recorded unless it is. */
+  /** `abort-and-roll`: the unfinished run is aborted first. */
   readonly rollback:
     | Roll
     | Resume
-    | { readonly kind: 'abort-and-roll'; readonly run: Run; readonly wish: 'to-record' | 'recorded' };
+    | {
+        readonly kind: 'abort-and-roll';
+        readonly record: RunRecord;
+        readonly abort: 'to-record' | 'recorded';
+      };
   readonly 'renew-certificates': Roll | Resume;
-  readonly pause: { readonly kind: 'record'; readonly run: Run };
+  readonly pause: { readonly kind: 'record'; readonly record: RunRecord };
   readonly resume: Resume | RecordAndResume;
   readonly abort: Resume | RecordAndResume;
 }
 
-/** Commands whose way depends on the situation. */
+/** The commands whose action depends on the situation. */
 export type ActionCommand = keyof Actions;
 
-/** Why not, and the one command that helps. */
+/** A refusal, and the command that helps. */
 export interface RefusedAction {
   readonly kind: 'refused';
   readonly reason: Reason;
@@ -47,7 +44,7 @@ export interface RefusedAction {
   readonly next?: string;
 }
 
-/** Who typed the command, and how its like is written down. */
+/** The release and the environment of a command. */
 export interface CommandContext {
   readonly release: string;
   /** Name of the release before, if there is one. */
@@ -60,89 +57,102 @@ export interface CommandContext {
   readonly typed: CommandHints;
 }
 
-/** Every situation but the one in which no command helps. */
+/** Every situation in which some command can act. */
 type Known = Exclude<Situation, { readonly kind: 'stack-lost' }>;
-/** Those in which no machine runs and none is on its way. */
-type Bare = Extract<Known, { readonly kind: 'nothing-yet' | 'stack-unfinished' | 'no-machines' }>;
 
-/** What a command does in a situation, and the next command where it does nothing. The one place; pure and total. */
+/**
+ * The action of a command on a cluster.
+ * @throws {CommandFailed} with the reason and the next command, if the situation does not allow it.
+ */
+export function decideAction<Kind extends ActionCommand>(
+  command: Kind,
+  { situation, context }: { readonly situation: Situation; readonly context: CommandContext },
+): Actions[Kind] {
+  const action = nextAction(command, situation, context);
+  if (action.kind !== 'refused') return action;
+  throw CommandFailed.of(action.reason, action.exitCode, action.because, action.next);
+}
+
+/** The command table: a command's action or refusal in each situation. Pure and total. */
 export function nextAction<Kind extends ActionCommand>(
   command: Kind,
   situation: Situation,
-  who: CommandContext,
+  context: CommandContext,
 ): Actions[Kind] | RefusedAction {
-  return situation.kind === 'stack-lost' ? lost(situation, who) : actions[command](situation, who);
+  return situation.kind === 'stack-lost' ? lost(situation, context) : actions[command](situation, context);
 }
 
 const actions: {
-  readonly [Kind in ActionCommand]: (situation: Known, who: CommandContext) => Actions[Kind] | RefusedAction;
+  readonly [Kind in ActionCommand]: (
+    situation: Known,
+    context: CommandContext,
+  ) => Actions[Kind] | RefusedAction;
 } = {
   create,
-  plan: (situation) =>
-    isBare(situation) ? { kind: 'show-creation' } : { kind: 'show-roll', description: situation.description },
+  plan: () => ({ kind: 'show' }),
   upgrade,
   rollback,
   'renew-certificates': renewCertificates,
   pause,
-  resume: (situation, who) => wish('resume', situation, who),
-  abort: (situation, who) => wish('abort', situation, who),
+  resume: (situation, context) => control('resume', situation, context),
+  abort: (situation, context) => control('abort', situation, context),
 };
 
-function create(situation: Known, who: CommandContext): Actions['create'] | RefusedAction {
-  if (isBare(situation)) {
-    const has = situation.kind === 'no-machines' ? situation.description : null;
-    return { kind: 'make', has, intent: 'create' };
-  }
+function create(situation: Known, context: CommandContext): Actions['create'] | RefusedAction {
+  if (isBare(situation)) return { kind: 'make', intent: 'create' };
   if (isOngoing(situation)) {
     const { record } = situation;
-    return mends(record, who) ? { kind: 'resume', run: situation } : underWay(record, who);
+    return isOwnCreation(record, context)
+      ? { kind: 'resume', record: situation.record }
+      : underWay(record, context);
   }
   if (situation.kind === 'aborted-incomplete') {
-    return mends(situation.record, who)
-      ? { kind: 'make', has: situation.description, intent: 'heal' }
-      : leftOut(situation, who);
+    return isOwnCreation(situation.record, context)
+      ? { kind: 'make', intent: 'heal' }
+      : leftOut(situation, context);
   }
-  const others = situation.releases.filter((one) => one !== who.release);
-  if (others.length === 0) return { kind: 'make', has: situation.description, intent: 'heal' };
-  const because = `${who.environment} exists and was made by ${others.join(' and ')}.`;
-  return refused('other-release', because, who.typed.other('upgrade'));
+  const others = situation.releases.filter((one) => one !== context.release);
+  if (others.length === 0) return { kind: 'make', intent: 'heal' };
+  const because = `${context.environment} exists and was made by ${others.join(' and ')}.`;
+  return refused('other-release', because, context.typed.other('upgrade'));
 }
 
-function upgrade(situation: Known, who: CommandContext): Actions['upgrade'] | RefusedAction {
+function upgrade(situation: Known, context: CommandContext): Actions['upgrade'] | RefusedAction {
   if (isBare(situation)) {
     return refused(
       'no-cluster',
-      `There is no cluster in ${who.environment} to upgrade.`,
-      who.typed.other('create'),
+      `There is no cluster in ${context.environment} to upgrade.`,
+      context.typed.other('create'),
     );
   }
-  if (!isOngoing(situation)) return { kind: 'roll', description: situation.description };
+  if (!isOngoing(situation)) return { kind: 'roll' };
   const { intent, release } = situation.record;
-  const isOurs = release === who.release && intent !== 'create' && intent !== 'rollback';
-  return isOurs ? { kind: 'resume', run: situation } : underWay(situation.record, who);
+  const isOurs = release === context.release && intent !== 'create' && intent !== 'rollback';
+  return isOurs ? { kind: 'resume', record: situation.record } : underWay(situation.record, context);
 }
 
-/** Only the release that all machines are of: to renew secrets is no upgrade. */
+/** Only the release that launched all instances may rotate secrets, so that a rotation never upgrades. */
 function renewCertificates(
   situation: Known,
-  who: CommandContext,
+  context: CommandContext,
 ): Actions['renew-certificates'] | RefusedAction {
-  if (situation.kind === 'aborted-incomplete') return leftOut(situation, who);
-  if (situation.kind !== 'created') return upgrade(situation, who);
-  const { releases, description } = situation;
-  if (releases.every((one) => one === who.release)) return { kind: 'roll', description };
+  if (situation.kind === 'aborted-incomplete') return leftOut(situation, context);
+  if (situation.kind !== 'created') return upgrade(situation, context);
+  const { releases } = situation;
+  if (releases.every((one) => one === context.release)) return { kind: 'roll' };
   const [only = '', ...more] = releases;
-  const next = more.length === 0 ? who.typed.by(only, 'renew-certificates') : who.typed.other('upgrade');
+  const next =
+    more.length === 0 ? context.typed.by(only, 'renew-certificates') : context.typed.other('upgrade');
   return refused(
     'other-release',
-    `The machines of ${who.environment} are of ${releases.join(' and ')}.`,
+    `The machines of ${context.environment} are of ${releases.join(' and ')}.`,
     next,
   );
 }
 
-function rollback(situation: Known, who: CommandContext): Actions['rollback'] | RefusedAction {
-  const { previous, release, environment, typed } = who;
-  if (previous === undefined && who.hasRollbackImage !== true) return firstRelease(release);
+function rollback(situation: Known, context: CommandContext): Actions['rollback'] | RefusedAction {
+  const { previous, release, environment, typed } = context;
+  if (previous === undefined && context.hasRollbackImage !== true) return firstRelease(release);
   if (isBare(situation)) {
     return refused(
       'no-cluster',
@@ -150,10 +160,11 @@ function rollback(situation: Known, who: CommandContext): Actions['rollback'] | 
       typed.by(previous ?? release, 'create'),
     );
   }
-  if (isOngoing(situation)) return rollbackDuring(situation, who);
-  // What was never finished has no release to go back to.
-  if (situation.kind === 'aborted-incomplete' && isMaking(situation.record)) return leftOut(situation, who);
-  return { kind: 'roll', description: situation.description };
+  if (isOngoing(situation)) return rollbackDuring(situation, context);
+  // An unfinished creation has no previous release.
+  if (situation.kind === 'aborted-incomplete' && isMaking(situation.record))
+    return leftOut(situation, context);
+  return { kind: 'roll' };
 }
 
 /** The refusal of a rollback that has nowhere to go. */
@@ -166,60 +177,66 @@ export function firstRelease(release: string): RefusedAction {
   );
 }
 
-function rollbackDuring(situation: OngoingRun, who: CommandContext): Actions['rollback'] | RefusedAction {
+function rollbackDuring(situation: OngoingRun, context: CommandContext): Actions['rollback'] | RefusedAction {
   const { record, kind } = situation;
-  if (record.intent === 'rollback' && [who.previous, who.release].includes(record.release)) {
-    return { kind: 'resume', run: situation };
+  if (record.intent === 'rollback' && [context.previous, context.release].includes(record.release)) {
+    return { kind: 'resume', record: situation.record };
   }
-  const isOurs = record.release === who.release && record.intent !== 'create';
-  if (!isOurs) return underWay(record, who);
-  // A runner may be at work: it is asked to stop where no node is out, and not overtaken.
-  if (kind === 'under-way') {
+  const isOurs = record.release === context.release && record.intent !== 'create';
+  if (!isOurs) return underWay(record, context);
+  // A live runner is paused at a safe point, never overtaken.
+  if (situation.kind === 'under-way' && situation.runnerGone !== true) {
     return refused(
       'under-way',
       `${describeRun(record)} is under way.`,
-      who.typed.other('pause', reasonPlaceholder),
+      context.typed.other('pause', reasonPlaceholder),
     );
   }
-  return { kind: 'abort-and-roll', run: situation, wish: kind === 'aborting' ? 'recorded' : 'to-record' };
+  return {
+    kind: 'abort-and-roll',
+    record: situation.record,
+    abort: kind === 'aborting' ? 'recorded' : 'to-record',
+  };
 }
 
-function pause(situation: Known, who: CommandContext): Actions['pause'] | RefusedAction {
-  if (!isOngoing(situation)) return noRun('pause', who);
+function pause(situation: Known, context: CommandContext): Actions['pause'] | RefusedAction {
+  if (!isOngoing(situation)) return noRun('pause', context);
   const { kind } = situation;
-  if (kind === 'under-way' || kind === 'paused') return { kind: 'record', run: situation };
+  if (kind === 'under-way' || kind === 'paused') return { kind: 'record', record: situation.record };
   const because = `The run is ${kind === 'aborting' ? 'being aborted' : 'halted'}: there is nothing to pause.`;
-  return refused('request-rejected', because, who.typed.other('status'), 1);
+  return refused('request-rejected', because, context.typed.other('status'), 1);
 }
 
-function wish(
+function control(
   kind: 'resume' | 'abort',
   situation: Known,
-  who: CommandContext,
+  context: CommandContext,
 ): Actions['resume'] | RefusedAction {
-  if (!isOngoing(situation)) return noRun(kind, who);
+  if (!isOngoing(situation)) return noRun(kind, context);
   const { record } = situation;
   // The run goes to a release that this command does not hold.
-  if (record.release !== who.release && record.release !== who.previous) {
+  if (record.release !== context.release && record.release !== context.previous) {
     return refused(
       'under-way',
       `${describeRun(record)} is under way.`,
-      who.typed.by(record.release, kind, reasonPlaceholder),
+      context.typed.by(record.release, kind, reasonPlaceholder),
     );
   }
-  // A run whose runner died is not paused, and an abort is not taken back: going on is all there is to do.
-  const isOnItsWay = situation.kind === 'aborting' || (kind === 'resume' && situation.kind === 'under-way');
-  return { kind: isOnItsWay ? 'resume' : 'record-and-resume', run: situation };
+  // A run whose runner died is not paused, and an abort cannot be revoked, so there is nothing to record.
+  const isRecorded = situation.kind === 'aborting' || (kind === 'resume' && situation.kind === 'under-way');
+  return { kind: isRecorded ? 'resume' : 'record-and-resume', record: situation.record };
 }
 
-/** No machine runs. */
-function isBare(situation: Known): situation is Bare {
-  return !('description' in situation) || situation.kind === 'no-machines';
+/** No instance exists, and no run is under way. */
+function isBare(
+  situation: Known,
+): situation is Extract<Known, { readonly kind: 'nothing-yet' | 'stack-unfinished' | 'no-machines' }> {
+  return ['nothing-yet', 'stack-unfinished', 'no-machines'].includes(situation.kind);
 }
 
-/** Whether `create` is the command for a run: it began it, or it mends what it made. */
-function mends(record: RunRecord, who: CommandContext): boolean {
-  return record.release === who.release && isMaking(record);
+/** Whether `create` of this release began the run. */
+function isOwnCreation(record: RunRecord, context: CommandContext): boolean {
+  return record.release === context.release && isMaking(record);
 }
 
 function isMaking({ intent }: RunRecord): boolean {
@@ -231,25 +248,26 @@ function noRun(kind: string, { environment, typed }: CommandContext): RefusedAct
   return refused('no-run', because, typed.other('status'), 1);
 }
 
-function underWay(record: RunRecord, who: CommandContext): RefusedAction {
-  return refused('under-way', `${describeRun(record)} is under way.`, wayOn(record, who));
+function underWay(record: RunRecord, context: CommandContext): RefusedAction {
+  return refused('under-way', `${describeRun(record)} is under way.`, continueCommand(record, context));
 }
 
-/** What an aborted run has left out is brought back first. */
+/** The nodes that an aborted run left out are restored first. */
 function leftOut(
   { record, left }: Extract<Known, { readonly kind: 'aborted-incomplete' }>,
-  who: CommandContext,
+  context: CommandContext,
 ): RefusedAction {
   const because = `${describeRun(record)} was aborted with ${left.join(', ')} still out.`;
-  return refused('aborted-incomplete', because, recoveryCommand(record, who));
+  return refused('aborted-incomplete', because, recoveryCommand(record, context));
 }
 
-function describeRun({ intent, release, since }: RunRecord): string {
+/** A run as the subject of a sentence. */
+export function describeRun({ intent, release, since }: RunRecord): string {
   return `${intent} to ${release}, begun ${since},`;
 }
 
-/** The command that goes on with a run. */
-function wayOn({ intent, release }: RunRecord, { previous, typed }: CommandContext): string {
+/** The command that continues a run. */
+function continueCommand({ intent, release }: RunRecord, { previous, typed }: CommandContext): string {
   if (intent === 'rollback') {
     // A rollback goes to the release before, and is typed with the one it leaves.
     return previous === release ? typed.other('rollback') : typed.by(release, 'resume', reasonPlaceholder);

@@ -6,7 +6,10 @@ import { gather, type LookPorts, type Observation, type Release } from '@moult/r
  */
 const usualLooks = 4;
 
-/** Between two looks (ms). */
+/** Credentials that are valid for this long (ms) outlast a run. */
+export const neededMs = 3_600_000;
+
+/** Between two observations (ms). */
 const againMs = 1_000;
 
 /** Looks at a cluster for a plan: again, a few times, while a member is silent or unhealthy whose machine runs. */

@@ -51,27 +51,27 @@ test.each<[string, () => SituationFacts, object]>([
   [
     'the stack stands and no machine runs',
     () => ({ ...nobody, state: whole, instances: [] }),
-    { kind: 'no-machines', description },
+    { kind: 'no-machines' },
   ],
   [
     'after a run that is over and a destroy that was stopped, no machine runs',
     () => ({ ...at(over('aborted', 'consul-1')), state: whole, instances: [] }),
-    { kind: 'no-machines', description },
+    { kind: 'no-machines' },
   ],
   [
     'machines run',
     () => ({ ...at(over('done')), state: whole, instances: of('infra-v2', 'infra-v2') }),
-    { kind: 'created', description, releases: ['infra-v2'] },
+    { kind: 'created', releases: ['infra-v2'] },
   ],
   [
     'a run that never began has launched none of the machines, whatever pointer and Terraform say',
     () => ({ ...neverBegan, state: whole, instances: of('infra-v1', 'infra-v1') }),
-    { kind: 'created', description, releases: ['infra-v1'] },
+    { kind: 'created', releases: ['infra-v1'] },
   ],
   [
     'an upgrade that was aborted between two nodes leaves machines of both',
     () => ({ ...at(over('aborted')), state: whole, instances: of('infra-v2', 'infra-v1') }),
-    { kind: 'created', description, releases: ['infra-v1', 'infra-v2'] },
+    { kind: 'created', releases: ['infra-v1', 'infra-v2'] },
   ],
   [
     'machines without the tag are taken for what Terraform says',
@@ -86,7 +86,7 @@ test.each<[string, () => SituationFacts, object]>([
   [
     'under way',
     () => ({ ...at({ kind: 'running' }), state: whole, instances: of('infra-v1') }),
-    { kind: 'under-way', record, description },
+    { kind: 'under-way', record },
   ],
   [
     'a creation is under way before its first machine',

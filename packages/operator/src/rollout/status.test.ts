@@ -1,28 +1,27 @@
-import type { ClusterDescription } from '@moult/cluster-stack';
 import { expect, test } from 'vitest';
 import { commandHints } from '../render/command-hints.js';
 import { account, testSession } from '../testing/test-session.js';
-import { situationLines, status } from './status.js';
+import { status } from '../provisioned/commands/operate.js';
+import { situationLines } from './status.js';
 
 const where = {
   typed: commandHints('infra-v2', 'status', 'nx'),
-  release: { name: 'infra-v2' },
-  config: { environment: 'prod' },
+  release: 'infra-v2',
+  environment: 'prod',
 };
-const description = { release: 'infra-v2' } as ClusterDescription;
 
 test('a pointer and a stack that are ahead of the machines do not pass for the machines', () => {
-  expect(situationLines({ kind: 'created', description, releases: ['infra-v1'] }, where)).toEqual([
+  expect(situationLines({ kind: 'created', applied: 'infra-v2', releases: ['infra-v1'] }, where)).toEqual([
     'Terraform was applied for infra-v2; the machines are of infra-v1',
   ]);
-  expect(situationLines({ kind: 'created', description, releases: ['infra-v2'] }, where)).toEqual([]);
+  expect(situationLines({ kind: 'created', applied: 'infra-v2', releases: ['infra-v2'] }, where)).toEqual([]);
 });
 
 test('a stack without machines, a state without its stack and nothing at all are told apart', () => {
   const lines = [
     situationLines({ kind: 'nothing-yet' }, where),
     situationLines({ kind: 'stack-unfinished' }, where),
-    situationLines({ kind: 'no-machines', description }, where),
+    situationLines({ kind: 'no-machines' }, where),
     situationLines({ kind: 'stack-lost', instances: ['i-1'], record: null }, where),
   ].flat();
   expect(lines).toEqual([
@@ -40,7 +39,7 @@ test.each([
   ['rollback', 'infra-v2', 'infra-v2:upgrade'],
 ] as const)('what an aborted %s to %s has left out is brought back by %s', (intent, release, command) => {
   const record = { run: 'r1', intent, release, by: 'ada', since: '2026-01-02T03:04:05Z' };
-  const left = { kind: 'aborted-incomplete', description, record, left: ['consul-2'] } as const;
+  const left = { kind: 'aborted-incomplete', record, left: ['consul-2'] } as const;
   expect(situationLines(left, where)).toEqual(['still out: consul-2', `next: npx nx run ${command}`]);
 });
 

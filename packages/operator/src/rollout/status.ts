@@ -1,65 +1,55 @@
 import type { Progress } from '@moult/rolling-upgrade';
-import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import type { ExitCode } from '@moult/service';
-import { describeRunEnd } from '../render/describe-run-end.js';
 import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
-import { recordsOf, type RunRecords, type RunSeen, runUnderWay } from './current-run.js';
-import { hasLiveRunner } from './live-runner.js';
-import { observeSituation } from '../provisioned/rollout/observe-situation.js';
+import { describeRunEnd } from '../render/describe-run-end.js';
+import { type RunSeen, runUnderWay } from './current-run.js';
+import type { ManagedCluster } from './managed-cluster.js';
+import type { CommandContext } from './next-action.js';
 import { recoveryCommand } from './recovery-command.js';
-import { type OngoingRun, isOngoing, type Situation } from './situation.js';
-import { sayCredentialsEnd } from '../provisioned/commands/credentials-end.js';
-import { type ClusterSummary, sayCluster } from '../provisioned/commands/summary.js';
+import type { Situation } from './situation.js';
 
-/** What `status --json` prints. */
-export interface Status {
+/** The fields of `status --json` that every kind of cluster has. */
+export interface RunStatus {
   readonly situation: Situation['kind'];
   readonly run: RunSeen['pointer']['record'];
   readonly phase: Progress['phase'] | null;
   readonly runner: Progress['runner'];
-  readonly cluster: ClusterSummary | null;
 }
 
-/** Says which run the cluster is in, where it stands, and how every member is. Changes nothing. */
-export async function status(session: ClusterSession, answer: (status: Status) => void): Promise<ExitCode> {
-  const { seen, situation } = await observeSituation(session);
-  const { progress, pointer } = seen;
-  for (const line of runLines(seen, session.typed)) session.say(line);
-  for (const line of await goneRunnerLines(recordsOf(session), seen, session.typed)) session.say(line);
-  // Of a run that is to go on everything is said by now.
-  const rest = isOngoing(situation) ? [] : situationLines(situation, session);
-  for (const line of rest) session.say(line);
-  const cluster = 'description' in situation ? await sayCluster(session, situation.description) : null;
-  if (cluster === null) await sayCredentialsEnd(session);
+/** Prints the current run and the health of every member. Changes nothing. */
+export async function clusterStatus<Details extends object>(
+  cluster: Omit<ManagedCluster, 'describe'> & { describe(): Promise<Details> },
+  answer: (status: Details & RunStatus) => void,
+): Promise<ExitCode> {
+  const { runner, last, situation, context } = cluster;
+  const { progress, pointer } = last;
+  for (const line of [...runLines(last, runner.hints), ...situationLines(situation, context)])
+    runner.say(line);
   answer({
     situation: situation.kind,
     run: pointer.record,
     phase: progress.plan === null ? null : progress.phase,
     runner: progress.runner,
-    cluster,
+    ...(await cluster.describe()),
   });
   return 0;
 }
 
-/** Who asks, and of which environment. */
-export interface StatusContext {
-  readonly typed: CommandHints;
-  readonly release: { readonly name: string };
-  readonly config: { readonly environment: string };
-}
-
-/** What the records do not say, or say otherwise than it is. Pure. */
+/** The lines about a situation that the journal does not show. Pure. */
 export function situationLines(
-  situation: Exclude<Situation, OngoingRun>,
-  { typed, release, config: { environment } }: StatusContext,
+  situation: Situation,
+  context: Pick<CommandContext, 'environment' | 'release' | 'typed'>,
 ): readonly string[] {
+  const { environment, typed } = context;
   switch (situation.kind) {
     case 'nothing-yet':
       return [`there is no cluster in ${environment}`];
     case 'stack-unfinished':
       return [`Terraform was interrupted in ${environment}, and no instance is running`];
     case 'stack-lost':
-      return [`Terraform's state does not know the stack of ${environment}${machines(situation.instances)}`];
+      return [
+        `Terraform's state does not know the stack of ${environment}${whereRunning(situation.instances)}`,
+      ];
     case 'no-machines':
       return [`the stack of ${environment} exists, but no instance is running`];
     case 'created':
@@ -67,24 +57,41 @@ export function situationLines(
     case 'aborted-incomplete':
       return [
         `still out: ${situation.left.join(', ')}`,
-        `next: ${recoveryCommand(situation.record, { release: release.name, typed })}`,
+        `next: ${recoveryCommand(situation.record, context)}`,
       ];
+    case 'under-way':
+    case 'aborting':
+      return goneRunnerLines(situation, typed);
+    case 'paused':
+    case 'halted':
+      return [];
   }
 }
 
-function machines(instances: readonly string[]): string {
+function whereRunning(instances: readonly string[]): string {
   return instances.length === 0 ? '' : `, where ${instances.join(', ')} run`;
 }
 
 function appliedLines({
   releases,
-  description,
+  applied,
 }: Extract<Situation, { readonly kind: 'created' }>): readonly string[] {
-  if (releases.length === 1 && releases[0] === description.release) return [];
-  return [`Terraform was applied for ${description.release}; the machines are of ${releases.join(' and ')}`];
+  if (releases.every((release) => release === applied)) return [];
+  return [`Terraform was applied for ${applied}; the machines are of ${releases.join(' and ')}`];
 }
 
-/** Where the run stands, and the next command when it stands still. Pure. */
+function goneRunnerLines(
+  { kind, runnerGone }: { readonly kind: 'aborting' | 'under-way'; readonly runnerGone?: boolean },
+  hints: CommandHints,
+): readonly string[] {
+  if (runnerGone !== true) return [];
+  return [
+    'the runner is gone: the run makes no progress until a command continues it',
+    `next: ${hints.other(kind === 'under-way' ? 'resume' : 'abort', reasonPlaceholder)}`,
+  ];
+}
+
+/** The progress of the last run, and the next command if it is stopped. Pure. */
 export function runLines(seen: RunSeen, typed: CommandHints): readonly string[] {
   const { progress, pointer } = seen;
   const { record } = pointer;
@@ -96,7 +103,8 @@ export function runLines(seen: RunSeen, typed: CommandHints): readonly string[] 
     return [`last run: ${what}: ${end}`];
   }
   const { phase, runner } = progress;
-  if (phase.kind === 'halted' || phase.kind === 'paused') return [what, ...standing(phase, typed)];
+  if (phase.kind === 'halted' || phase.kind === 'paused')
+    return [what, ...describeRunEnd(phase, typed, typed.other('status')).lines];
   const nodes = progress.plan.moves.map(({ node }) => {
     const subject = progress.subjects[node];
     const under = Object.entries(subject?.steps ?? {}).find(([, step]) => step.kind !== 'passed');
@@ -109,28 +117,4 @@ export function runLines(seen: RunSeen, typed: CommandHints): readonly string[] 
     return `  ${node}: ${stage}`;
   });
   return [`${what}; ${phase.kind}${runner === null ? '' : `, last runner ${runner.by}`}`, ...nodes];
-}
-
-/** If the journal says that the run is in progress but its runner is gone: that fact, and the command that continues the run. */
-export async function goneRunnerLines(
-  records: RunRecords,
-  seen: RunSeen,
-  typed: CommandHints,
-): Promise<readonly string[]> {
-  const { kind } = seen.progress.phase;
-  const isInProgress = runUnderWay(seen) !== null && (kind === 'running' || kind === 'aborting');
-  if (!isInProgress || (await hasLiveRunner(records))) return [];
-  return [
-    'the runner is gone: the run makes no progress until a command continues it',
-    `next: ${typed.other(kind === 'running' ? 'resume' : 'abort', reasonPlaceholder)}`,
-  ];
-}
-
-/** A run that stands still, as its own end said it. */
-function standing(
-  phase: Extract<Progress['phase'], { readonly kind: 'halted' | 'paused' }>,
-  typed: CommandHints,
-): readonly string[] {
-  // Only an abort leaves nodes out for a command to bring back; this is none.
-  return describeRunEnd(phase, typed, typed.other('status')).lines;
 }

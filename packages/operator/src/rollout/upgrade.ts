@@ -1,14 +1,31 @@
-import type { ClusterSession } from '../provisioned/session/cluster-session.js';
 import type { ExitCode } from '@moult/service';
-import { decideAction } from '../provisioned/rollout/observe-situation.js';
-import { resumeRun } from './resume-run.js';
-import { rollOut } from './roll-out.js';
+import { cautionLine } from '../render/plan-lines.js';
+import { type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
+import type { ManagedCluster, RolloutRequest } from './managed-cluster.js';
+import { decideAction } from './next-action.js';
+import { checkRollout, planRollout } from './plan-rollout.js';
+import { resumeRun, startRun } from './run-rollout.js';
 
-/** Upgrades the cluster to the release, or goes on with an upgrade that was stopped. */
-export async function upgrade(session: ClusterSession): Promise<ExitCode> {
-  // A key that no machine would accept is found before anything is changed.
-  await session.login();
-  const { action, seen } = await decideAction(session, 'upgrade');
-  if (action.kind === 'resume') return resumeRun(session, { run: action.run, seen });
-  return rollOut(session, { intent: 'upgrade', has: action.description, seen });
+/** Upgrades a cluster, or resumes its unfinished upgrade. */
+export async function upgradeCluster(cluster: ManagedCluster): Promise<ExitCode> {
+  const action = decideAction('upgrade', cluster);
+  if (action.kind === 'resume') return resumeRun(cluster, action.record);
+  return rollOut(cluster, { intent: 'upgrade', last: cluster.last });
+}
+
+/** Checks, prepares, plans and runs one rollout. Without `confirm`, a rollout that discards writes is refused. */
+export async function rollOut(
+  cluster: ManagedCluster,
+  request: RolloutRequest,
+  confirm?: Confirm,
+): Promise<ExitCode> {
+  const checked = await checkRollout(cluster, request);
+  if (checked?.planned.kind === 'planned') await confirmWriteLoss(checked.planned.plan, confirm);
+  const target = await cluster.prepare(checked);
+  const planned = target === checked?.target ? checked.planned : await planRollout(target, request);
+  if (planned.kind === 'planned') return startRun(cluster, { target, planned, last: request.last, confirm });
+  const { say } = cluster.runner;
+  say(`nothing to do: ${planned.because.join('; ')}`);
+  for (const caution of planned.cautions) say(cautionLine(caution));
+  return 0;
 }

@@ -1,5 +1,8 @@
 import type { SshAuth } from '@moult/aws';
+import { consul } from '@moult/consul-probe/service';
+import { etcd } from '@moult/etcd-probe/service';
 import type { Account } from '../adopted/cluster/account.js';
+import { type AdoptableService, adoptableService } from '../adopted/cluster/services.js';
 import { neverInterrupted } from '../program/interrupts.js';
 import { commandHints } from '../render/command-hints.js';
 import { awsClients, named } from './aws-clients.js';
@@ -15,6 +18,7 @@ export function adoptedAccount(
     lines,
     clients: awsClients({ GetConsoleOutputCommand: named('UnsupportedOperation', 'no console') }, store),
     cloud: { kind: 'aws', client: {}, env: {}, backend: [] },
+    services: [consul, etcd].map((service) => ({ name: service.name, load: () => Promise.resolve(service) })),
     region: 'eu-central-1',
     id: '123456789012',
     stateBucket: 'state',
@@ -30,3 +34,9 @@ export function adoptedAccount(
     login: () => Promise.resolve(auth),
   };
 }
+
+/** The services of that account. */
+export const adoptable: Readonly<Record<'consul' | 'etcd', AdoptableService>> = {
+  consul: await adoptableService(adoptedAccount().services, 'consul'),
+  etcd: await adoptableService(adoptedAccount().services, 'etcd'),
+};

@@ -1,4 +1,4 @@
-import type { InstanceSurvey, MachineSurvey, ServerSurvey } from '@moult/aws';
+import type { InstanceSurvey, MachineFacts, ServerFacts } from '@moult/aws';
 
 /** An instance as EC2 tells of one that can be adopted; `of` says what is otherwise. */
 export function instanceSurvey(of: Partial<InstanceSurvey> = {}): InstanceSurvey {
@@ -25,7 +25,7 @@ export function instanceSurvey(of: Partial<InstanceSurvey> = {}): InstanceSurvey
 }
 
 /** A server as its machine tells of one that can be adopted. */
-function serverSurvey(of: Partial<ServerSurvey> = {}): ServerSurvey {
+function serverSurvey(of: Partial<ServerFacts> = {}): ServerFacts {
   return {
     service: 'etcd',
     unit: 'etcd',
@@ -54,7 +54,7 @@ function serverSurvey(of: Partial<ServerSurvey> = {}): ServerSurvey {
 }
 
 /** A machine with one server. */
-export function machineSurvey(server: Partial<ServerSurvey> = {}): MachineSurvey {
+export function machineSurvey(server: Partial<ServerFacts> = {}): MachineFacts {
   const own = serverSurvey(server);
   return { arch: 'x86_64', servers: [own.service], server: own };
 }

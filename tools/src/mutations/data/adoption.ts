@@ -9,7 +9,7 @@ export const adoptionInvariants: readonly DataInvariant[] = [
       {
         rule: 'commands that format a disk are found',
         file: operator.userData,
-        find: 'harmOf(line, place) ?? []',
+        find: 'harmOf(line, place, harms) ?? []',
         put: '[]',
         test: [operator.userDataTest, 'is refused'],
       },
@@ -39,7 +39,7 @@ export const adoptionInvariants: readonly DataInvariant[] = [
       {
         rule: 'adoption checks the user data',
         file: operator.surveyMachines,
-        find: '...judgeUserData(userData, place)',
+        find: '...judgeUserData(userData, place, services)',
         put: '',
         test: [operator.surveyMachinesTest, 'user data is judged by where'],
       },
@@ -52,15 +52,15 @@ export const adoptionInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'an upgrade is planned only after a recheck',
-        file: operator.planAdoptedRollout,
-        find: 'await refuseChanged(account, cluster);',
+        file: operator.adoptedTarget,
+        find: 'await refuseObstacles(account, cluster);',
         put: ';',
         test: [operator.adoptedSafetyTest, 'no upgrade is planned if'],
       },
       {
         rule: 'a run rechecks each node before it stops the member',
-        file: operator.adoptedRun,
-        find: '{ ...ports, guests }',
+        file: operator.adoptedTarget,
+        find: 'ports: { ...ports, guests }',
         put: 'ports',
         test: [operator.adoptedSafetyTest, 'a run halts before it stops'],
       },

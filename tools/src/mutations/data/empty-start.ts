@@ -82,7 +82,7 @@ export const emptyStartInvariants: readonly DataInvariant[] = [
     callSites: [
       {
         rule: 'upgrade requires a safe image',
-        file: `${adopted}/commands.ts`,
+        file: `${adopted}/managed-adopted.ts`,
         find: 'await requireSafeImage(',
         put: 'await ((..._) => undefined)(',
         test: [`${adopted}/upgrade-checks.test.ts`, 'known to be unsafe is refused before it begins'],
@@ -103,9 +103,9 @@ export const emptyStartInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'a rollback after an abort checks the writes of a crashed member',
-        file: `${adopted}/commands.ts`,
-        find: 'await requireWayBack(work, last, target.serviceVersion); return roll',
-        put: 'return roll',
+        file: `${adopted}/managed-adopted.ts`,
+        find: 'await requireDowngradable(',
+        put: 'await ((..._) => undefined)(',
         test: [`${adopted}/rollback.test.ts`, 'wrote and then crashed'],
       },
       {

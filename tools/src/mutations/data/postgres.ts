@@ -30,7 +30,7 @@ export const postgresInvariants: readonly DataInvariant[] = [
     ],
     callSites: [
       {
-        rule: 'startRollout asks for confirmation',
+        rule: 'startRun asks for confirmation',
         file: operator.runRollout,
         find: 'await confirmWriteLoss(',
         put: 'void (',

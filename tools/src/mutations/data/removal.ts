@@ -71,21 +71,21 @@ export const removalInvariants: readonly DataInvariant[] = [
     rules: [
       {
         rule: 'snapshots of an unfinished run are kept',
-        file: operator.keptSnapshots,
+        file: operator.prunableSnapshots,
         find: '&& !plansUnderWay.has(plan)',
         put: '',
         test: [operator.keptSnapshotsTest, 'what a run under way may still need'],
       },
       {
         rule: 'snapshots are kept until they expire',
-        file: operator.keptSnapshots,
+        file: operator.prunableSnapshots,
         find: '&& keepUntil < now',
         put: '',
         test: [operator.keptSnapshotsTest, 'only what has an end'],
       },
       {
         rule: 'snapshots without an expiry time are kept',
-        file: operator.keptSnapshots,
+        file: operator.prunableSnapshots,
         find: 'keepUntil !== null &&',
         put: '',
         test: [operator.keptSnapshotsTest, 'only what has an end'],

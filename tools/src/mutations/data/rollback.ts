@@ -17,9 +17,9 @@ export const rollbackInvariants: readonly DataInvariant[] = [
     callSites: [
       {
         rule: 'rollback uses the recorded image',
-        file: operator.rollback,
-        find: 'rollbackImage(seen, session.release.name, has)',
-        put: 'undefined',
+        file: operator.provisionedCluster,
+        find: '? undefined : previousImage',
+        put: '? undefined : undefined',
         test: [operator.rollbackTest, 'after a bad image of the same release'],
       },
       {

@@ -116,7 +116,7 @@ export const secretInvariants: readonly DataInvariant[] = [
       {
         rule: 'the Consul service passes on that instances are running',
         file: consul.forClients,
-        find: "part.machines ?? 'running'",
+        find: "restricted.machines ?? 'running'",
         put: "'none'",
         test: [consul.forClientsTest, 'a lost token is made anew'],
       },
@@ -157,7 +157,7 @@ export const secretInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'the key is restored before a rollout',
-        file: operator.rollOut,
+        file: operator.provisionedCluster,
         find: 'await restoreSharedSecret(',
         put: 'void (',
         test: [operator.restoreSharedSecretTest, 'from another address than before'],

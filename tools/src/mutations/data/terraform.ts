@@ -52,7 +52,7 @@ export const terraformInvariants: readonly DataInvariant[] = [
       },
       {
         rule: 'the plan command checks the plan',
-        file: operator.plan,
+        file: operator.previewStack,
         find: 'refuseForbidden(changes, spec);',
         put: ';',
         test: [operator.guardCallsTest, 'the plan command refuses'],

@@ -23,13 +23,16 @@ import { configOf, lastingCredentials } from '../../account/command-setup.js';
 import { withNext } from '../../account/with-next.js';
 import type { CommandHints } from '../../render/command-hints.js';
 import { holderName } from '../../account/stale-lease.js';
+import type { ServiceEntry } from './services.js';
 
 /** The account in which a command for adopted clusters works, and who is at work. */
 export interface Account {
   readonly clients: Clients;
   readonly cloud: CloudAccess;
   readonly region: string;
-  /** How machines are reached, where somebody says it. */
+  /** The only source of service definitions. */
+  readonly services: readonly ServiceEntry[];
+  /** The route to the machines, if the operator gave one. */
   readonly via?: string;
   /** Twelve digits. */
   readonly id: string;
@@ -57,9 +60,10 @@ export interface AccountInvocation {
   readonly options: Readonly<Record<string, unknown>>;
   readonly typed: CommandHints;
   readonly environment: NodeJS.ProcessEnv;
+  readonly services: readonly ServiceEntry[];
   /** `to-last`: it changes things for minutes, and must not lose its credentials half-way. */
   readonly credentials?: 'to-last';
-  /** `unsaid`: Ctrl-C is the ordinary end, so nobody is told what it does. */
+  /** `unsaid`: Ctrl-C is the normal way to end the command, so it prints no notice. */
   readonly interrupts?: 'unsaid';
 }
 
@@ -69,9 +73,9 @@ export async function withAccount<Code extends number>(
   work: (account: Account) => Promise<Code>,
 ): Promise<Code> {
   const environment = commandEnvironment(invocation.environment);
-  const { options, typed } = invocation;
+  const { options, typed, services } = invocation;
   // What only an environment of Moult's needs.
-  const fixed = { environment: 'adopted', keyPair: 'adopted' };
+  const fixed = { environment: 'adopted', cluster: 'adopted', keyPair: 'adopted' };
   const config = await configOf({ options, environment, fixed });
   using interrupts = onSignals(invocation.interrupts === 'unsaid' ? () => undefined : say);
   const found = await cloudFor(config, environment);
@@ -84,6 +88,7 @@ export async function withAccount<Code extends number>(
       return await work({
         ...at,
         region: config.region,
+        services,
         ...(via === undefined ? {} : { via }),
         entries: new Map(),
         settings: config.settings ?? {},

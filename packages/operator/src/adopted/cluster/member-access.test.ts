@@ -2,6 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { adoptable } from '../../testing/adopted-account.js';
 import { awsClients, named } from '../../testing/aws-clients.js';
 import { accessParameter, memberAccess } from './member-access.js';
 
@@ -18,14 +19,14 @@ afterAll(() => rm(folder, { recursive: true }));
 
 test('what the service’s own command line reads is enough', async () => {
   const token = { CONSUL_HTTP_TOKEN_FILE: join(folder, 'token'), CONSUL_CACERT: join(folder, 'ca.pem') };
-  expect(await memberAccess('consul', { clients, environment: token })).toEqual({
+  expect(await memberAccess(adoptable.consul.adoption, { clients, environment: token })).toEqual({
     tls: { ca: 'authority' },
-    token: 'secret-1',
+    login: { secret: 'secret-1' },
   });
-  expect(await memberAccess('consul', { clients, environment: {} })).toEqual({ tls: {} });
+  expect(await memberAccess(adoptable.consul.adoption, { clients, environment: {} })).toEqual({ tls: {} });
   for (const user of [{ ETCDCTL_USER: 'root:p:w' }, { ETCDCTL_USER: 'root', ETCDCTL_PASSWORD: 'p:w' }])
-    expect(await memberAccess('etcd', { clients, environment: user })).toMatchObject({
-      login: { with: expect.any(Function) as unknown },
+    expect(await memberAccess(adoptable.etcd.adoption, { clients, environment: user })).toMatchObject({
+      login: { user: 'root', secret: 'p:w' },
     });
 });
 
@@ -34,7 +35,7 @@ test.each([
   [{ ETCDCTL_CERT: 'ca.pem' }, /ETCDCTL_CERT: .*ENOENT/],
   [{ ETCDCTL_CACERT: '/nowhere' }, /ETCDCTL_CACERT/],
 ])('%j names the variable that is wrong', async (environment, said) => {
-  await expect(memberAccess('etcd', { clients, environment })).rejects.toThrow(said);
+  await expect(memberAccess(adoptable.etcd.adoption, { clients, environment })).rejects.toThrow(said);
 });
 
 /** An account with one secret parameter, which is given decrypted to whoever asks for that. */
@@ -48,32 +49,44 @@ const withParameter = awsClients({
 test('a token or a password may be in an SSM parameter, and a variable or a file comes first', async () => {
   const parameter = { MOULT_CONSUL_TOKEN_PARAMETER: '/orders/secret' };
   const consul = (environment: Record<string, string>) =>
-    memberAccess('consul', { clients: withParameter, environment });
-  expect(await consul(parameter)).toEqual({ tls: {}, token: 'p:w' });
-  expect(await consul({ ...parameter, CONSUL_HTTP_TOKEN: 'mine' })).toEqual({ tls: {}, token: 'mine' });
+    memberAccess(adoptable.consul.adoption, { clients: withParameter, environment });
+  expect(await consul(parameter)).toEqual({ tls: {}, login: { secret: 'p:w' } });
+  expect(await consul({ ...parameter, CONSUL_HTTP_TOKEN: 'mine' })).toEqual({
+    tls: {},
+    login: { secret: 'mine' },
+  });
   expect(await consul({ ...parameter, CONSUL_HTTP_TOKEN_FILE: join(folder, 'token') })).toEqual({
     tls: {},
-    token: 'secret-1',
+    login: { secret: 'secret-1' },
   });
-  for (const where of [
-    { MOULT_ETCD_PASSWORD_PARAMETER: '/orders/secret' },
-    { MOULT_ETCD_PASSWORD_FILE: join(folder, 'token') },
-  ])
+  for (const [where, secret] of [
+    [{ MOULT_ETCD_PASSWORD_PARAMETER: '/orders/secret' }, 'p:w'],
+    [{ MOULT_ETCD_PASSWORD_FILE: join(folder, 'token') }, 'secret-1'],
+  ] as const)
     expect(
-      await memberAccess('etcd', { clients: withParameter, environment: { ETCDCTL_USER: 'root', ...where } }),
-    ).toMatchObject({ login: { with: expect.any(Function) as unknown } });
+      await memberAccess(adoptable.etcd.adoption, {
+        clients: withParameter,
+        environment: { ETCDCTL_USER: 'root', ...where },
+      }),
+    ).toMatchObject({ login: { user: 'root', secret } });
 });
 
 test('a parameter that cannot be read is named with its variable', async () => {
   const environment = { MOULT_CONSUL_TOKEN_PARAMETER: '/orders/none' };
-  await expect(memberAccess('consul', { clients: withParameter, environment })).rejects.toThrow(
+  await expect(
+    memberAccess(adoptable.consul.adoption, { clients: withParameter, environment }),
+  ).rejects.toThrow(
     'MOULT_CONSUL_TOKEN_PARAMETER: the SSM parameter /orders/none cannot be read: there is none.',
   );
 });
 
 test('the printed policy names the parameter only where it is read', () => {
   const parameter = { MOULT_ETCD_PASSWORD_PARAMETER: '/orders/secret' };
-  expect(accessParameter('etcd', { ETCDCTL_USER: 'root', ...parameter })).toBe('/orders/secret');
-  expect(accessParameter('etcd', { ETCDCTL_USER: 'root:p:w', ...parameter })).toBeUndefined();
-  expect(accessParameter('consul', parameter)).toBeUndefined();
+  expect(accessParameter(adoptable.etcd.adoption.login, { ETCDCTL_USER: 'root', ...parameter })).toBe(
+    '/orders/secret',
+  );
+  expect(
+    accessParameter(adoptable.etcd.adoption.login, { ETCDCTL_USER: 'root:p:w', ...parameter }),
+  ).toBeUndefined();
+  expect(accessParameter(adoptable.consul.adoption.login, parameter)).toBeUndefined();
 });

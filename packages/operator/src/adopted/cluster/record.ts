@@ -2,14 +2,15 @@ import { GetObjectCommand, PutObjectCommand, type S3Client } from '@aws-sdk/clie
 import { adoptedEnvironment, type AdoptedNode, listRuns, objectText, removeObjects } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { z } from 'zod';
-import { CommandFailed } from '@moult/service';
+import { CommandFailed, type MemberApi } from '@moult/service';
 
-/** A cluster that somebody else made, as Moult remembers it. It holds ids and paths, and no secret. */
+/** The record of a cluster that Moult did not create. It holds ids and paths, and no secret. */
 export interface AdoptedCluster {
   /** Of this format. */
   readonly version: 1;
   readonly name: string;
-  readonly service: 'consul' | 'etcd';
+  /** The name of a service definition. */
+  readonly service: string;
   /** Its systemd unit, without `.service`. */
   readonly unit: string;
   readonly login: {
@@ -30,16 +31,6 @@ export interface MemberNode extends AdoptedNode {
   readonly group?: string;
 }
 
-/** Where a member answers, as its own machine reaches it. */
-export interface MemberApi {
-  readonly scheme: 'http' | 'https';
-  /** The address that it listens on. */
-  readonly host: string;
-  readonly port: number;
-  /** The name that its certificate has; absent: the address. */
-  readonly name?: string;
-}
-
 const text = z.string().min(1).max(1_000);
 const path = text.regex(/^\/[^\0\n]*$/, 'must be an absolute path');
 
@@ -52,7 +43,7 @@ export const clusterName: z.ZodType<string> = z
 export const adoptedSchema: z.ZodType<AdoptedCluster> = z.strictObject({
   version: z.literal(1),
   name: clusterName,
-  service: z.enum(['consul', 'etcd']),
+  service: text.regex(/^[a-z0-9-]+$/, 'must be the name of a service'),
   unit: z.string().regex(/^[A-Za-z0-9][\w.@:-]{0,200}$/, 'must be the name of a systemd service'),
   login: z.strictObject({
     user: text,

@@ -1,12 +1,17 @@
 import { EtcdRefused } from '@moult/etcd-probe';
 import { expect, test } from 'vitest';
+import { adoptable } from '../../testing/adopted-account.js';
 import { memberFindings, notAnswered, readersOf } from './ask-members.js';
 
 const asked = { member: 'a', question: '/v3/maintenance/status' };
 const about = { node: 'a', configuration: ['/etc/etcd/etcd.yml'] };
 
 test('a member without a JSON gateway is told with the line that it needs, and the restart', () => {
-  const found = notAnswered('etcd', new EtcdRefused(asked, 5, '404 404 page not found'), about);
+  const found = notAnswered(
+    adoptable.etcd.adoption,
+    new EtcdRefused(asked, 5, '404 404 page not found'),
+    about,
+  );
   expect(found.next).toBe(
     'Write enable-grpc-gateway: true into /etc/etcd/etcd.yml, and restart one member after the other.',
   );
@@ -14,16 +19,16 @@ test('a member without a JSON gateway is told with the line that it needs, and t
 
 test('a learner, and a member that wants a login, are refused with the cure', () => {
   const learner = new EtcdRefused(asked, 14, 'etcdserver: rpc not supported for learner');
-  expect(notAnswered('etcd', learner, about).next).toContain('etcdctl member promote');
+  expect(notAnswered(adoptable.etcd.adoption, learner, about).next).toContain('etcdctl member promote');
   const shut = new EtcdRefused(asked, 3, 'etcdserver: user name is empty');
-  expect(notAnswered('etcd', shut, about).next).toContain('ETCDCTL_USER');
+  expect(notAnswered(adoptable.etcd.adoption, shut, about).next).toContain('ETCDCTL_USER');
 });
 
 // Safety rule: a member that is ill, or that does not let us read, is no member to take out.
 test('every reason against the members is a refusal; a caution is a warning', () => {
   const node = 'a';
   const silent = { kind: 'silent', because: 'user name is empty', heard: 'no-rights' } as const;
-  const found = memberFindings('etcd', ['c knows no leader'], {
+  const found = memberFindings(adoptable.etcd.adoption, ['c knows no leader'], {
     members: [{ node, at: 0, answer: silent }],
     unsafe: [{ node, setting: 'learner', value: 'true', because: 'promote it' }],
     cautions: ['the quota is nearly used up'],

@@ -1,112 +1,74 @@
-import {
-  describeReason as describeConsul,
-  judge as judgeConsul,
-  look as lookAtConsul,
-} from '@moult/consul-probe';
-import { describeReason as describeEtcd, judge as judgeEtcd, look as lookAtEtcd } from '@moult/etcd-probe';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ServiceSeen } from '@moult/rolling-upgrade';
-import { consulMember, driverFor, etcdMember, type MemberReach, rulesFor } from '../cluster/members.js';
+import type { AdoptionSupport, ClusterHealth } from '@moult/service';
+import { connectionOf, memberObserver, type MemberReach } from '../cluster/member-reach.js';
+import type { AdoptableService } from '../cluster/services.js';
 import type { Finding } from './finding.js';
-import { isWithoutGateway, reasonOf } from './member-api.js';
-import type { Reason } from '@moult/service';
+import { reasonOf } from './member-api.js';
 
-type Service = 'consul' | 'etcd';
-
-/** A look at a cluster that has just changed its leader may come too early. */
+/** The first observation may come too soon after an election. */
 const looks = 3;
 const pauseMs = 1_500;
 
-/** What a member calls itself, or why it does not say. `configuration`: the files that its command line names. */
-export async function memberName(
-  service: Service,
-  reach: MemberReach,
-  { node, configuration }: { readonly node: string; readonly configuration: readonly string[] },
-): Promise<string | Finding> {
-  try {
-    if (service === 'consul') return (await (await consulMember(reach, node)).agentSelf()).node;
-    const client = await etcdMember(reach, node);
-    const [{ memberId }, members] = await Promise.all([client.status(), client.members()]);
-    return members.find(({ id }) => id === memberId)?.name ?? BigInt(memberId).toString(16);
-  } catch (error) {
-    return notAnswered(service, error, { node, configuration });
-  }
-}
-
-const rights = {
-  etcd: 'Set ETCDCTL_USER and ETCDCTL_PASSWORD to a user with the role root.',
-  consul: 'Set CONSUL_HTTP_TOKEN to a management token: Consul gives a snapshot to no other.',
-} as const;
-
-/** Why a member that answers does not tell who it is. Pure. */
+/** Why a member that responds does not report its name. `configuration`: the files that its command line names. Pure. */
 export function notAnswered(
-  service: Service,
+  adoption: AdoptionSupport,
   error: unknown,
   { node, configuration }: { readonly node: string; readonly configuration: readonly string[] },
 ): Finding {
-  const refused = (reason: Reason, says: string, next?: string): Finding => ({
+  const explained = adoption.explain?.(error, configuration);
+  if (explained !== undefined) return { kind: 'refused', node, ...explained };
+  const says = `its member does not report its identity: ${reasonOf(error)}.`;
+  return isDenied(error)
+    ? accessDenied(adoption, node, says)
+    : { kind: 'refused', reason: 'member-unidentified', node, says };
+}
+
+function isDenied(error: unknown): boolean {
+  return error instanceof Error && 'heard' in error && error.heard === 'no-rights';
+}
+
+function accessDenied({ login }: AdoptionSupport, node: string, says: string): Finding {
+  return {
     kind: 'refused',
-    reason,
+    reason: 'not-let-in',
     node,
     says,
-    ...(next === undefined ? {} : { next }),
-  });
-  if (isWithoutGateway(error)) {
-    const file = configuration.find((one) => /\.(ya?ml|conf)$/.test(one)) ?? 'its configuration file';
-    return refused(
-      'no-json-gateway',
-      'etcd has no JSON gateway, by which Moult asks it.',
-      `Write enable-grpc-gateway: true into ${file}, and restart one member after the other.`,
-    );
-  }
-  const heard = error instanceof Error && 'heard' in error ? error.heard : undefined;
-  if (heard === 'learner')
-    return refused(
-      'learner',
-      'it is a learner, which has no vote.',
-      'Promote it or remove it: etcdctl member promote ID.',
-    );
-  const says = `its member does not report its identity: ${reasonOf(error)}.`;
-  return heard === 'no-rights'
-    ? refused('not-let-in', says, rights[service])
-    : refused('member-unidentified', says);
+    ...(login === undefined ? {} : { next: login.advice }),
+  };
 }
 
-/** A member as it was seen. */
-export interface MemberSurvey {
-  readonly name: string;
-  readonly version: string;
-  readonly role: string;
-}
-
-/** Whom members let read a key; `unknown`: none of them said. */
+/** Who may read a key; `unknown` if no member responded. */
 export type Readers = 'everybody' | 'with-certificate' | 'who-logs-in' | 'unknown';
 
 /** Every member, and what makes it unsafe to take one of them out. */
 export interface MembersAsked {
-  readonly members: readonly MemberSurvey[];
+  readonly members: ClusterHealth['members'];
   readonly readers: Readers;
   readonly findings: readonly Finding[];
 }
 
-/** Asks every member for its health, and for settings that a roll is not safe under. `snapshots`: a folder, into which nothing is written. */
-export async function askMembers(
-  service: Service,
-  reach: MemberReach,
-  { snapshots, pause }: { readonly snapshots: string; readonly pause: (ms: number) => Promise<unknown> },
-): Promise<MembersAsked> {
-  const names = reach.nodes.map(({ name }) => name);
-  const nobody: ServiceSeen = { members: [], guard: { kind: 'unread' }, unsafe: [] };
-  const driver = driverFor(service, { rules: rulesFor(service, nobody, ''), snapshots }, reach);
-  const healthOf = service === 'etcd' ? etcdHealth : consulHealth;
-  let health = await healthOf(reach);
-  for (let look = 1; look < looks && health.reasons.length > 0; look += 1) {
-    await pause(pauseMs);
-    health = await healthOf(reach);
+/** Queries the members for their health, and for settings that make an upgrade unsafe. */
+export async function askMembers(service: AdoptableService, reach: MemberReach): Promise<MembersAsked> {
+  const { adoption } = service;
+  const connection = connectionOf(reach);
+  let health = await adoption.health(connection);
+  for (let look = 1; look < looks && health.problems.length > 0; look += 1) {
+    await sleep(pauseMs);
+    health = await adoption.health(connection);
   }
+  const read = adoption.read?.bind(adoption);
   return {
     members: health.members,
-    readers: await readersOf(reach, (node, access) => readAnyKey(service, { ...reach, access }, node)),
-    findings: memberFindings(service, health.reasons, await driver.look(names)),
+    readers:
+      read === undefined
+        ? 'unknown'
+        : await readersOf(reach, (node, access) => read(connectionOf({ ...reach, access }), node, anyKey)),
+    findings: memberFindings(
+      adoption,
+      health.problems,
+      await memberObserver(service, connection).look(connection.nodes),
+    ),
   };
 }
 
@@ -125,7 +87,7 @@ export async function readersOf(
     try {
       await read(name, { tls });
     } catch (error) {
-      if (error instanceof Error && 'heard' in error && error.heard === 'no-rights') return 'who-logs-in';
+      if (isDenied(error)) return 'who-logs-in';
       continue;
     }
     if (tls.cert === undefined) return 'everybody';
@@ -138,30 +100,16 @@ export async function readersOf(
   return 'unknown';
 }
 
-async function readAnyKey(service: Service, reach: MemberReach, node: string): Promise<unknown> {
-  return service === 'etcd'
-    ? (await etcdMember(reach, node)).readKey(anyKey, 'linearizable')
-    : (await consulMember(reach, node)).readKey(anyKey, 'default');
-}
-
 /** What was seen of the members, as findings. `reasons`: why their cluster is not healthy. Pure. */
 export function memberFindings(
-  service: Service,
+  adoption: AdoptionSupport,
   reasons: readonly string[],
   { members, unsafe, cautions = [] }: Pick<ServiceSeen, 'cautions' | 'members' | 'unsafe'>,
 ): readonly Finding[] {
-  // Some questions are answered to everybody: a member may seem well to who has no rights.
-  const shut = members.flatMap(({ node, answer }): readonly Finding[] =>
+  // Health checks may be open to anonymous clients, so a member can look healthy and still deny access.
+  const shut = members.flatMap(({ node, answer }) =>
     answer.kind === 'silent' && answer.heard === 'no-rights'
-      ? [
-          {
-            kind: 'refused',
-            reason: 'not-let-in',
-            node,
-            says: `its data cannot be read: ${answer.because}.`,
-            next: rights[service],
-          },
-        ]
+      ? [accessDenied(adoption, node, `its data cannot be read: ${answer.because}.`)]
       : [],
   );
   return [
@@ -179,31 +127,4 @@ export function memberFindings(
     })),
     ...cautions.map((says): Finding => ({ kind: 'warning', says })),
   ];
-}
-
-interface Health {
-  readonly members: readonly MemberSurvey[];
-  readonly reasons: readonly string[];
-}
-
-async function etcdHealth(reach: MemberReach): Promise<Health> {
-  const clients = await Promise.all(reach.nodes.map(({ name }) => etcdMember(reach, name)));
-  const judged = judgeEtcd(await lookAtEtcd(clients, { now: reach.now, hashes: 'no' }));
-  return { members: judged.members.map(surveyOf), reasons: judged.reasons.map(describeEtcd) };
-}
-
-async function consulHealth(reach: MemberReach): Promise<Health> {
-  const clients = await Promise.all(reach.nodes.map(({ name }) => consulMember(reach, name)));
-  const judged = judgeConsul(await lookAtConsul(clients, { now: reach.now }));
-  return { members: judged.members.map(surveyOf), reasons: judged.reasons.map(describeConsul) };
-}
-
-function surveyOf({
-  member,
-  numbers,
-}: {
-  readonly member: string;
-  readonly numbers: { readonly version: string; readonly role: string } | null;
-}): MemberSurvey {
-  return { name: member, version: numbers?.version ?? '-', role: numbers?.role ?? 'silent' };
 }

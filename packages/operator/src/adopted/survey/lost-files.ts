@@ -1,8 +1,8 @@
-import type { ServerSurvey } from '@moult/aws';
+import type { ServerFacts } from '@moult/aws';
 import type { Finding } from './finding.js';
 
 /** Files that a node would miss on a new root volume. */
-export interface NodeFiles extends Pick<ServerSurvey, 'changed' | 'needed' | 'own'> {
+export interface NodeFiles extends Pick<ServerFacts, 'changed' | 'needed' | 'own'> {
   readonly node: string;
 }
 

@@ -1,15 +1,17 @@
-import type { MachineSurvey, ServerSurvey } from '@moult/aws';
+import type { MachineFacts, ServerFacts } from '@moult/aws';
 import { expect, test } from 'vitest';
+import { adoptable } from '../../testing/adopted-account.js';
 import { instanceSurvey, machineSurvey } from '../../testing/surveys.js';
 import { obstacleReasons } from './finding.js';
 import { judgeMachine, type SurveyedMachine, unitsDiffer } from './machines.js';
 
-const surveyed = (machine: MachineSurvey, userData: string | null = null): SurveyedMachine => ({
+const any = { services: Object.values(adoptable), wanted: null };
+const surveyed = (machine: MachineFacts, userData: string | null = null): SurveyedMachine => ({
   node: 'kv-1',
   instance: instanceSurvey({ userData: userData === null ? null : Buffer.from(userData) }),
   machine,
 });
-const judged = (server: Partial<ServerSurvey>) => judgeMachine(surveyed(machineSurvey(server)), null);
+const judged = (server: Partial<ServerFacts>) => judgeMachine(surveyed(machineSurvey(server)), any);
 
 test('a member with its data on a volume of its own can be adopted', () => {
   expect(judged({})).toEqual([]);
@@ -30,7 +32,7 @@ test.each([
   ['a service without a unit', { unit: '' }, /no systemd service/],
   [
     'a unit that has the server leave',
-    { stop: '{ path=/usr/bin/consul ; argv[]=/usr/bin/consul leave ; ignore_errors=no }' },
+    { service: 'consul', stop: '{ path=/usr/bin/consul ; argv[]=/usr/bin/consul leave ; ignore_errors=no }' },
     /takes the server out of its cluster/,
   ],
 ] as const)('%s is refused', (_, server, says) => {
@@ -52,18 +54,18 @@ test('data that nothing mounts after a reboot is warned of, with the line for /e
 });
 
 test('user data is judged by where the data is', () => {
-  const found = judgeMachine(surveyed(machineSurvey(), '#!/bin/sh\nrm -rf /var/lib/etcd\n'), null);
+  const found = judgeMachine(surveyed(machineSurvey(), '#!/bin/sh\nrm -rf /var/lib/etcd\n'), any);
   expect(found).toMatchObject([{ kind: 'refused', node: 'kv-1' }]);
 });
 
 test('a machine without a server, with two, or with another one is refused for what it is', () => {
   const says = (servers: readonly string[], wanted: 'consul' | 'etcd' | null): string | undefined =>
-    judgeMachine(surveyed({ arch: 'x86_64', servers, server: null }), wanted)[0]?.says;
-  expect(says([], null)).toBe('no server of etcd or Consul runs there with its database open.');
+    judgeMachine(surveyed({ arch: 'x86_64', servers, server: null }), { ...any, wanted })[0]?.says;
+  expect(says([], null)).toBe('no server of consul or etcd runs there with its database open.');
   expect(says(['etcd'], 'consul')).toBe('no server of consul runs there with its database open.');
   expect(says(['consul', 'etcd'], null)).toBe('consul and etcd run there.');
   expect(says(['etcd', 'etcd'], null)).toBe(
-    '2 servers of etcd or Consul run there: one of a machine is upgraded.',
+    '2 servers of consul or etcd run there: one of a machine is upgraded.',
   );
 });
 
@@ -81,5 +83,5 @@ test.each([
   [218, ['systemd-too-old']],
   [219, []],
 ])('systemd %j is refused for %j', (systemd, reasons) => {
-  expect(obstacleReasons(judgeMachine(surveyed({ ...machineSurvey(), systemd }), null))).toEqual(reasons);
+  expect(obstacleReasons(judgeMachine(surveyed({ ...machineSurvey(), systemd }), any))).toEqual(reasons);
 });

@@ -1,4 +1,5 @@
-import type { InstanceSurvey, MachineSurvey, ServerSurvey } from '@moult/aws';
+import type { InstanceSurvey, MachineFacts, ServerFacts } from '@moult/aws';
+import type { AdoptableService } from '../cluster/services.js';
 import type { Finding } from './finding.js';
 import { userDataText } from './user-data-text.js';
 import { judgeUserData } from './user-data.js';
@@ -9,7 +10,14 @@ export interface SurveyedMachine {
   /** What the operator knows it by. */
   readonly node: string;
   readonly instance: InstanceSurvey;
-  readonly machine: MachineSurvey;
+  readonly machine: MachineFacts;
+}
+
+/** The services to look for. */
+export interface ServiceChoice {
+  readonly services: readonly AdoptableService[];
+  /** The name given with `--service`; null for any. */
+  readonly wanted: string | null;
 }
 
 /** The unit that all machines have in common; a record has one. */
@@ -39,10 +47,10 @@ export function unitsDiffer(machines: readonly SurveyedMachine[]): readonly Find
   ];
 }
 
-/** Why the member on a machine cannot have another root volume, and what to know of it. `wanted`: the service that was asked for. Pure. */
+/** Why the member on a machine cannot have another root volume, and what to know of it. Pure. */
 export function judgeMachine(
   { node, instance, machine }: SurveyedMachine,
-  wanted: ServerSurvey['service'] | null,
+  choice: ServiceChoice,
   rootData?: 'to-move',
 ): readonly Finding[] {
   const { server, servers } = machine;
@@ -50,19 +58,20 @@ export function judgeMachine(
     findings.map((finding) => ({ ...finding, node }));
   const outdated = judgeSystemd(machine);
   if (outdated.length > 0) return of(outdated);
-  if (server === null) return of([noServer(servers, wanted)]);
+  if (server === null) return of([noServer(servers, choice)]);
+  const { services } = choice;
   const place = { data: server.data, mountedAt: server.mount.at };
   const userData = instance.userData === null ? '' : userDataText(instance.userData);
-  const unit = judgeUnit(server);
+  const unit = judgeUnit(server, services.find(({ name }) => name === server.service)?.adoption.leaveCommand);
   // In a container its folders have other names: what is said of them would mislead.
   const data = unit.some(({ kind }) => kind === 'refused') ? [] : judgeData(server, instance, rootData);
-  return of([...unit, ...data, ...judgeUserData(userData, place)]);
+  return of([...unit, ...data, ...judgeUserData(userData, place, services)]);
 }
 
 /** The version in Amazon Linux 2 and RHEL 7, and the oldest whose options the scripts are tested with. */
 const oldestSystemd = 219;
 
-function judgeSystemd({ systemd = oldestSystemd }: MachineSurvey): readonly Finding[] {
+function judgeSystemd({ systemd = oldestSystemd }: MachineFacts): readonly Finding[] {
   if (systemd !== null && systemd >= oldestSystemd) return [];
   const found =
     systemd === null ? 'systemctl reports no version' : `the machine has systemd ${String(systemd)}`;
@@ -70,9 +79,9 @@ function judgeSystemd({ systemd = oldestSystemd }: MachineSurvey): readonly Find
   return [{ kind: 'refused', reason: 'systemd-too-old', says }];
 }
 
-function noServer(servers: readonly string[], wanted: string | null): Finding {
+function noServer(servers: readonly string[], { services, wanted }: ServiceChoice): Finding {
   const own = wanted === null ? servers : servers.filter((one) => one === wanted);
-  const what = wanted ?? 'etcd or Consul';
+  const what = wanted ?? services.map(({ name }) => name).join(' or ');
   if (own.length === 0)
     return {
       kind: 'refused',
@@ -97,7 +106,10 @@ function noServer(servers: readonly string[], wanted: string | null): Finding {
 /** What a record takes as a unit's name. */
 const unitName = /^[A-Za-z0-9][\w.@:-]{0,200}$/;
 
-function judgeUnit({ service, unit, state, stop }: ServerSurvey): readonly Finding[] {
+function judgeUnit(
+  { service, unit, state, stop }: ServerFacts,
+  leaveCommand: readonly string[] = [],
+): readonly Finding[] {
   if (!unitName.test(unit))
     return [
       {
@@ -107,13 +119,13 @@ function judgeUnit({ service, unit, state, stop }: ServerSurvey): readonly Findi
         next: 'Moult stops and starts it by its unit: run it as one, also where it is in a container.',
       },
     ];
-  // Whoever leaves is no peer any more, and comes back only where the others are named.
-  if (/\bconsul\b.*\bleave\b/.test(stop))
+  // A server that leaves is no longer a peer, and may not rejoin.
+  if (leaveCommand.length > 0 && containsInOrder(stop, leaveCommand))
     return [
       {
         kind: 'refused',
         reason: 'unit-leaves-cluster',
-        says: `${unit}.service stops Consul by consul leave, which takes the server out of its cluster.`,
+        says: `${unit}.service runs ${leaveCommand.join(' ')} to stop, which takes the server out of its cluster.`,
         next: 'Remove ExecStop from the unit, in the new image too; then systemctl daemon-reload. A signal stops it as well.',
       },
     ];
@@ -122,8 +134,15 @@ function judgeUnit({ service, unit, state, stop }: ServerSurvey): readonly Findi
   return [{ kind: 'warning', says, next: 'Enable it in the new image: systemctl enable.' }];
 }
 
+/** Matches as the scripts do before they stop a unit. */
+function containsInOrder(text: string, [word, ...rest]: readonly string[]): boolean {
+  if (word === undefined) return true;
+  const at = text.indexOf(word);
+  return at >= 0 && containsInOrder(text.slice(at + word.length), rest);
+}
+
 function judgeData(
-  server: ServerSurvey,
+  server: ServerFacts,
   { data, root }: InstanceSurvey,
   rootData: 'to-move' | undefined,
 ): readonly Finding[] {
@@ -178,7 +197,7 @@ function judgeData(
 }
 
 /** A member that starts on an empty folder of the root volume forgets that it is one. */
-function notAtBoot({ at, uuid, type, fstab, unit }: ServerSurvey['mount']): readonly Finding[] {
+function notAtBoot({ at, uuid, type, fstab, unit }: ServerFacts['mount']): readonly Finding[] {
   if (fstab !== '' || unit !== '') return [];
   return [
     {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { adoptable } from '../../testing/adopted-account.js';
 import { apiPlaces, nameInCertificate, notFound } from './member-api.js';
 
 test('the usual port is asked first, by loopback where it is open there, and no port of the peers', () => {
@@ -8,14 +9,16 @@ test('the usual port is asked first, by loopback where it is open there, and no 
     { host: '::', port: 2381 },
     { host: '127.0.0.1', port: 2379 },
   ];
-  expect(apiPlaces('etcd', listens)).toEqual([
+  expect(apiPlaces(adoptable.etcd.adoption.ports, listens)).toEqual([
     { host: '127.0.0.1', port: 2379 },
     { host: '127.0.0.1', port: 2381 },
   ]);
-  expect(apiPlaces('etcd', listens.slice(0, 2))).toEqual([{ host: '10.0.0.5', port: 2379 }]);
+  expect(apiPlaces(adoptable.etcd.adoption.ports, listens.slice(0, 2))).toEqual([
+    { host: '10.0.0.5', port: 2379 },
+  ]);
   expect(
     apiPlaces(
-      'consul',
+      adoptable.consul.adoption.ports,
       [8300, 8501, 8500].map((port) => ({ host: '::', port })),
     ),
   ).toEqual([
@@ -44,6 +47,6 @@ test.each([
   ['sslv3 alert bad certificate', /ETCDCTL_CERT and ETCDCTL_KEY/],
   ['(SSH) Channel open failure: administratively prohibited', /AllowTcpForwarding yes/],
 ])('%s is told with what to set', (because, next) => {
-  const found = notFound('etcd', 'a', [`https://127.0.0.1:2379: ${because}`]);
+  const found = notFound(adoptable.etcd, 'a', [`https://127.0.0.1:2379: ${because}`]);
   expect(found).toMatchObject({ kind: 'refused', next: expect.stringMatching(next) as string });
 });

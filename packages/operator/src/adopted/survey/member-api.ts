@@ -1,25 +1,17 @@
 import type { Listening } from '@moult/aws';
-import { EtcdRefused } from '@moult/etcd-probe';
-import type { MemberAccess } from '../cluster/member-access.js';
-import { consulMember, etcdMember, type MemberReach } from '../cluster/members.js';
-import type { MemberApi } from '../cluster/record.js';
+import type { AdoptionSupport, MemberApi } from '@moult/service';
+import { connectionOf, type MemberReach } from '../cluster/member-reach.js';
+import type { AdoptableService } from '../cluster/services.js';
 import type { Finding } from './finding.js';
 
-type Service = 'consul' | 'etcd';
-
-/** Ports that the API has by default, and those that something else of the service has. */
-const ports = {
-  etcd: { usual: [2379], others: [2380] },
-  consul: { usual: [8500, 8501], others: [8300, 8301, 8302, 8502, 8503, 8600] },
-} as const satisfies Record<Service, unknown>;
-
-/** A machine asks itself within milliseconds; a port that is something else's may keep whoever asks waiting (ms). */
+/** A local API responds within milliseconds; a port with another protocol may never respond (ms). */
 const answerMs = 4_000;
 
 /** Where the API of a member may be, by what its process listens on: the usual ports first, and loopback before other addresses. Pure. */
-export function apiPlaces(service: Service, listens: readonly Listening[]): readonly Listening[] {
-  const usual: readonly number[] = ports[service].usual;
-  const others: readonly number[] = ports[service].others;
+export function apiPlaces(
+  { usual, others }: AdoptionSupport['ports'],
+  listens: readonly Listening[],
+): readonly Listening[] {
   const local = listens
     .filter(({ port }) => !others.includes(port))
     .map(({ host, port }) => ({
@@ -52,14 +44,14 @@ export type ApiFound =
   | { readonly kind: 'api'; readonly api: MemberApi }
   | { readonly kind: 'none'; readonly finding: Finding };
 
-/** Asks everything that a member listens on, without and with TLS, for something that needs no rights. */
+/** Pings every port of a member, without and with TLS. */
 export async function findApi(
-  service: Service,
+  service: AdoptableService,
   listens: readonly Listening[],
   reach: Omit<MemberReach, 'nodes'>,
   node: string,
 ): Promise<ApiFound> {
-  const places = apiPlaces(service, listens);
+  const places = apiPlaces(service.adoption.ports, listens);
   const said: string[] = [];
   for (const place of places) {
     for (const scheme of ['http', 'https'] as const) {
@@ -78,50 +70,46 @@ export async function findApi(
   return { kind: 'none', finding: notFound(service, node, said) };
 }
 
-/** Null, or why there was no answer. */
-async function answers(service: Service, reach: MemberReach, node: string): Promise<string | null> {
-  const options = { deadlineMs: answerMs };
+/** Null if the API responds, otherwise the reason. No login is sent: it could fail for reasons of its own. */
+async function answers(
+  { adoption }: AdoptableService,
+  reach: MemberReach,
+  node: string,
+): Promise<string | null> {
   try {
-    if (service === 'etcd')
-      await (await etcdMember({ ...reach, access: withoutLogin(reach.access) }, node)).versions(options);
-    else await (await consulMember(reach, node)).statusLeader(options);
+    await adoption.ping(connectionOf({ ...reach, access: { tls: reach.access.tls } }), node, {
+      deadlineMs: answerMs,
+    });
     return null;
   } catch (error) {
     return reasonOf(error);
   }
 }
 
-/** The page with the versions asks for no login, and a login asks for the gateway. */
-function withoutLogin({ tls }: MemberAccess): MemberAccess {
-  return { tls };
-}
-
-const variables = {
-  etcd: { ca: 'ETCDCTL_CACERT', own: 'ETCDCTL_CERT and ETCDCTL_KEY' },
-  consul: { ca: 'CONSUL_CACERT', own: 'CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY' },
-} as const;
-
 /** Why no API was found, with the variable that is missing where a certificate is. Pure. */
-export function notFound(service: Service, node: string, said: readonly string[]): Finding {
+export function notFound(
+  { name, adoption }: AdoptableService,
+  node: string,
+  said: readonly string[],
+): Finding {
   const all = said.join('; ').replaceAll(/\s+/g, ' ');
-  const { ca, own } = variables[service];
-  const isUnknown = /self.signed|unable to (get|verify)|unknown (ca|authority)/i.test(all);
-  const wantsOurs = /certificate required|bad certificate|handshake failure|certificate_required/i.test(all);
-  const next = isUnknown
-    ? `Set ${ca} to the file with the authority's certificate.`
-    : wantsOurs
-      ? `Set ${own} to the files of a client certificate and its key.`
-      : /administratively prohibited|open failed/i.test(all)
-        ? 'Allow tunnels in the SSH server of the machines: AllowTcpForwarding yes.'
-        : undefined;
+  const next = adviceFor(all, adoption.tls);
   const says =
-    said.length === 0 ? `${service} listens on no port.` : `the API of ${service} does not answer: ${all}.`;
+    said.length === 0 ? `${name} listens on no port.` : `the API of ${name} does not answer: ${all}.`;
   return { kind: 'refused', reason: 'api-unreachable', node, says, ...(next === undefined ? {} : { next }) };
 }
 
-/** etcd answers, and not to this call: it was started from a configuration file, and has no JSON gateway. */
-export function isWithoutGateway(error: unknown): boolean {
-  return error instanceof EtcdRefused && /^404\b/.test(error.says);
+function adviceFor(errors: string, tls: AdoptionSupport['tls']): string | undefined {
+  if (tls !== undefined && /self.signed|unable to (get|verify)|unknown (ca|authority)/i.test(errors))
+    return `Set ${tls.ca} to the file with the authority's certificate.`;
+  if (
+    tls !== undefined &&
+    /certificate required|bad certificate|handshake failure|certificate_required/i.test(errors)
+  )
+    return `Set ${tls.cert} and ${tls.key} to the files of a client certificate and its key.`;
+  return /administratively prohibited|open failed/i.test(errors)
+    ? 'Allow tunnels in the SSH server of the machines: AllowTcpForwarding yes.'
+    : undefined;
 }
 
 /** What went wrong, without the name of who was asked. */

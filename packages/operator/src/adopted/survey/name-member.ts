@@ -1,9 +1,10 @@
-import type { ServerSurvey } from '@moult/aws';
+import type { ServerFacts } from '@moult/aws';
 import type { Account } from '../cluster/account.js';
 import { memberAccess } from '../cluster/member-access.js';
-import type { MemberReach } from '../cluster/members.js';
+import { connectionOf, type MemberReach } from '../cluster/member-reach.js';
 import type { MemberNode } from '../cluster/record.js';
-import { memberName } from './ask-members.js';
+import { type AdoptableService, adoptableService } from '../cluster/services.js';
+import { notAnswered } from './ask-members.js';
 import type { Finding } from './finding.js';
 import { groupOf } from './instances.js';
 import type { SurveyedMachine } from './machines.js';
@@ -12,7 +13,8 @@ import type { OpenMachine } from './open-machines.js';
 
 /** A machine with a server whose member said its name. */
 export interface NamedMachine extends SurveyedMachine {
-  readonly server: ServerSurvey;
+  readonly server: ServerFacts;
+  readonly service: AdoptableService;
   readonly member: MemberNode;
 }
 
@@ -31,20 +33,20 @@ export async function nameMember(
   const address = instance.privateAddress;
   if (server === null || session === undefined || volume === undefined || address === undefined)
     return unnamed;
-  const { service, listens, configuration, mount } = server;
+  const { listens, configuration, mount } = server;
+  const service = await adoptableService(account.services, server.service);
+  const { adoption } = service;
   const reach: Omit<MemberReach, 'nodes'> = {
-    access: await memberAccess(service, account),
+    access: await memberAccess(adoption, account),
     now: () => account.now().getTime(),
     forward: (_, { host, port }) => Promise.resolve(() => session.forward(host, port)),
   };
   const found = await findApi(service, listens, reach, node);
   if (found.kind === 'none') return found.finding;
   const { api } = found;
-  const named = await memberName(
-    service,
-    { ...reach, nodes: [{ name: node, api }] },
-    { node, configuration },
-  );
+  const named = await adoption
+    .memberName(connectionOf({ ...reach, nodes: [{ name: node, api }] }), node)
+    .catch((error: unknown) => notAnswered(adoption, error, { node, configuration }));
   if (typeof named !== 'string') return named;
   const { id, zone } = instance;
   const options = mount.fstab === '' ? `${mount.options},nofail` : mount.fstab;
@@ -60,7 +62,7 @@ export async function nameMember(
     api,
     ...groupNamed(instance),
   };
-  return { ...surveyed, server, member };
+  return { ...surveyed, server, service, member };
 }
 
 /** The volume with the data. On the root volume it has no other: nothing is recorded of such a node before its data is moved. */

@@ -1,22 +1,21 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { join } from 'node:path';
 import {
   type HostKey,
+  inspectMachine,
   type InstanceSelection,
   type InstanceSurvey,
-  type ServerSurvey,
   surveyInstances,
-  surveyMachine,
 } from '@moult/aws';
+import type { AdoptionSupport, ClusterHealth } from '@moult/service';
 import type { Account } from '../cluster/account.js';
 import { memberAccess } from '../cluster/member-access.js';
-import type { MemberReach } from '../cluster/members.js';
+import type { MemberReach } from '../cluster/member-reach.js';
 import type { AdoptedCluster } from '../cluster/record.js';
-import { askMembers, type MemberSurvey, type Readers } from './ask-members.js';
+import { adoptableServices } from '../cluster/services.js';
+import { askMembers, type Readers } from './ask-members.js';
 import type { Finding } from './finding.js';
 import { instanceLabel, judgeInstances } from './instances.js';
 import { judgeLostFiles } from './lost-files.js';
-import { judgeMachine, type SurveyedMachine, unitsDiffer } from './machines.js';
+import { judgeMachine, type ServiceChoice, type SurveyedMachine, unitsDiffer } from './machines.js';
 import { reasonOf } from './member-api.js';
 import { type NamedMachine, nameMember } from './name-member.js';
 import { type LoginAsked, type OpenMachine, openMachines } from './open-machines.js';
@@ -25,7 +24,7 @@ import { type LoginAsked, type OpenMachine, openMachines } from './open-machines
 export interface SurveyAsked {
   readonly meant: InstanceSelection;
   /** Null: whatever runs there. */
-  readonly service: ServerSurvey['service'] | null;
+  readonly service: string | null;
   readonly login: LoginAsked;
   /** `given`: the operator says that the new image has the files that members need. */
   readonly files: 'given' | 'unknown';
@@ -33,31 +32,37 @@ export interface SurveyAsked {
   readonly rootData?: 'to-move';
 }
 
-/** A cluster that somebody else made, as it was seen. */
+/** The observed state of a cluster that Moult did not create. */
 export interface ClusterSurvey {
   readonly findings: readonly Finding[];
   readonly instances: readonly InstanceSurvey[];
   /** What a record of it has; null where something of it could not be found out. */
   readonly found: Omit<AdoptedCluster, 'name' | 'terraform' | 'version'> | null;
-  readonly members: readonly MemberSurvey[];
-  /** Absent: nobody was asked. */
+  readonly members: ClusterHealth['members'];
+  /** Absent if the members were not queried. */
   readonly readers?: Readers;
+  /** What the service calls its credentials. */
+  readonly loginTerm?: string | undefined;
   /** The host keys that machines proved to have, by root volume. */
   readonly hostKeys: ReadonlyMap<string, readonly HostKey[]>;
 }
 
 /**
  * Looks at EC2, inside the machines, and at the members, and changes nothing. What cannot be found out is a finding. Rejects with the reason of
- * the first interrupt.
+ * the first interrupt. Tests replace `logIn`.
  */
-export async function surveyCluster(account: Account, asked: SurveyAsked): Promise<ClusterSurvey> {
+export async function surveyCluster(
+  account: Account,
+  asked: SurveyAsked,
+  logIn: typeof openMachines = openMachines,
+): Promise<ClusterSurvey> {
   const instances = await surveyInstances(account.clients.ec2Reads, asked.meant);
   const seen = judgeInstances(asked.meant, instances);
   const running = instances.filter(({ state }) => state === 'running');
   const nothing = { instances, found: null, members: [], hostKeys: new Map<string, never>() };
   if (running.length === 0) return { ...nothing, findings: seen };
   account.say(`inspecting ${running.map(({ id }) => id).join(', ')}`);
-  const { machines: open, findings: closed } = await openMachines(account, running, asked.login);
+  const { machines: open, findings: closed } = await logIn(account, running, asked.login);
   const close = (): Promise<unknown> =>
     Promise.all(open.map(({ session }) => session[Symbol.asyncDispose]()));
   const { first: interrupt } = account.interrupts;
@@ -78,22 +83,19 @@ export async function surveyCluster(account: Account, asked: SurveyAsked): Promi
       machine.server === null ? [] : [{ node, ...machine.server }],
     );
     const findings = [...seen, ...closed, ...inside.findings, ...judgeLostFiles(files, asked.files)];
-    const [server] = known.map((one) => one.server);
-    if (server === undefined || known.length < instances.length || open[0] === undefined)
+    const [first] = known;
+    if (first === undefined || known.length < instances.length || open[0] === undefined)
       return { ...nothing, findings };
-    const reach = await reachOf(account, server.service, { open, known });
-    const snapshots = join(account.folder, 'survey');
-    const {
-      members,
-      readers,
-      findings: unhealthy,
-    } = await askMembers(server.service, reach, { snapshots, pause: sleep });
+    const { server, service } = first;
+    const reach = await reachOf(account, service.adoption, { open, known });
+    const { members, readers, findings: unhealthy } = await askMembers(service, reach);
     interrupt.throwIfAborted();
     return {
       instances,
       findings: [...findings, ...unhealthy],
       members,
       readers,
+      loginTerm: service.adoption.login?.term,
       hostKeys: new Map(
         open.flatMap(({ instance, session }) =>
           instance.root === undefined ? [] : [[instance.root, session.target.hostKeys] as const],
@@ -126,7 +128,8 @@ async function surveyInside(
   readonly known: readonly NamedMachine[];
   readonly findings: readonly Finding[];
 }> {
-  const asked = await Promise.all(open.map((machine) => askMachine(machine, service)));
+  const choice = { services: await adoptableServices(account.services), wanted: service };
+  const asked = await Promise.all(open.map((machine) => askMachine(machine, choice)));
   const machines = asked.flatMap((one) => ('machine' in one ? [one] : []));
   const silent = asked.flatMap((one) => ('machine' in one ? [] : [one]));
   const named = await Promise.all(
@@ -144,7 +147,7 @@ async function surveyInside(
     findings: [
       ...silent,
       ...unitsDiffer(machines),
-      ...machines.flatMap((one) => judgeMachine(one, service, rootData)),
+      ...machines.flatMap((one) => judgeMachine(one, choice, rootData)),
       ...named.flatMap((one) => ('kind' in one ? [one] : [])),
     ],
   };
@@ -152,11 +155,12 @@ async function surveyInside(
 
 async function askMachine(
   { instance, session }: OpenMachine,
-  service: SurveyAsked['service'],
+  { services, wanted }: ServiceChoice,
 ): Promise<Finding | SurveyedMachine> {
   const node = instanceLabel(instance);
+  const patterns = Object.fromEntries(services.map(({ name, adoption }) => [name, adoption.server]));
   try {
-    return { node, instance, machine: await surveyMachine(session, service) };
+    return { node, instance, machine: await inspectMachine(session, { patterns, wanted }) };
   } catch (error) {
     const says = `${reasonOf(error)}.`;
     const next = 'The user must be allowed to run sudo without a password: name another one with --user.';
@@ -172,12 +176,12 @@ async function askMachine(
 
 async function reachOf(
   account: Account,
-  service: ServerSurvey['service'],
+  adoption: AdoptionSupport,
   { open, known }: { readonly open: readonly OpenMachine[]; readonly known: readonly NamedMachine[] },
 ): Promise<MemberReach> {
   return {
     nodes: known.map(({ member }) => member),
-    access: await memberAccess(service, account),
+    access: await memberAccess(adoption, account),
     now: () => account.now().getTime(),
     forward: (node, { host, port }) => {
       const id = known.find(({ member }) => member.name === node)?.instance.id;

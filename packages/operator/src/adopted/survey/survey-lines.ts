@@ -4,11 +4,10 @@ import type { Finding } from './finding.js';
 import { instanceLabel } from './instances.js';
 import type { ClusterSurvey } from './survey-cluster.js';
 
-const accessControl: Readonly<Record<Readers, (service: string) => string>> = {
+const accessControl: Readonly<Record<Readers, (service: string, loginTerm: string) => string>> = {
   everybody: (service) => `${service} allows anonymous reads: any client that can connect may read its data`,
   'with-certificate': (service) => `${service} requires a client certificate: upgrades need it, too`,
-  'who-logs-in': (service) =>
-    `${service} asks for a ${service === 'consul' ? 'token (ACL)' : 'login (auth)'}: upgrades need it, too`,
+  'who-logs-in': (service, loginTerm) => `${service} asks for a ${loginTerm}: upgrades need it, too`,
   unknown: (service) => `${service} did not say whether it asks for a login`,
 };
 
@@ -18,7 +17,8 @@ export function surveyLines({
   instances,
   members,
   readers = 'unknown',
-}: Pick<ClusterSurvey, 'found' | 'instances' | 'members' | 'readers'>): readonly string[] {
+  loginTerm = 'login',
+}: Pick<ClusterSurvey, 'found' | 'instances' | 'loginTerm' | 'members' | 'readers'>): readonly string[] {
   if (found === null) return [];
   const { service, unit, login, nodes } = found;
   const rows = nodes.map(({ name, instance, zone, address, volume, data }) => {
@@ -29,7 +29,7 @@ export function surveyLines({
   const head = ['node', 'instance', 'zone', 'address', 'data volume', 'data', 'version', 'role'];
   return [
     `${service}, ${unit}.service, login ${login.user}`,
-    accessControl[readers](service),
+    accessControl[readers](service, loginTerm),
     ...columnLines([head, ...rows]),
   ];
 }

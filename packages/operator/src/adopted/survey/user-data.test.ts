@@ -1,10 +1,13 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
+import { adoptable } from '../../testing/adopted-account.js';
 import { judgeUserData } from './user-data.js';
 import { userDataText } from './user-data-text.js';
 
+const services = Object.values(adoptable);
 const place = { data: '/var/lib/etcd/default', mountedAt: '/var/lib/etcd' };
-const kindsOf = (text: string): readonly string[] => judgeUserData(text, place).map(({ kind }) => kind);
+const kindsOf = (text: string): readonly string[] =>
+  judgeUserData(text, place, services).map(({ kind }) => kind);
 const script = (...lines: readonly string[]): string => ['#!/bin/bash', 'set -e', ...lines].join('\n');
 
 // Safety rule: user data runs again on a new root volume, and one of these lines ends the member.
@@ -130,7 +133,11 @@ test('a file in base64 is read whatever stands around its key', () => {
 });
 
 test('the line is quoted without its secrets', () => {
-  const [found] = judgeUserData('etcdctl --user root:hunter2 --password=hunter2 member remove 1', place);
+  const [found] = judgeUserData(
+    'etcdctl --user root:hunter2 --password=hunter2 member remove 1',
+    place,
+    services,
+  );
   expect(found?.says).toContain('member remove 1');
   expect(found?.says).not.toContain('hunter2');
 });

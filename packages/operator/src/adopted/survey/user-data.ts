@@ -1,3 +1,5 @@
+import type { UserDataHazard } from '@moult/service';
+import type { AdoptableService } from '../cluster/services.js';
 import type { Finding } from './finding.js';
 import { commandLines } from './user-data-commands.js';
 import { type GuardedLine, guardedLines } from './user-data-lines.js';
@@ -9,9 +11,7 @@ export interface DataPlace {
 }
 
 /** Something that user data must not do on a machine whose member has its data. */
-interface Harm {
-  readonly pattern: RegExp;
-  readonly says: string;
+interface Harm extends UserDataHazard {
   /** What, in front of the command or in an `if` around it, spares a member that has data. */
   readonly guard: RegExp;
 }
@@ -20,13 +20,12 @@ interface Harm {
 const looksAtDisk =
   /\b(blkid|lsblk|findfs|file\s+-\w*s\w*|wipefs\s+(-n|--no-act)|dumpe2fs|tune2fs\s+-l|xfs_info|mount\s+[^\s|;&>])/;
 
-/** Whoever asks anything first may have thought of a member that exists. */
+/** Any check before a service's command may be meant to spare an existing member. */
 const asksAnything = /\S/;
 
 const formats = 'formats a disk';
-const again = 'makes a member that exists leave its cluster, or join it again';
 
-const harms: readonly Harm[] = [
+const diskHarms: readonly Harm[] = [
   {
     pattern: /\b(mkfs(\.\w+)?|mke2fs|pvcreate|vgcreate|lvcreate|blkdiscard)["',\s]+\S/,
     says: formats,
@@ -55,22 +54,6 @@ const harms: readonly Harm[] = [
     says: formats,
     guard: looksAtDisk,
   },
-  {
-    pattern: /force[-_]new[-_]cluster["']?(?!\s*[=:]\s*["']?(false|0))/i,
-    says: 'forms a new cluster of one member',
-    guard: asksAnything,
-  },
-  { pattern: /\betcdctl\b.*\bmember["',\s]+(add|remove)\b/, says: again, guard: asksAnything },
-  {
-    pattern: /\bconsul\s+(leave|force-leave|operator\s+raft\s+remove-peer)\b/,
-    says: again,
-    guard: asksAnything,
-  },
-  {
-    pattern: /\b(etcdctl|etcdutl|consul)\b.*\bsnapshot["',\s]+restore\b/,
-    says: 'restores a snapshot over the data',
-    guard: asksAnything,
-  },
 ];
 
 const advice = [
@@ -78,17 +61,26 @@ const advice = [
   'stop it, aws ec2 modify-instance-attribute --instance-id ID --user-data file://FILE, start it, and wait until its member is healthy.',
 ].join('\n');
 
-/** What user data would do to a member that gets a new root volume. `text` is what `userDataText` gives. Pure. */
-export function judgeUserData(text: string, place: DataPlace): readonly Finding[] {
+/**
+ * What user data would do to a member that gets a new root volume. `text` comes from `userDataText`. The hazards of all `services` count,
+ * because another service may share the machine. Pure.
+ */
+export function judgeUserData(
+  text: string,
+  place: DataPlace,
+  services: readonly AdoptableService[],
+): readonly Finding[] {
+  const hazards = services.flatMap(({ adoption }) => adoption.userDataHazards ?? []);
+  const harms = [...diskHarms, ...hazards.map((hazard) => ({ ...hazard, guard: asksAnything }))];
   const lines = guardedLines(commandLines(text)).filter((line) => !isAboutPackages(line.text));
   return [
-    ...lines.flatMap((line) => harmOf(line, place) ?? []),
+    ...lines.flatMap((line) => harmOf(line, place, harms) ?? []),
     ...diskModules(text),
     ...fetched(text, lines),
   ];
 }
 
-function harmOf(line: GuardedLine, place: DataPlace): Finding | null {
+function harmOf(line: GuardedLine, place: DataPlace, harms: readonly Harm[]): Finding | null {
   if (/\/dev\/(loop|zram|ram)/.test(line.text)) return null;
   const quoted = `"${withoutSecrets(line.text)}"`;
   for (const { pattern, says, guard } of harms) {
@@ -178,7 +170,7 @@ function blockOf(text: string, key: string): string | undefined {
   return [lines[first], ...(end < 0 ? rest : rest.slice(0, end))].join('\n');
 }
 
-/** What user data fetches, nobody can read here. */
+/** Moult cannot inspect scripts that user data downloads. */
 function fetched(text: string, lines: readonly GuardedLine[]): readonly Finding[] {
   const runs =
     /\b(curl|wget)\b.*\|\s*(sudo\s+)?(\w*sh)\b|\b(ansible-pull|chef-client|chef-solo|puppet\s+agent|salt-call)\b/;

@@ -14,7 +14,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 import { columnLines } from '../../render/column-lines.js';
-import { observeSituation } from '../rollout/observe-situation.js';
+import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { openObservedCluster } from '../rollout/open-run.js';
 import { accessPlace, operatorSecrets } from '../stack/cluster-secrets.js';
 import type { AccessRequest } from './access-request.js';
@@ -42,13 +42,13 @@ export async function access(
 ): Promise<ExitCode> {
   const given = requireCapability(session.release.service, 'access');
   if (request.does === 'list') return list(session, given, talk);
-  const { situation } = await observeSituation(session);
-  if (!('description' in situation) || situation.kind === 'no-machines') {
+  const { situation, stack } = await readProvisioned(session);
+  if (stack === null || situation.kind === 'no-machines') {
     const because = `No cluster runs in ${session.config.environment}.`;
     throw CommandFailed.of('no-cluster', 4, because, session.typed.other('create'));
   }
-  await using opened = await openObservedCluster(session, situation.description);
-  const at = { session, given, place: accessPlace(session, situation.description, opened.reach) };
+  await using opened = await openObservedCluster(session, stack);
+  const at = { session, given, place: accessPlace(session, stack, opened.reach) };
   switch (request.does) {
     case 'issue':
       return await issue(at, request, talk);

@@ -29,6 +29,8 @@ import type { PlannedChange } from '../terraform/messages.js';
 /** The stack as it stands now, and what is to run on it. */
 export interface AppliedStack extends Pick<ChosenSpec, 'image' | 'strategy'> {
   readonly description: ClusterDescription;
+  /** Null if the stack is new. */
+  readonly before: ClusterDescription | null;
   readonly changes: readonly PlannedChange[];
   readonly terraformCalls: number;
   /** How long terraform ran. */
@@ -64,6 +66,7 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
     const { image, strategy } = chosen;
     return {
       description,
+      before: existing,
       image,
       strategy,
       changes: plan.changes,

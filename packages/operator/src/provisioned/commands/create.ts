@@ -1,85 +1,67 @@
-import { chooseSpec } from '../stack/choose-spec.js';
-import type { ClusterSession } from '../session/cluster-session.js';
-import { checkAccount } from '../preflight/check-account.js';
 import type { ExitCode } from '@moult/service';
-import { startRollout } from '../../rollout/run-rollout.js';
-import { planRollout } from '../../rollout/plan-rollout.js';
-import type { RunSeen } from '../../rollout/current-run.js';
-import { decideAction } from '../rollout/observe-situation.js';
+import { decideAction } from '../../rollout/next-action.js';
+import { checkRollout, planRollout } from '../../rollout/plan-rollout.js';
+import { resumeRun, startRun } from '../../rollout/run-rollout.js';
+import { checkAccount } from '../preflight/check-account.js';
+import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { refuseWeakerAccess } from '../rollout/refuse-weaker-access.js';
+import { stackTarget } from '../rollout/stack-target.js';
+import type { ClusterSession } from '../session/cluster-session.js';
+import { chooseSpec } from '../stack/choose-spec.js';
 import { applyStackWithSecrets } from './apply-stack.js';
+import { type CreationTime, creationTimeLine, TimeSplit } from './creation-time.js';
 import { finishCreation } from './finish-creation.js';
-import { preflightRollout } from '../../rollout/roll-out.js';
-import { resumeRun } from '../../rollout/resume-run.js';
-import { isDone, reportRunEnd } from '../../render/describe-run-end.js';
 import type { ClusterSummary } from './summary.js';
-import { TimeSplit, type CreationTime, creationTimeLine } from './creation-time.js';
 
-/** What `create --json` prints. */
+/** The result of `create --json`. */
 export interface Created {
   readonly cluster: ClusterSummary;
-  /** Null when there was nothing to do, or a run that was begun before went on. */
+  /** Null if there was nothing to do, or an earlier run was resumed. */
   readonly took: CreationTime | null;
 }
 
-/**
- * Creates the cluster, or finishes creating it: Terraform, secrets, then the instances of all nodes side by side. Run
- * again it goes on where it was stopped, and changes nothing when there is nothing to do.
- */
+/** Creates or repairs the cluster: Terraform, secrets, then the instances of all nodes in parallel. It resumes an interrupted creation. */
 export async function create(
   session: ClusterSession,
   answer: (created: Created) => void = () => undefined,
 ): Promise<ExitCode> {
   const began = performance.now();
-  // A key that no machine would accept is found before anything is made.
+  // An unusable SSH key is found before anything is created.
   await session.login();
-  const { action, seen } = await decideAction(session, 'create');
-  if (action.kind === 'resume') {
-    return resumeRun(session, { run: action.run, seen }, (cluster) => answer({ cluster, took: null }));
-  }
-  await checkAccount(session, action.has);
-  if (action.intent === 'heal' && action.has !== null)
-    await preflightRollout(session, 'heal', action.has, seen);
+  const untimed = (summary: ClusterSummary): void => answer({ cluster: summary, took: null });
+  const cluster = await readProvisioned(session, { onCreated: untimed });
+  const action = decideAction('create', cluster);
+  if (action.kind === 'resume') return resumeRun(cluster, action.record);
+  const request = { intent: action.intent, last: cluster.last };
+  if (action.intent === 'heal') await checkRollout(cluster, request);
   else {
-    // Of a cluster that was destroyed, data and secrets may be left.
+    await checkAccount(session, cluster.stack);
+    // Data and secrets may be left from a destroyed cluster.
     await refuseWeakerAccess(session);
-    await chooseSpec(session, action.has);
+    await chooseSpec(session, cluster.stack);
   }
-  return make(session, { intent: action.intent, seen, began }, answer);
-}
-
-async function make(
-  session: ClusterSession,
-  what: { readonly intent: 'create' | 'heal'; readonly seen: RunSeen; readonly began: number },
-  answer: (created: Created) => void,
-): Promise<ExitCode> {
-  const { intent, seen, began } = what;
-  const { description, image, strategy, terraformMs, terraformCalls } = await applyStackWithSecrets(session);
-  const wanted = { intent, description, image, strategy } as const;
-  const considered = await planRollout(session, wanted);
-  if (considered.kind === 'nothing-to-do') {
-    session.say(`nothing to do: ${considered.because.join('; ')}`);
-    // A run that was killed right after its end has not done all of this.
-    answer({ cluster: await finishCreation(session, description), took: null });
+  const applied = await applyStackWithSecrets(session);
+  const split = new TimeSplit();
+  const onCreated = (summary: ClusterSummary): void => {
+    const { terraformMs, terraformCalls } = applied;
+    const took = split.took({ wholeMs: performance.now() - began, terraformMs, terraformCalls });
+    session.say(creationTimeLine(took));
+    answer({ cluster: summary, took });
+  };
+  const target = stackTarget(session, { ...applied, onCreated });
+  const planned = await planRollout(target, request);
+  if (planned.kind === 'nothing-to-do') {
+    session.say(`nothing to do: ${planned.because.join('; ')}`);
+    // A command that was killed right after its run has not done these steps.
+    untimed(await finishCreation(session, applied.description));
     return 0;
   }
-  const split = new TimeSplit();
-  const end = await startRollout(timed(session, split), { ...wanted, plan: considered.plan, after: seen });
-  if (!isDone(end)) return reportRunEnd(session, end, session.typed.other('create'));
-  const cluster = await finishCreation(session, description);
-  const took = split.took({ wholeMs: performance.now() - began, terraformMs, terraformCalls });
-  session.say(creationTimeLine(took));
-  answer({ cluster, took });
-  return 0;
-}
-
-/** The same session, whose runs are heard by a clock too. */
-function timed(session: ClusterSession, split: TimeSplit): ClusterSession {
-  return {
-    ...session,
-    onEvent: (event) => {
-      split.hear(event);
-      session.onEvent?.(event);
-    },
+  const onEvent: ClusterSession['onEvent'] = (event) => {
+    split.hear(event);
+    session.onEvent?.(event);
   };
+  return startRun(
+    { ...cluster, runner: { ...cluster.runner, onEvent } },
+    { target, planned, last: cluster.last },
+  );
 }

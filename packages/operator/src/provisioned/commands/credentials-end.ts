@@ -1,7 +1,7 @@
 import { credentialsExpiry } from '@moult/aws';
 import { credentialsWarnings } from '@moult/rolling-upgrade';
 import type { ClusterSession } from '../session/cluster-session.js';
-import { neededMs } from '../rollout/observe-cluster.js';
+import { neededMs } from '../../rollout/observe-until-healthy.js';
 
 /** Warns of credentials that end before a roll would, where no look at a cluster does. */
 export async function sayCredentialsEnd({

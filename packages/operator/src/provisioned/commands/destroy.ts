@@ -15,7 +15,9 @@ import {
   recordsLocation,
   currentStackState,
   clusterId,
+  clusterLabel,
 } from '../session/cluster-session.js';
+import { unclaimCluster } from '../session/cluster-owner.js';
 import { defaults, zonesOf } from '../session/resolve-settings.js';
 import { networkOf } from '../session/resolve-network.js';
 import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
@@ -51,7 +53,7 @@ export interface DestroyRequest {
  * may be refused is asked before the first instance ends, and all of it happens under the lease.
  */
 export async function destroy(session: ClusterSession, request: DestroyRequest): Promise<ExitCode> {
-  const { environment } = clusterId(session);
+  const label = clusterLabel(session.config);
   const deleteData = request.deleteData || session.lifetime.kind === 'throwaway';
   const remains = await remainsHere(session);
   const { going, staying } = splitForDestroy(remains, deleteData);
@@ -59,11 +61,11 @@ export async function destroy(session: ClusterSession, request: DestroyRequest):
   for (const line of listByKind('to be kept:', staying)) session.say(line);
   if (going.length === 0) {
     await clearRunPointer(session, deleteData);
-    session.say(`there is nothing of ${environment} to destroy`);
+    session.say(`there is nothing of ${label} to destroy`);
     return 0;
   }
   await refuseForeignResources(session, remains.things);
-  if (!(await request.confirm(`Destroy ${environment}?`))) {
+  if (!(await request.confirm(`Destroy ${label}?`))) {
     session.say('nothing was changed');
     sayReasons(session, 'declined');
     return 1;
@@ -205,6 +207,7 @@ async function removeRest(session: ClusterSession, deleteData: boolean, signal: 
   if (deleteData) {
     await removeEnvironment({ ...clusterId(session), clients, stateBucket, say, signal });
     if (session.lifetime.kind === 'throwaway') await removeKeys(session, signal);
+    await unclaimCluster(session, clusterId(session));
     return;
   }
   const { things, roles, secrets, unplacedRoles = [] } = await remainsHere(session);
@@ -223,11 +226,13 @@ async function removeRest(session: ClusterSession, deleteData: boolean, signal: 
 
 /** A throwaway environment has a key of its own, which goes with the last cluster that it opens. */
 async function removeKeys(
-  { clients, config, say, release }: ClusterSession,
+  session: ClusterSession,
   signal: AbortSignal,
 ): Promise<void> {
-  const things = await listResources(clients.ec2Reads, config.environment);
-  for (const key of orphanedKeys(things, release.service.name)) {
+  const { clients, say } = session;
+  const { environment, cluster } = clusterId(session);
+  const things = await listResources(clients.ec2Reads, environment);
+  for (const key of orphanedKeys(things, cluster)) {
     say(`removing ${key.kind} ${key.id}`);
     await removeResource(clients.ec2Reads, key, signal);
   }
@@ -251,12 +256,12 @@ function remainsHere(session: ClusterSession): Promise<ClusterResources> {
 }
 
 async function sayKept(session: ClusterSession, deleteData: boolean): Promise<void> {
-  const { environment } = clusterId(session);
+  const label = clusterLabel(session.config);
   if (deleteData) {
-    session.say(`${environment} is gone, data included`);
+    session.say(`${label} is gone, data included`);
     return;
   }
   const { staying } = splitForDestroy(await remainsHere(session), false);
-  for (const line of listByKind(`${environment} is gone; kept:`, staying)) session.say(line);
+  for (const line of listByKind(`${label} is gone; kept:`, staying)) session.say(line);
   session.say('create takes the volumes over again; destroy --delete-data removes them');
 }

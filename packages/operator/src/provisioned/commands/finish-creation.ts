@@ -33,6 +33,16 @@ export async function finishCreation(
   return summary;
 }
 
+/** After an upgrade: turns authentication on if the cluster was created to require it, and prints the members. */
+export async function finishUpgrade(session: ClusterSession, description: ClusterDescription): Promise<void> {
+  await using opened = await openObservedCluster(session, description);
+  // A refusal does not undo the upgrade. The summary comes afterwards, because it says how to log in.
+  const refusal = await demandLogin(session, description, opened);
+  if (refusal !== null) session.say(refusal);
+  const seen = await observeForSummary(session, description, opened);
+  saySummary(session, await summarise(session, description, seen));
+}
+
 async function smokeTest(
   { holder, say, typed }: Pick<ClusterSession, 'holder' | 'say' | 'typed'>,
   members: ClusterValues,
@@ -51,7 +61,7 @@ async function smokeTest(
 /**
  * Members of a cluster that was created so ask everybody for a login from now on, and people have one of their own. Gives why not, or null.
  */
-export async function demandLogin(
+async function demandLogin(
   session: ClusterSession,
   description: ClusterDescription,
   { reach }: ObservedCluster,

@@ -9,6 +9,7 @@ import {
 import { partitionOf } from '@moult/cluster-stack';
 import { defaultStateBucket } from '../../account/default-state-bucket.js';
 import type { SessionOptions } from '../session/open-session.js';
+import { clusterId } from '../session/cluster-session.js';
 import { networkScope } from '../preflight/network-scope.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { policyToPrint } from '../../program/policy-parts.js';
@@ -45,7 +46,7 @@ export async function policy(
   const whole = operatorPolicy({
     ...scope,
     partition,
-    cluster: release.service.name,
+    ...clusterId(parts),
     image: release.image.name,
   });
   answer(policyToPrint(whole, part));

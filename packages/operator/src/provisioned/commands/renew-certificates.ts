@@ -1,14 +1,14 @@
 import type { ClusterSession } from '../session/cluster-session.js';
 import { CommandFailed, requireCapability, type ExitCode, type Rotation } from '@moult/service';
-import { withReport } from '../../report/with-report.js';
-import { decideAction } from '../rollout/observe-situation.js';
+import { decideAction } from '../../rollout/next-action.js';
+import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { optionOf, renewalUnderWay, reread } from '../stack/reread.js';
 import { nodeSecrets } from '../stack/cluster-secrets.js';
 import { isSettled, readSecretsNote, type SecretsNote } from '../stack/secrets-note.js';
 import { writeSecrets } from './write-secrets.js';
-import { resumeRun } from '../../rollout/resume-run.js';
+import { resumeRun } from '../../rollout/run-rollout.js';
 import { renewPasswords } from './renew-passwords.js';
-import { rollOut } from '../../rollout/roll-out.js';
+import { rollOut } from '../../rollout/upgrade.js';
 
 /**
  * `undo`: back to the secrets from before a renewal. `reread`: nothing is renewed, and nodes read what somebody has stored. `rpc-tls`: members
@@ -44,7 +44,7 @@ export async function renewCertificates(session: ClusterSession, what: Renewing)
     for (const line of planned) session.say(line);
   }
   const code = await inStages(note, {
-    bring: () => bringEveryNode({ ...session, renewal: 'here' }),
+    bring: () => bringEveryNode({ ...session, renewal: 'here', report: 'on' }),
     write: (now) => writeSecrets(session, { renewal, note: now, direction, readyAt }),
   });
   if (code !== 0) return code;
@@ -118,13 +118,11 @@ export async function inStages(
 /** Replaces every node that was launched for another edition of the secrets. */
 async function bringEveryNode(session: ClusterSession): Promise<ExitCode> {
   for (;;) {
-    const { action, seen } = await decideAction(session, 'renew-certificates');
-    if (action.kind === 'roll') {
-      const what = { intent: 'upgrade', has: action.description, seen } as const;
-      return withReport(session, (there) => rollOut(there, what));
-    }
-    // What a run was planned for may be older than the secrets: only a plan of this moment tells that every node has them.
-    const code = await withReport(session, (there) => resumeRun(there, { run: action.run, seen }));
+    const cluster = await readProvisioned(session);
+    const action = decideAction('renew-certificates', cluster);
+    if (action.kind === 'roll') return rollOut(cluster, { intent: 'upgrade', last: cluster.last });
+    // The unfinished run may be older than the secrets, so only a fresh plan proves that every node has them.
+    const code = await resumeRun(cluster, action.record);
     if (code !== 0) return code;
   }
 }

@@ -5,7 +5,7 @@ import { writeSecretsNote } from '../stack/secrets-note.js';
 import { account, description, instances, testSession } from '../../testing/test-session.js';
 import { finishCreation } from './finish-creation.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
-import { preflightRollout } from '../../rollout/roll-out.js';
+import { checkUpgrade } from '../../testing/check-upgrade.js';
 
 const name = '/moult/prod/consul/gossip-key';
 
@@ -109,9 +109,9 @@ test('while secrets are renewed, no stored key is replaced', async () => {
 test('from another address than before, servers are not asked for a lost key before Terraform has opened SSH', async () => {
   const { session, asked } = standing(null, instances, secretUnavailable);
   const elsewhere = { ...session, config: { ...session.config, operatorCidr: '10.7.0.9/32' } };
-  expect(await preflightRollout(elsewhere, 'upgrade', description)).toBeNull();
+  expect(await checkUpgrade(elsewhere)).toBeNull();
   expect(asked).toEqual([]);
-  await expect(preflightRollout(session, 'upgrade', description)).rejects.toMatchObject({
+  await expect(checkUpgrade(session)).rejects.toMatchObject({
     reasons: ['secret-missing'],
   });
 });

@@ -1,14 +1,15 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
+import { nothingYet } from '@moult/rolling-upgrade';
+import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { currentRun } from '../../rollout/current-run.js';
-import type { Run } from '../../rollout/situation.js';
+import { resumeRun } from '../../rollout/run-rollout.js';
 import type { AwsAnswers } from '../../testing/aws-clients.js';
 import { fakeTerraform } from '../../testing/fake-terraform.js';
 import { clusterTags, recordedSession, stateKey, terraformState } from '../../testing/recorded-session.js';
 import { description } from '../../testing/test-session.js';
 import { chooseSpec } from '../stack/choose-spec.js';
 import { applyStack } from './apply-stack.js';
-import { resumeRun } from '../../rollout/resume-run.js';
+import { readProvisioned } from '../rollout/provisioned-cluster.js';
 
 const subnets = description.nodes.map(({ subnetId }) => subnetId);
 
@@ -102,9 +103,16 @@ test('applying a stack fails if a foreign interface has a service address', asyn
 
 test('a run is not resumed if a foreign interface has a service address', async () => {
   const { session } = withAddressInUse();
-  const record = { run: 'run-a', intent: 'upgrade', release: 'infra-v1', by: 'ada', since: '2026-01-01' };
-  const run = { record, description: inExistingVpc } as Run;
-  await expect(resumeRun(session, { run, seen: await currentRun(session) })).rejects.toMatchObject(
+  const record = {
+    run: 'run-a',
+    intent: 'upgrade',
+    release: 'infra-v1',
+    by: 'ada',
+    since: '2026-01-01',
+  } as const;
+  const plan = await new Scenario({ seed: 1, nodes: 3 }).mustPlan('upgrade', '2');
+  const last = { pointer: { record, etag: 'x' }, entries: [], progress: { ...nothingYet, plan } };
+  await expect(resumeRun({ ...(await readProvisioned(session)), last }, record)).rejects.toMatchObject(
     addressInUse,
   );
 });

@@ -1,7 +1,7 @@
 import { listResources } from '@moult/aws';
-import { type SessionOptions, openSession } from '../session/open-session.js';
+import { type SessionOptions, openAccountSession } from '../session/open-session.js';
 import type { ExitCode } from '@moult/service';
-import { pruneSnapshots } from '../../rollout/kept-snapshots.js';
+import { pruneSnapshots } from '../rollout/kept-snapshots.js';
 import { findClusterRoles, unplacedLines } from '../stack/cluster-roles.js';
 import { type RemovalTarget, removeEnvironment } from './remove-environment.js';
 
@@ -60,7 +60,7 @@ interface SweepRequest {
 
 /** Removes what throwaway environments have left behind, and the volume snapshots of upgrades that are kept no longer. */
 export async function sweepAll(parts: SessionOptions, { dryRun, answer }: SweepRequest): Promise<ExitCode> {
-  await using session = await openSession(parts);
+  await using session = await openAccountSession(parts);
   const { clients, stateBucket, interrupts, say } = session;
   const found = await sweep({
     clients,

@@ -7,7 +7,7 @@ import { clusterTags, recordedSession, stateKey } from '../../testing/recorded-s
 import { instances } from '../../testing/test-session.js';
 import { applyStack } from './apply-stack.js';
 import { destroy } from './destroy.js';
-import { plan } from '../../rollout/plan.js';
+import { plan } from './operate.js';
 
 const changes = [{ type: 'aws_ebs_volume', action: 'replace' }] as const;
 

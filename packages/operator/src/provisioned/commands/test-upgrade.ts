@@ -9,7 +9,7 @@ import type { ClusterSession } from '../session/cluster-session.js';
 import { credentialsFailed } from '../../account/credentials-failed.js';
 import type { SessionOptions } from '../session/open-session.js';
 import type { ClusterRelease } from '../release/cluster-release.js';
-import { observeSituation } from '../rollout/observe-situation.js';
+import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { openObservedCluster } from '../rollout/open-run.js';
 import { intermediateVersion } from '../rollout/intermediate-version.js';
 import { type ClusterValues, clusterValues, noMembersSeen } from '../../rollout/members.js';
@@ -17,7 +17,7 @@ import { asVariables, installRelease } from './previous-release.js';
 import { inThrowaway, type ThrowawayOptions } from './test-create.js';
 import type { Throwaway } from './throwaway.js';
 import { type Patience, readUntilThere, writeUntilTaken } from './trial-value.js';
-import { upgrade } from '../../rollout/upgrade.js';
+import { upgrade } from './operate.js';
 
 /** Values put in before the upgrade and looked for after it, on every member. */
 const values: ReadonlyMap<string, string> = new Map(
@@ -136,9 +136,9 @@ async function withMembers<Value>(
   session: ClusterSession,
   work: (members: ClusterValues, patience: Patience) => Promise<Value>,
 ): Promise<Value> {
-  const { situation } = await observeSituation(session);
-  if (!('description' in situation)) throw new Error(`there are no members: ${situation.kind}`);
-  await using opened = await openObservedCluster(session, situation.description);
+  const { situation, stack } = await readProvisioned(session);
+  if (stack === null) throw new Error(`there are no members: ${situation.kind}`);
+  await using opened = await openObservedCluster(session, stack);
   const patience = { clock: opened.eyes.clock, stop: session.interrupts.first };
   return await work(clusterValues(session.release.service, opened.reach), patience);
 }

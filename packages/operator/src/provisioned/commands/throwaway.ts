@@ -58,6 +58,8 @@ export function throwawayConfig(from: Config, environment: string, expires: stri
     keyPair: environment,
     expires,
   };
+  // The previous release, which creates the cluster in `test-upgrade`, may predate cluster names.
+  delete config.cluster;
   delete config.hostedZone;
   delete config.domain;
   delete config.reserveAddresses;
@@ -74,11 +76,13 @@ export async function openThrowaway(
   const login = newLoginKey(environment);
   const config = throwawayConfig(parts.config, environment, expires);
   const auth = { kind: 'key', privateKey: login.privateKey } as const;
+  // Printed commands must override a name from the flags, the variables or the configuration file.
+  const named = parts.config.cluster === undefined ? {} : { '--cluster': parts.release.service.name };
   const session = await openSession({
     ...parts,
     config,
     auth,
-    typed: parts.typed.within(environment, { '--key-pair': environment }),
+    typed: parts.typed.within(environment, { '--key-pair': environment, ...named }),
     lifetime: { kind: 'throwaway', expires },
   });
   const close = async (): Promise<void> => {

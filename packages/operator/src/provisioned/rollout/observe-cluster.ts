@@ -1,10 +1,7 @@
 import { type Clients, credentialsExpiry, lossesAhead, protectionOf } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { LookPorts, Observation, Release } from '@moult/rolling-upgrade';
-import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
-
-/** Credentials that last so long (ms) outlast a roll. */
-export const neededMs = 3_600_000;
+import { neededMs, observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
 
 /**
  * Looks at a cluster for a plan or for a person: with what a run does not ask every second, as it matters before a roll begins.

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { create } from '../commands/create.js';
-import { preflightRollout } from '../../rollout/roll-out.js';
+import { checkUpgrade } from '../../testing/check-upgrade.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { consul } from '@moult/consul-probe/service';
-import { account, testSession, description } from '../../testing/test-session.js';
+import { account, testSession } from '../../testing/test-session.js';
 import { refuseWeakerAccess } from './refuse-weaker-access.js';
 
 /** A session of a release that knows nothing of tokens, and a cluster whose servers were told this of them. */
@@ -16,7 +16,7 @@ function groundWith(mode: string | null): ClusterSession {
 
 // Safety rule: with such an image a node lets everybody read and write everything.
 test.each(['allow', 'deny'])('no image takes a node over that would ask for no token (%s)', async (mode) => {
-  const judged = preflightRollout(groundWith(mode), 'upgrade', description);
+  const judged = checkUpgrade(groundWith(mode));
   await expect(judged).rejects.toMatchObject({
     exitCode: 4,
     message: expect.stringContaining(
@@ -30,7 +30,7 @@ test.each(['use', 'require'])('no image takes a node over that would be refused 
   const session = groundWith(null);
   const Parameters = [{ Name: '/moult/prod/consul/rpc-tls', Value: told }];
   session.clients.ssm.send = () => Promise.resolve({ Parameters });
-  await expect(preflightRollout(session, 'upgrade', description)).rejects.toMatchObject({
+  await expect(checkUpgrade(session)).rejects.toMatchObject({
     exitCode: 4,
     message: expect.stringContaining(
       'which the image of infra-v1 does not support: they would refuse it',
@@ -51,9 +51,7 @@ test('a cluster that was created with tokens and TLS for RPC is refused for its 
     Value,
   }));
   session.clients.ssm.send = () => Promise.resolve({ Parameters });
-  await expect(preflightRollout(session, 'upgrade', description)).rejects.toThrow(
-    'it would allow access without one',
-  );
+  await expect(checkUpgrade(session)).rejects.toThrow('it would allow access without one');
 });
 
 // Safety rule: what is lost would be read as "nobody needs a token", and the older image would be let in.
@@ -78,7 +76,5 @@ test('where tokens do not count, or the image knows them, other things decide', 
   const release = { ...session.release, service: consul };
   // Here the account has none.
   for (const other of [groundWith(null), groundWith('off'), { ...session, release }])
-    await expect(preflightRollout(other, 'upgrade', description)).rejects.toThrow(
-      'volume vol-0a was not found',
-    );
+    await expect(checkUpgrade(other)).rejects.toThrow('volume vol-0a was not found');
 });

@@ -3,6 +3,7 @@ import type { Lifetime } from '@moult/cluster-stack';
 import type { Entry, Observation, RunEvent } from '@moult/rolling-upgrade';
 import type { Config } from '../../config/config.js';
 import type { Interrupts } from '../../program/interrupts.js';
+import type { RunRecords } from '../../rollout/current-run.js';
 import type { CommandHints } from '../../render/command-hints.js';
 import type { ClusterRelease } from '../release/cluster-release.js';
 import { clusterPrefix, type SshPools } from '../engine/open-cluster.js';
@@ -48,6 +49,8 @@ export interface ClusterSession {
   readonly onApplied?: (changes: readonly PlannedChange[]) => void;
   /** Whether writes are tried while nodes are replaced. Absent: they are not. */
   readonly writes?: 'tried' | 'left';
+  /** Whether each run ends with a report in `folder`. Default: `off`. */
+  readonly report?: 'on' | 'off';
   /** `here`: this very command renews the secrets of the cluster, and need not be told that it has not finished. */
   readonly renewal?: 'here';
   readonly interrupts: Interrupts;
@@ -63,7 +66,12 @@ export function clusterId({ config, release }: Pick<ClusterSession, 'config' | '
   readonly environment: string;
   readonly cluster: string;
 } {
-  return { environment: config.environment, cluster: release.service.name };
+  return { environment: config.environment, cluster: config.cluster ?? release.service.name };
+}
+
+/** How messages refer to a cluster: `prod/orders`, or `prod` if it was given no name. */
+export function clusterLabel({ environment, cluster }: Pick<Config, 'environment' | 'cluster'>): string {
+  return cluster === undefined ? environment : `${environment}/${cluster}`;
 }
 
 /** Where Terraform keeps the state of the cluster's stack. */
@@ -90,4 +98,9 @@ export function recordsLocation(session: Pick<ClusterSession, 'config' | 'releas
   readonly prefix: string;
 } {
   return { bucket: session.stateBucket, prefix: clusterPrefix(clusterId(session)) };
+}
+
+/** The location of the cluster's runs. */
+export function recordsOf(session: ClusterSession): RunRecords {
+  return { s3: session.clients.s3, place: recordsLocation(session), entries: session.entries };
 }

@@ -27,6 +27,7 @@ import { lifetimeOf } from './lifetime.js';
 import { loginFor } from '../../account/login.js';
 import { requireBucket } from '../../account/state-bucket.js';
 import { memoize } from '../../program/memoize.js';
+import { refuseOtherService } from './cluster-owner.js';
 import { SshPools } from '../engine/open-cluster.js';
 
 /** What a session is opened with. */
@@ -48,10 +49,22 @@ export interface SessionOptions {
 }
 
 /**
- * Opens a session: the first call says whether the credentials are any good.
- * @throws {CommandFailed} when they are not, or the engine's settings are none.
+ * Opens a session on one cluster.
+ * @throws {CommandFailed} if the credentials or the engine's settings are invalid, or the cluster belongs to another service.
  */
 export async function openSession(parts: SessionOptions): Promise<ClusterSession & AsyncDisposable> {
+  const session = await openAccountSession(parts);
+  try {
+    await refuseOtherService(session, clusterId(session), parts.release.service.name);
+    return session;
+  } catch (error) {
+    await session[Symbol.asyncDispose]();
+    throw error;
+  }
+}
+
+/** Opens a session without reading the cluster's records, for a command that spans environments. */
+export async function openAccountSession(parts: SessionOptions): Promise<ClusterSession & AsyncDisposable> {
   const { config, cloud } = parts;
   const [problem] = settingsProblems(config.settings ?? {});
   if (problem !== undefined) throw CommandFailed.of('invalid-input', 1, `settings: ${problem}.`);
@@ -92,7 +105,7 @@ export async function openSession(parts: SessionOptions): Promise<ClusterSession
     typeSeen: instanceTypeLookup(clients, parts.say),
     sshPools,
     entries: new Map(),
-    folder: resolve(parts.home ?? '.moult', config.environment, parts.release.service.name),
+    folder: resolve(parts.home ?? '.moult', config.environment, clusterId(parts).cluster),
     holder: holderName(process.env['USER'] ?? 'operator', new Date()),
     now: () => new Date(),
     [Symbol.asyncDispose]: async () => {

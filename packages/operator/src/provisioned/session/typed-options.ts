@@ -3,14 +3,12 @@ import { sources } from '../../config/sources.js';
 import type { HintOptions } from '../../render/command-hints.js';
 import { configFlags } from '../../config/flags.js';
 
-/** Settings that say where a cluster is and who may go there; what it is like, it says itself. */
-const locationKeys: readonly (keyof Config)[] = [
-  ...(['environment', 'cloud', 'region', 'stateBucket', 'keyPair', 'identityFile', 'via'] as const),
-];
+/** The settings that locate a cluster and give access to it. Its other settings are read from its state. */
+const locationKeys: readonly (keyof Config)[] = ['environment', 'cluster', 'cloud', 'region', 'stateBucket', 'keyPair', 'identityFile', 'via'];
 
 /**
- * How the user said where, so that a command that is printed goes there too. A variable in front of a command is not seen
- * by the next one, so the environment's name is repeated; what stands in a file or was exported is there anyway. Pure.
+ * The flags and variables that a printed command must repeat to reach the same cluster. A variable in front of a command does not reach the
+ * next command, so those that name the environment and the cluster are repeated. Pure.
  */
 export function typedOptions({
   args,
@@ -26,11 +24,13 @@ export function typedOptions({
     const value = given[key];
     return typeof value === 'string' ? [[sources[key].flag, value] as const] : [];
   });
-  const { variable } = sources.environment;
-  const name = environment[variable];
-  const isNamed = name !== undefined && name !== '' && given['environment'] === undefined;
+  const variables = (['environment', 'cluster'] as const).flatMap((key) => {
+    const { variable } = sources[key];
+    const name = environment[variable] ?? '';
+    return name === '' || given[key] !== undefined ? [] : [[variable, name] as const];
+  });
   return {
-    variables: isNamed ? { [variable]: name } : {},
+    variables: Object.fromEntries(variables),
     flags: Object.fromEntries(flags),
     args,
   };

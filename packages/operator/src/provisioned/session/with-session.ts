@@ -1,4 +1,5 @@
 import { pathVariable, variable } from '@moult/aws';
+import { CommandFailed } from '@moult/service';
 import type { Config } from '../../config/config.js';
 import { configOf, lastingCredentials } from '../../account/command-setup.js';
 import { cloudFor } from '../../account/cloud-for.js';
@@ -22,6 +23,8 @@ export interface Invocation {
   readonly operands?: readonly string[];
   /** What was typed after the command, to the letter. */
   readonly args: readonly string[];
+  /** The names of the built-in services. */
+  readonly serviceNames?: readonly string[];
   /** Settings that the command fixes itself. */
   readonly fixed?: Readonly<Partial<Config>>;
   /** `to-last`: it changes things for minutes, and must not lose its credentials half-way. */
@@ -54,6 +57,7 @@ export async function withSessionOptions<Code extends number>(
   const starter = variable(environment, 'MOULT_COMMAND');
   const typed = commandHints(release.name, command, through, { ...typedOptions(invocation), scope, starter });
   const config = await configOf(invocation);
+  refuseReservedName(config, invocation);
   // Logs and Terraform's working files; everything that counts is in the state bucket.
   const home = pathVariable(environment, 'MOULT_HOME') ?? '.moult';
   using interrupts = onSignals(invocation.interrupts === 'unsaid' ? () => undefined : say);
@@ -64,4 +68,11 @@ export async function withSessionOptions<Code extends number>(
   } catch (error) {
     throw withNext(error, typed);
   }
+}
+
+/** Releases that predate cluster names take any cluster with their service's name for their own, so no other service may use it. */
+function refuseReservedName({ cluster }: Config, { release, serviceNames = [] }: Invocation): void {
+  if (cluster === undefined || cluster === release.service.name || !serviceNames.includes(cluster)) return;
+  const because = `The cluster name ${cluster} is reserved for the service ${cluster}: choose another name with --cluster.`;
+  throw CommandFailed.of('other-service', 4, because);
 }

@@ -11,6 +11,7 @@ import type { StackState } from '../session/stack-state.js';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 import { CommandFailed } from '@moult/service';
 import { blockOfData, judgeOrphans, placementsOf } from './orphans.js';
+import { refuseNameClash } from './refuse-name-clash.js';
 import { findClusterRoles, unplacedLines } from './cluster-roles.js';
 
 /** Data volumes by node that are taken over, and the VPC block that the cluster's data knows, if there is any. */
@@ -24,15 +25,16 @@ export interface ReclaimedData {
 /**
  * Finds what a killed terraform made and never noted, and what a destroy has kept: what nobody uses, and the data volumes
  * that are to be taken over. Changes nothing.
- * @throws {CommandFailed} (4) when the cluster lives and its state is gone.
+ * @throws {CommandFailed} (4) if instances run and the state is lost, or another cluster uses the same resource names.
  */
 export async function findReclaimable(
   session: ClusterSession,
   state: StackState | null,
 ): Promise<ReclaimedData & { readonly remove: readonly Resource[] }> {
   const { environment, cluster } = clusterId(session);
-  const listed = await listResources(session.clients.ec2Reads, environment);
-  const things = listed.filter((one) => one.cluster === cluster);
+  const listed = await listResources(session.clients.ec2Reads, null);
+  refuseNameClash({ environment, cluster }, listed);
+  const things = listed.filter((one) => one.environment === environment && one.cluster === cluster);
   const verdict = judgeOrphans(things, state?.ids ?? new Set());
   if (verdict.kind === 'lost-state') {
     throw CommandFailed.of(

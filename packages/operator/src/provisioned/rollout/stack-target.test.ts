@@ -1,7 +1,9 @@
 import { releaseSchema } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
-import { account, testSession, description } from '../testing/test-session.js';
-import { planRollout } from './plan-rollout.js';
+import { account, testSession, description } from '../../testing/test-session.js';
+import { planRollout } from '../../rollout/plan-rollout.js';
+import { readProvisioned } from './provisioned-cluster.js';
+import { stackTarget } from './stack-target.js';
 
 const minute = 60_000;
 const { image } = releaseSchema.parse({
@@ -22,8 +24,15 @@ async function cautions(expiration: () => Date): Promise<readonly string[]> {
     Tags: [{ Key: 'moult:initialised', Value: 'yes' }],
   }));
   const { session } = testSession(account({ DescribeVolumesCommand: { Volumes } }, expiration));
-  const wanted = { intent: 'create', description, image: { image, serviceVersion: '1.8.7' } } as const;
-  const considered = await planRollout(session, { ...wanted, strategy: 'swap' });
+  const target = stackTarget(session, {
+    description,
+    image: { image, serviceVersion: '1.8.7' },
+    strategy: 'swap',
+  });
+  const considered = await planRollout(target, {
+    intent: 'create',
+    last: (await readProvisioned(session)).last,
+  });
   return considered.kind === 'planned' ? considered.plan.cautions : [considered.kind];
 }
 

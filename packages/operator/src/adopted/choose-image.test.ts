@@ -1,6 +1,6 @@
 import { nothingYet, type Plan, type Progress } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
-import { refuseWithoutOldRoot, previousTarget } from './plan-adopted-rollout.js';
+import { refuseWithoutOldRoot, previousTarget } from './choose-image.js';
 
 const move = (was: Plan['moves'][number]['was']): Plan['moves'][number] => ({
   node: 'kv-1',
@@ -47,7 +47,5 @@ test('a node that no upgrade has touched is not given the old image by the way b
   const back = move({ image: 'ami-2', version: '3.5.16', snapshot: 'snap-1' });
   expect(() => refuseWithoutOldRoot({ image, moves: [back] })).not.toThrow();
   const untouched = { ...move({ image: 'ami-1', version: '3.4.23' }), node: 'kv-2' };
-  expect(() => refuseWithoutOldRoot({ image, moves: [back, untouched] })).toThrow(
-    /^Of kv-2 there is no old root/,
-  );
+  expect(() => refuseWithoutOldRoot({ image, moves: [back, untouched] })).toThrow(/^Cannot roll back kv-2:/);
 });

@@ -1,9 +1,10 @@
 import type { KeptSnapshot } from '@moult/aws';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { clusterTags, recordedSession } from '../testing/recorded-session.js';
-import { journalAt } from './current-run.js';
-import { keptLine, prunableSnapshots, pruneSnapshots } from './kept-snapshots.js';
+import { clusterTags, recordedSession } from '../../testing/recorded-session.js';
+import { journalOf } from '../../rollout/current-run.js';
+import { keptLine, pruneSnapshots } from './kept-snapshots.js';
+import { prunableSnapshots } from '../../rollout/prunable-snapshots.js';
 
 const day = 86_400_000;
 const snapshot = (id: string, keepUntil: number | null, plan = 'p'): KeptSnapshot => ({
@@ -53,7 +54,7 @@ async function pruneDuringRun({ dryRun }: { readonly dryRun: boolean }) {
     since: '2020-01-01T00:00:00Z',
   };
   store.objects.set(`${place.prefix}current.json`, JSON.stringify(run));
-  const journal = journalAt({ s3: session.clients.s3, place }, run.run);
+  const journal = journalOf({ s3: session.clients.s3, place }, run.run);
   await journal.append({ seq: 0, id: 'one', at: 0, by: 'ada', fact: { kind: 'plan-accepted', plan } });
   await pruneSnapshots(session, { dryRun });
   return writes;

@@ -1,7 +1,8 @@
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { neverInterrupted } from '../program/interrupts.js';
-import { executeRun } from './run-rollout.js';
+import { executeRun } from './execute-run.js';
+import type { Deployment, Runner } from './managed-cluster.js';
 
 test('a run that is resumed takes its lease for as long as its plan says', async () => {
   const scenario = new Scenario({ nodes: 3, seed: 1, settings: { leaseMs: 12_000, callMs: 6_000 } });
@@ -15,8 +16,13 @@ test('a run that is resumed takes its lease for as long as its plan says', async
       return Promise.resolve({ kind: 'taken', by: 'another runner', until: 0 });
     },
   };
-  const runner = { holder: 'this runner', interrupts: neverInterrupted(), say: () => undefined };
-  const writer = () => Promise.reject(new Error('nothing is written'));
-  await executeRun(runner, { ...ports, lease }, { begins: null, plan, writes: 'left', nodes: [], writer });
+  const runner = {
+    holder: 'this runner',
+    interrupts: neverInterrupted(),
+    say: () => undefined,
+  } as unknown as Runner;
+  const execute: Deployment['execute'] = (_run, _plan, work) =>
+    work({ ports: { ...ports, lease }, writer: undefined });
+  await executeRun(runner, { execute }, { run: 'run-a', plan });
   expect(asked).toEqual([12_000]);
 });

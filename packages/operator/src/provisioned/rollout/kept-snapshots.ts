@@ -1,7 +1,8 @@
 import { type KeptSnapshot, keptSnapshots, removeResource } from '@moult/aws';
 import { dateText, errorMessage } from '@moult/rolling-upgrade';
-import { type ClusterSession, clusterId } from '../provisioned/session/cluster-session.js';
-import { currentRun, runUnderWay } from './current-run.js';
+import { prunableSnapshots } from '../../rollout/prunable-snapshots.js';
+import { type ClusterSession, clusterId, recordsOf } from '../session/cluster-session.js';
+import { currentRun, runUnderWay } from '../../rollout/current-run.js';
 
 /** Says which volume snapshots of a plan are kept, and until when: they are the way back once a new version has written. */
 export async function reportKeptSnapshots(session: ClusterSession, plan: string): Promise<void> {
@@ -23,20 +24,6 @@ export function keptLine(snapshots: readonly KeptSnapshot[], sweep: string): str
   const ends = snapshots.flatMap(({ keepUntil }) => keepUntil ?? []);
   const until = ends.length === 0 ? '' : ` until ${dateText(Math.min(...ends))}`;
   return `volume snapshots from before are kept${until}: ${named.join(', ')}; after that ${sweep} removes them`;
-}
-
-/**
- * Those whose time is over. What has no end that can be read is kept, and so is what was taken for a plan that is not
- * carried out to its end yet: a run may stand still for longer than its snapshots are kept. Pure.
- */
-export function prunableSnapshots(
-  snapshots: readonly KeptSnapshot[],
-  now: number,
-  plansUnderWay: ReadonlySet<string>,
-): readonly KeptSnapshot[] {
-  return snapshots.filter(
-    ({ keepUntil, plan }) => keepUntil !== null && keepUntil < now && !plansUnderWay.has(plan),
-  );
 }
 
 /** Removes the volume snapshots whose time is over, of this release's service in every environment; or only says which. */
@@ -63,7 +50,7 @@ export async function pruneSnapshots(
 }
 
 async function planUnderWay(session: ClusterSession, environment: string): Promise<readonly string[]> {
-  const seen = await currentRun({ ...session, config: { ...session.config, environment } });
+  const seen = await currentRun(recordsOf({ ...session, config: { ...session.config, environment } }));
   const { plan } = seen.progress;
   return runUnderWay(seen) === null || plan === null ? [] : [plan.hash];
 }

@@ -1,11 +1,12 @@
 import type { RunRecord } from '@moult/aws';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
-import { currentRun, recordsOf } from './current-run.js';
-import { newRun } from './run-rollout.js';
-import { recordedSession } from '../testing/recorded-session.js';
-import { recordControl } from './control-run.js';
-import { rollback } from './rollback.js';
+import { currentRun, newRun } from '../../rollout/current-run.js';
+import { runnerOf } from '../rollout/provisioned-cluster.js';
+import { recordsOf } from '../session/cluster-session.js';
+import { recordedSession } from '../../testing/recorded-session.js';
+import { recordControl } from '../../rollout/control-run.js';
+import { rollback } from './operate.js';
 
 interface Filtered {
   readonly Filters: readonly { readonly Name: string; readonly Values: readonly string[] }[];
@@ -30,15 +31,15 @@ async function pausedUpgrade(images: readonly string[], origin: Pick<RunRecord, 
   const previous = { ...release, name: 'infra-v0', image: { name: 'consul', version: 'v0' } };
   const session = { ...account.session, release: { ...release, previous } };
   const plan = await new Scenario({ seed: 1, nodes: 3 }).mustPlan('upgrade', '2');
-  const after = await currentRun(session);
-  const { journal } = newRun(session, recordsOf(session), {
+  const after = await currentRun(recordsOf(session));
+  const { journal } = newRun(runnerOf(session), recordsOf(session), {
     intent: 'upgrade',
     release: release.name,
     after,
     ...origin,
   });
   await journal.append({ seq: 0, id: 'one', at: 0, by: 'ada', fact: { kind: 'plan-accepted', plan } });
-  await recordControl(session, journal, { kind: 'pause', because: 'test' });
+  await recordControl(runnerOf(session), journal, { kind: 'pause', because: 'test' });
   return { session, store, writes, searched };
 }
 

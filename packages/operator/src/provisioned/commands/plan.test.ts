@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { account, instances, testSession } from '../testing/test-session.js';
-import { plan } from './plan.js';
+import { account, instances, testSession } from '../../testing/test-session.js';
+import { plan } from './operate.js';
 
 // Safety rule: a session to a machine that is opened after the command has closed them all keeps the command from ending.
 test('members are asked while Terraform plans, and a plan that is refused ends after both', async () => {

@@ -1,0 +1,178 @@
+import { join } from 'node:path';
+import { credentialsExpiry } from '@moult/aws';
+import { knownRoots, type NodeSpec, type Observation, releaseSchema } from '@moult/rolling-upgrade';
+import { CommandFailed } from '@moult/service';
+import { runEnvironment } from '../report/environment.js';
+import { rulesForRun } from '../rollout/execute-run.js';
+import type { Deployment, Target } from '../rollout/managed-cluster.js';
+import { neededMs, observeUntilHealthy } from '../rollout/observe-until-healthy.js';
+import { refuseWithoutOldRoot, type RolloutTarget } from './choose-image.js';
+import type { Account } from './cluster/account.js';
+import type { AdoptedCluster } from './cluster/record.js';
+import { findObstacles, refusingChangedUserData } from './find-obstacles.js';
+import { pruneAdopted } from './old-snapshots.js';
+import type { SeenAdopted } from './open-adopted.js';
+import { restoreLines, rollbackCautions } from './rollback-limits.js';
+import { findingLines, obstacleReasons } from './survey/finding.js';
+import { areAllNodesBack, withGroupsSuspended } from './suspended-groups.js';
+
+/** An adopted cluster with open connections, and its account. */
+export interface AdoptedSession {
+  readonly account: Account;
+  readonly cluster: AdoptedCluster;
+  readonly opened: SeenAdopted;
+}
+
+const strategy = 'replace-root-volume';
+
+/** The target of an adopted cluster. `settings` defaults to those of the command. */
+export function adoptedTarget(
+  session: AdoptedSession,
+  wanted: RolloutTarget,
+  settings: object = session.account.settings,
+): Target {
+  const { account, cluster, opened } = session;
+  const { image } = wanted;
+  return {
+    observe: async ({ intent, last, maxObservations }) => {
+      // A rollback restores each node's old root volume, on which user data has run already.
+      if (intent === 'upgrade') await refuseObstacles(account, cluster);
+      const seen = await observeAdopted(session, maxObservations);
+      refuseUnreachable(account, seen);
+      const credentialsEnd = await credentialsExpiry(account.clients.ec2Reads, { now: seen.at, neededMs });
+      const serviceVersion = wanted.serviceVersion ?? runningVersion(seen);
+      const rules = opened.rules(seen.service, serviceVersion);
+      const irreversible = intent === 'upgrade' ? rollbackCautions(seen.service, rules, serviceVersion) : [];
+      const service = { ...seen.service, cautions: [...irreversible, ...(seen.service.cautions ?? [])] };
+      const release = releaseSchema.parse({
+        cluster: cluster.name,
+        release: image.name,
+        image,
+        // Nothing is launched.
+        template: { id: 'none', version: 1 },
+        serviceVersion,
+        strategy,
+        nodes: nodesOf(cluster),
+        settings,
+      });
+      const observation = { ...seen, service, cloud: { ...seen.cloud, credentialsEnd } };
+      return { release, observation, rules, roots: knownRoots(last.progress) };
+    },
+    checkPlan: (planned) => {
+      if (planned.kind === 'planned' && planned.plan.intent === 'rollback')
+        refuseWithoutOldRoot(planned.plan);
+      return Promise.resolve();
+    },
+    advise: async ({ last }, refusals) => ({
+      sentences: refusals.some(({ kind }) => kind === 'no-way-back')
+        ? await restoreLines(account, cluster, last.progress.plan?.hash)
+        : [],
+      next: account.typed.other('status'),
+    }),
+    deployment: adoptedDeployment(session),
+  };
+}
+
+/** The nodes of an adopted cluster. */
+export function adoptedDeployment(session: AdoptedSession): Deployment {
+  const { account, cluster, opened } = session;
+  const allHealthy = async (): Promise<boolean> => {
+    const { members } = await opened.look.driver.look(cluster.nodes.map(({ name }) => name));
+    return members.every(({ answer }) => answer.kind === 'answered' && answer.healthy);
+  };
+  return {
+    execute: (run, plan, work) => {
+      const ports = opened.ports(run, rulesForRun(opened, plan));
+      const obstacles = (of: Pick<AdoptedCluster, 'name' | 'nodes'>) => findObstacles(account, of);
+      const guests = refusingChangedUserData(ports.guests, { intent: plan.intent, obstacles, cluster });
+      return withGroupsSuspended(account, cluster, {
+        work: () => work({ ports: { ...ports, guests }, writer: opened.writer?.bind(opened) }),
+        isOver: (end) => areAllNodesBack(end, allHealthy),
+      });
+    },
+    recheck: ({ image, serviceVersion, settings }) =>
+      Promise.resolve({ target: adoptedTarget(session, { image, serviceVersion }, settings), pending: null }),
+    finish: (_, last) => pruneAdopted(account, cluster, knownRoots(last.progress)),
+    report: {
+      folder: join(account.folder, cluster.name),
+      ec2: account.clients.ec2Reads,
+      applied: [],
+      from: ({ moves: [first] }) => ({
+        release: first?.was?.image ?? null,
+        imageId: first?.was?.image ?? null,
+      }),
+      environment: () =>
+        Promise.resolve(
+          runEnvironment({
+            name: cluster.name,
+            cloud: account.cloud.kind,
+            region: account.region,
+            command: account.typed.again,
+            tools: [{ name: 'Node.js', version: process.versions.node }],
+          }),
+        ),
+      observe: () => observeAdopted(session),
+    },
+  };
+}
+
+/** Observes the instances, root volumes and members of an adopted cluster. */
+export function observeAdopted(
+  { cluster, opened }: AdoptedSession,
+  maxObservations?: number,
+): Promise<Observation> {
+  return observeUntilHealthy(
+    opened.look,
+    { cluster: cluster.name, nodes: nodesOf(cluster), strategy },
+    maxObservations,
+  );
+}
+
+function nodesOf({ nodes }: AdoptedCluster): readonly NodeSpec[] {
+  return nodes.map(({ name, zone, volume, address }) => ({ name, zone, volume, address }));
+}
+
+/** @throws {CommandFailed} (4) with the blockers that the owner has to fix first. */
+async function refuseObstacles(account: Account, cluster: AdoptedCluster): Promise<void> {
+  const obstacles = await findObstacles(account, cluster);
+  if (obstacles.length > 0) throw CommandFailed.of(obstacleReasons(obstacles), 4, findingLines(obstacles));
+}
+
+/**
+ * Without any answer the planner cannot tell a cluster that is down from one that this machine does not reach.
+ * @throws {CommandFailed} (4) with the reason for each member, if none answers.
+ */
+function refuseUnreachable({ typed, via }: Account, { service, guests }: Observation): void {
+  const silent = service.members.flatMap(({ node, answer }) =>
+    answer.kind === 'silent' ? [{ node, ...answer }] : [],
+  );
+  if (silent.length < service.members.length) return;
+  const lines = ['No member answers.', ...silent.map(({ node, because }) => `${node}: ${because}`)];
+  if (guests.some(({ answer }) => answer.kind === 'answered')) {
+    const reason = silent.some(({ heard }) => heard === 'no-rights') ? 'not-let-in' : 'api-unreachable';
+    throw CommandFailed.of(reason, 4, lines, typed.other('status'));
+  }
+  const advice =
+    via === undefined
+      ? 'No machine is reachable by SSH. If they are behind a bastion, name it with --via USER@HOST.'
+      : `No machine is reachable by SSH through ${via}. Name another route with --via, or use --via none.`;
+  throw CommandFailed.of('ssh-failed', 4, [...lines, advice], typed.other('status'));
+}
+
+/** The one version that all members report. */
+function runningVersion({ service }: Observation): string {
+  const versions = new Set(
+    service.members.flatMap(({ answer }) => (answer.kind === 'answered' ? [answer.version] : [])),
+  );
+  const [only] = versions;
+  if (only !== undefined && versions.size === 1) return only;
+  const said =
+    only === undefined
+      ? 'No member says which version it runs'
+      : `The members run ${[...versions].join(' and ')}`;
+  throw CommandFailed.of(
+    'service-version-required',
+    1,
+    `${said}: give the version of the image with --service-version.`,
+  );
+}

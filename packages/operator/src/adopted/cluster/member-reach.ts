@@ -1,0 +1,46 @@
+import type { ServiceDriver, ServiceSeen } from '@moult/rolling-upgrade';
+import type { ClusterConnection, Dial, MemberApi, ServiceDefinition } from '@moult/service';
+import type { MemberAccess } from './member-access.js';
+
+/** The members of an adopted cluster, and how to connect to them. */
+export interface MemberReach {
+  readonly nodes: readonly { readonly name: string; readonly api: MemberApi }[];
+  /** Tunnels to an address as seen from the node's own machine. */
+  forward(node: string, to: { readonly host: string; readonly port: number }): Promise<Dial>;
+  readonly access: MemberAccess;
+  readonly now: () => number;
+}
+
+/** The connection that a service receives. Reuse it: a service may cache its login per connection. */
+export function connectionOf(reach: MemberReach): ClusterConnection {
+  const { tls, login } = reach.access;
+  return {
+    nodes: reach.nodes.map(({ name }) => name),
+    now: reach.now,
+    forward: (node, port) => reach.forward(node, { host: '127.0.0.1', port }),
+    secrets: () => Promise.resolve(new Map()),
+    adopted: {
+      ...(login === undefined ? {} : { login }),
+      endpoint: async (node) => {
+        const api = reach.nodes.find(({ name }) => name === node)?.api;
+        if (api === undefined) throw new Error(`${node} is not a node of this cluster`);
+        const { scheme, host, port, name = host } = api;
+        const dial = await reach.forward(node, api);
+        return { address: { scheme, host: name, port }, dial, ...(scheme === 'https' ? { tls } : {}) };
+      },
+    },
+  };
+}
+
+const noMembersSeen: ServiceSeen = { members: [], guard: { kind: 'unread' }, unsafe: [] };
+
+/** Observes members outside a run. Observing reads no rules and writes no snapshot. */
+export function memberObserver(
+  service: ServiceDefinition,
+  connection: ClusterConnection,
+): Pick<ServiceDriver, 'look'> {
+  return (
+    service.observer?.(connection) ??
+    service.driver({ connection, rules: service.rules(noMembersSeen, ''), snapshots: '' })
+  );
+}

@@ -1,0 +1,52 @@
+import {
+  type AdoptionSupport,
+  CommandFailed,
+  requireCapability,
+  type ServiceDefinition,
+} from '@moult/service';
+
+/** A service that the program offers, loaded on demand. */
+export interface ServiceEntry {
+  readonly name: string;
+  load(): Promise<ServiceDefinition>;
+}
+
+/** A service whose clusters can be adopted. Its `rules` are those for adopted clusters. */
+export interface AdoptableService extends ServiceDefinition {
+  readonly adoption: AdoptionSupport;
+}
+
+/**
+ * Loads a service from the program's list. The name may come from the state bucket, so it is never used as a path.
+ * @throws {CommandFailed} (1) if the list lacks the service, or the service lacks the capability.
+ */
+export async function adoptableService(
+  services: readonly ServiceEntry[],
+  name: string,
+): Promise<AdoptableService> {
+  const entry = services.find((one) => one.name === name);
+  if (entry !== undefined) return forAdoption(await entry.load());
+  const known = services.map((one) => one.name).join(', ');
+  throw CommandFailed.of(
+    'not-supported',
+    1,
+    `The service ${name} is unknown; this program has ${known}. Use a program that passes its definition to moultProgram.`,
+  );
+}
+
+/** Loads all services of the list, and keeps those that can be adopted. */
+export async function adoptableServices(
+  services: readonly ServiceEntry[],
+): Promise<readonly AdoptableService[]> {
+  const all = await Promise.all(services.map((one) => one.load()));
+  return all.filter(({ adoption }) => adoption !== undefined).map(forAdoption);
+}
+
+function forAdoption(service: ServiceDefinition): AdoptableService {
+  const adoption = requireCapability(service, 'adoption');
+  return {
+    ...service,
+    adoption,
+    rules: (seen, version) => adoption.rules?.(seen, version) ?? service.rules(seen, version),
+  };
+}

@@ -1,0 +1,40 @@
+import { type MemberSeen, type Observation, type Progress, warningsOf } from '@moult/rolling-upgrade';
+import { leadershipLine, leadershipOf } from '../render/leadership.js';
+import { cautionLine } from '../render/plan-lines.js';
+import { type AdoptedSession, observeAdopted } from './adopted-target.js';
+import { heldLine } from './suspended-groups.js';
+
+/** Prints the health of every member of an adopted cluster. Returns its record and the members' answers. */
+export async function describeMembers(session: AdoptedSession, { subjects }: Progress): Promise<object> {
+  const { account, cluster } = session;
+  for (const line of await heldLine(account, cluster)) account.say(line);
+  const seen = await observeAdopted(session);
+  const { members, cautions = [] } = seen.service;
+  for (const { node, answer } of members) {
+    const instance = cluster.nodes.find(({ name }) => name === node)?.instance ?? '';
+    account.say(
+      `${node}  ${instance}  ${emptyStartOf(seen, instance, subjects[node]) ?? describeMember(node, answer)}`,
+    );
+  }
+  const leadership = leadershipLine(null, leadershipOf(seen.service));
+  if (leadership !== null) account.say(leadership);
+  for (const caution of [...warningsOf(seen), ...cautions]) account.say(cautionLine(caution));
+  return { cluster, members };
+}
+
+function describeMember(node: string, answer: MemberSeen['answer']): string {
+  if (answer.kind === 'silent') return `silent: ${answer.because}`;
+  return `${answer.version}, ${answer.leader === node ? 'leader' : answer.healthy ? 'healthy' : 'not healthy'}`;
+}
+
+/** Why a member that is out must not count as healthy, whatever it reports; null if it has not started without its data. */
+function emptyStartOf(
+  { guests }: Observation,
+  instance: string,
+  subject: Progress['subjects'][string] | undefined,
+): string | null {
+  const guest = guests.find((one) => one.instance === instance)?.answer;
+  // An old root may hold such files from long before the run.
+  if (guest?.kind !== 'answered' || subject?.stage !== 'out' || guest.root === subject.root?.old) return null;
+  return guest.emptyStart === undefined ? null : `not healthy: ${guest.emptyStart}`;
+}

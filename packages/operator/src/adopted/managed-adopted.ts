@@ -1,0 +1,144 @@
+import type { ManagedCluster, RolloutRequest, Runner, Target } from '../rollout/managed-cluster.js';
+import { CommandFailed } from '@moult/service';
+import { memoize } from '../program/memoize.js';
+import { currentRun, isRunnerGone, type RunRecords, runUnderWay } from '../rollout/current-run.js';
+import { runSituation } from '../rollout/situation.js';
+import { adoptedDeployment, type AdoptedSession, adoptedTarget } from './adopted-target.js';
+import { checkReplacement } from './check-replacement.js';
+import { imageFor, previousTarget, type RolloutTarget } from './choose-image.js';
+import type { Account } from './cluster/account.js';
+import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
+import { describeMembers } from './describe-members.js';
+import { requireDowngradable } from './refuse-downgrade.js';
+import { refuseStranded } from './refuse-stranded.js';
+import { previewImageCheck, requireSafeImage } from './require-safe-image.js';
+import { resumeGroups } from './suspended-groups.js';
+
+/** The options of a command for an adopted cluster. */
+export interface AdoptedOptions {
+  /** An id, a name or an SSM parameter. Without it, `upgrade` can only resume a run. */
+  readonly image?: string;
+  readonly serviceVersion?: string;
+  /** False turns the write probe off. */
+  readonly writes?: boolean;
+}
+
+/** The location of an adopted cluster's runs. */
+export function runRecordsOf(
+  { clients, stateBucket, entries }: Account,
+  { name }: Pick<AdoptedCluster, 'name'>,
+): RunRecords {
+  return { s3: clients.s3, place: adoptedPlace(stateBucket, name), entries };
+}
+
+/** Reads the last run of an adopted cluster. Changes nothing. */
+export async function readManagedAdopted(
+  session: AdoptedSession,
+  options: AdoptedOptions = {},
+): Promise<ManagedCluster> {
+  const { account, cluster, opened } = session;
+  const { holder, say, typed, interrupts, now } = account;
+  const runner: Runner = {
+    holder,
+    say,
+    hints: typed,
+    interrupts,
+    now,
+    writeProbe: options.writes === false ? 'off' : 'on',
+    report: 'on',
+  };
+  const records = runRecordsOf(account, cluster);
+  const last = await currentRun(records);
+  const wanted = memoize(() => namedTarget(session, options));
+  const record = runUnderWay(last);
+  // The image takes the place of a release. A command that names none continues the unfinished run.
+  const named = record === null || options.image === undefined ? undefined : (await wanted()).image.id;
+  const isOtherImage = named !== undefined && named !== last.progress.plan?.image.id;
+  const managed: ManagedCluster = {
+    runner,
+    records,
+    last,
+    situation: runSituation(last, await isRunnerGone(records, last)) ?? {
+      kind: 'created',
+      applied: '',
+      releases: [],
+    },
+    context: {
+      release: isOtherImage ? '' : (record?.release ?? ''),
+      previous: undefined,
+      hasRollbackImage: true,
+      environment: cluster.name,
+      state: `s3://${records.place.bucket}/${records.place.prefix}`,
+      typed,
+    },
+    preview: async () => ({ hasChanges: false, result: {}, target: previewed(session, await wanted()) }),
+    check: async () => adoptedTarget(session, await wanted()),
+    prepare: (checked) => prepare(session, checked),
+    previous: () => {
+      const target = previousTarget(last.progress);
+      return Promise.resolve({ ...managed, check: (request) => checkRollback(session, target, request) });
+    },
+    resume: () => Promise.resolve(adoptedDeployment(session)),
+    checkAbort: () => refuseStranded(opened.look, last.progress, typed),
+    describe: () => describeMembers(session, last.progress),
+  };
+  return managed;
+}
+
+async function namedTarget(
+  { account, cluster }: AdoptedSession,
+  { image, serviceVersion }: AdoptedOptions,
+): Promise<RolloutTarget> {
+  if (image === undefined)
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      'Which image? Give --image with an id, a name or an SSM parameter.',
+    );
+  return {
+    image: await imageFor(account, cluster, image),
+    ...(serviceVersion === undefined ? {} : { serviceVersion }),
+  };
+}
+
+/** `plan` makes the checks of {@link prepare} as far as they need no trial machine. */
+function previewed(session: AdoptedSession, wanted: RolloutTarget): Target {
+  const { account, cluster } = session;
+  return {
+    ...adoptedTarget(session, wanted),
+    checkPlan: async (planned) => {
+      if (planned.kind !== 'planned') return;
+      await checkReplacement(account, cluster, planned.plan, 'preview');
+      await previewImageCheck(account, { cluster, image: wanted.image });
+    },
+  };
+}
+
+/** The root volumes to restore are known only after the unfinished run is aborted, so until then only the versions are checked. */
+async function checkRollback(
+  session: AdoptedSession,
+  wanted: Required<RolloutTarget>,
+  { last }: RolloutRequest,
+): Promise<Target | null> {
+  const { progress } = last;
+  if (progress.phase.kind !== 'aborting') await requireDowngradable(session, progress, wanted.serviceVersion);
+  return runUnderWay(last) === null ? adoptedTarget(session, wanted) : null;
+}
+
+async function prepare(
+  { account, cluster }: AdoptedSession,
+  checked: Parameters<ManagedCluster['prepare']>[0],
+): Promise<Target> {
+  if (checked === null)
+    throw CommandFailed.of('under-way', 4, 'Another run has begun meanwhile.', account.typed.other('status'));
+  const { target, planned } = checked;
+  if (planned.kind === 'nothing-to-do') {
+    // A killed command may have left Auto Scaling suspended.
+    await resumeGroups(account, cluster);
+    return target;
+  }
+  const { plan } = planned;
+  await checkReplacement(account, cluster, plan, 'run');
+  if (plan.intent === 'upgrade') await requireSafeImage(account, { cluster, image: plan.image });
+  return target;
+}

@@ -1,0 +1,178 @@
+import { PassThrough } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import type { SshSession } from '@moult/aws';
+import type { ServiceDriver, ServiceRules } from '@moult/rolling-upgrade';
+import type { ClusterConnection, ServiceDefinition } from '@moult/service';
+import { expect, test } from 'vitest';
+import { adoptable, adoptedAccount } from '../testing/adopted-account.js';
+import { awsClients } from '../testing/aws-clients.js';
+import { MemoryObjects } from '../testing/memory-objects.js';
+import { adopt } from './adopt.js';
+import type { Account } from './cluster/account.js';
+import { readAdopted } from './cluster/record.js';
+import { openAdopted } from './open-adopted.js';
+import { surveyCluster } from './survey/survey-cluster.js';
+
+/** The made-up service has one request: a member sends its name on every connection. */
+async function greeting({ adopted }: ClusterConnection, node: string): Promise<string> {
+  if (adopted === undefined) throw new Error('not an adopted cluster');
+  return text(await (await adopted.endpoint(node)).dial());
+}
+
+const rulesWith = (electionTimeoutMs: number): ServiceRules => {
+  const rules = adoptable.etcd.rules({ members: [], guard: { kind: 'unread' }, unsafe: [] }, '');
+  return { ...rules, traits: { ...rules.traits, electionTimeoutMs } };
+};
+
+const ledger: ServiceDefinition = {
+  contractVersion: 1,
+  name: 'ledger',
+  rules: () => rulesWith(1),
+  driver: ({ connection }) => {
+    const cautions = [`token ${connection.adopted?.login?.secret ?? 'missing'}`];
+    const look: ServiceDriver['look'] = () =>
+      Promise.resolve({ members: [], guard: { kind: 'unread' }, unsafe: [], cautions });
+    return { look } as ServiceDriver;
+  },
+  adoption: {
+    server: { process: 'ledgerd', openFile: 'books/*.db' },
+    ports: { usual: [7000], others: [] },
+    login: {
+      value: 'LEDGER_TOKEN',
+      file: 'LEDGER_TOKEN_FILE',
+      parameter: 'LEDGER_PARAMETER',
+      term: 'token',
+      advice: '',
+    },
+    leaveCommand: ['ledgerctl', 'resign'],
+    rules: () => rulesWith(7_000),
+    ping: greeting,
+    memberName: greeting,
+    health: ({ nodes }) =>
+      Promise.resolve({
+        members: nodes.map((name) => ({ name, version: '1.0.0', role: 'follower' })),
+        problems: [],
+      }),
+  },
+};
+
+const ids = ['i-1', 'i-2', 'i-3'];
+
+function ledgerAccount(): Account & { readonly lines: readonly string[] } {
+  const Instances = ids.map((InstanceId, at) => ({
+    InstanceId,
+    ImageId: 'ami-1',
+    State: { Name: 'running' },
+    Placement: { AvailabilityZone: `zone-${String(at)}` },
+    PrivateIpAddress: `10.0.0.${String(at + 1)}`,
+    Architecture: 'x86_64',
+    VirtualizationType: 'hvm',
+    RootDeviceType: 'ebs',
+    RootDeviceName: '/dev/xvda',
+    BlockDeviceMappings: [
+      { DeviceName: '/dev/xvda', Ebs: { VolumeId: `vol-root-${InstanceId}`, Status: 'attached' } },
+      { DeviceName: '/dev/sdf', Ebs: { VolumeId: `vol-${InstanceId}`, Status: 'attached' } },
+    ],
+  }));
+  const answers = {
+    DescribeInstancesCommand: { Reservations: [{ Instances }] },
+    DescribeInstanceAttributeCommand: {},
+  };
+  const account = adoptedAccount();
+  return {
+    ...account,
+    clients: awsClients(answers, new MemoryObjects()),
+    services: [...account.services, { name: 'ledger', load: () => Promise.resolve(ledger) }],
+    environment: { LEDGER_TOKEN: 't-1' },
+  };
+}
+
+/** A machine whose server is found only if the survey is given the pattern of the service. */
+function sessionTo(id: string, stop: string): SshSession {
+  const server = {
+    service: 'ledger',
+    unit: 'ledgerd',
+    state: 'enabled',
+    stop,
+    data: '/srv/ledger',
+    dataOn: `vol-${id}`,
+    logsOnRoot: 'no',
+    device: '/dev/nvme1n1',
+    mount: { at: '/srv', uuid: 'u', type: 'ext4', options: 'rw', fstab: 'defaults', unit: '' },
+    listens: ['00000000:0050', '00000000:1B58'],
+    configuration: [],
+    needed: [],
+    own: [],
+    changed: [],
+  };
+  const blob = Buffer.concat([Buffer.from([0, 0, 0, 11]), Buffer.from('ssh-ed25519'), Buffer.alloc(36)]);
+  return {
+    target: { name: id, user: 'admin', hostKeys: [{ type: 'ssh-ed25519', blob: blob.toString('base64') }] },
+    exec: (command: string) => {
+      const isFound = /ledger\W+ledgerd\W+books\/\*\.db/.test(command);
+      const stdout = JSON.stringify({ arch: 'x86_64', servers: [], server: isFound ? server : null });
+      return Promise.resolve({ ended: { kind: 'exited', code: 0 }, stdout, stderr: '' });
+    },
+    forward: () => Promise.resolve(new PassThrough().end(`book-${id}`)),
+    [Symbol.asyncDispose]: () => Promise.resolve(),
+  } as unknown as SshSession;
+}
+
+async function adoptLedger(account: Account, stop = '') {
+  const login = { user: null, reachedAt: 'private', confirmKeys: null } as const;
+  const survey = () =>
+    surveyCluster(
+      account,
+      { meant: { by: 'id', ids }, service: null, files: 'unknown', login },
+      (_, instances) =>
+        Promise.resolve({
+          machines: instances.map((instance) => ({ instance, session: sessionTo(instance.id, stop) })),
+          findings: [],
+        }),
+    );
+  const confirm = () => Promise.resolve(true);
+  await adopt(
+    account,
+    { name: 'books', survey, terraform: 'none', state: null, confirm, ask: null },
+    () => undefined,
+  );
+  return readAdopted(account.clients.s3, account.stateBucket, 'books');
+}
+
+async function adoptedLedger() {
+  const account = ledgerAccount();
+  const record = await adoptLedger(account);
+  if (record === null) throw new Error(account.lines.join('\n'));
+  return { account, record };
+}
+
+test('a service that Moult does not ship is surveyed, recorded and opened through its definition', async () => {
+  const { account, record } = await adoptedLedger();
+  expect(record).toMatchObject({
+    service: 'ledger',
+    unit: 'ledgerd',
+    nodes: ids.map((id) => ({ name: `book-${id}`, api: { scheme: 'http', host: '127.0.0.1', port: 7000 } })),
+  });
+  await using opened = await openAdopted(account, record);
+  const seen = await opened.look.driver.look([]);
+  expect(seen.cautions).toEqual(['token t-1']);
+  expect(opened.rules(seen, '').traits.electionTimeoutMs).toBe(7_000);
+  expect(opened.writer).toBeUndefined();
+});
+
+// Safety rule: a server that leaves on stop would not come back as a member.
+test('a unit that runs the leave command of the service is refused', async () => {
+  const account = ledgerAccount();
+  expect(await adoptLedger(account, 'argv[]=/bin/ledgerctl --now resign')).toBeNull();
+  expect(account.lines.join('\n')).toContain('ledgerd.service runs ledgerctl resign to stop');
+});
+
+test('a program without the definition refuses the record', async () => {
+  const { record } = await adoptedLedger();
+  await expect(openAdopted(adoptedAccount(), record)).rejects.toMatchObject({
+    reasons: ['not-supported'],
+    message: expect.stringContaining(
+      'The service ledger is unknown; this program has consul, etcd.',
+    ) as string,
+  });
+});

@@ -1,0 +1,44 @@
+import type { ExitCode } from '@moult/service';
+import type { Confirm } from '../../rollout/confirm-write-loss.js';
+import { planCluster } from '../../rollout/plan.js';
+import { rollBackCluster } from '../../rollout/rollback.js';
+import { clusterStatus, type RunStatus } from '../../rollout/status.js';
+import { upgradeCluster } from '../../rollout/upgrade.js';
+import { readProvisioned } from '../rollout/provisioned-cluster.js';
+import type { ClusterSession } from '../session/cluster-session.js';
+import type { ClusterSummary } from './summary.js';
+
+/** The result of `status --json`. */
+export interface Status extends RunStatus {
+  readonly cluster: ClusterSummary | null;
+}
+
+/** Prints what an upgrade to the session's release would do. Returns 2 if there are changes. */
+export async function plan(session: ClusterSession, answer: (plan: unknown) => void): Promise<ExitCode> {
+  return planCluster(await readProvisioned(session), answer);
+}
+
+/** Upgrades the cluster to the session's release, or resumes an upgrade. */
+export async function upgrade(session: ClusterSession): Promise<ExitCode> {
+  // An unusable SSH key is found before anything is changed.
+  await session.login();
+  return upgradeCluster(await readProvisioned(session));
+}
+
+/**
+ * Returns the cluster to the image that its last run started from, in this release or the previous one. Without such a record, or with
+ * `to` set to `previous-release`, it goes to the previous release. `ask` confirms a rollback that discards writes.
+ */
+export async function rollback(
+  session: ClusterSession,
+  ask?: Confirm,
+  to: 'previous-image' | 'previous-release' = 'previous-image',
+): Promise<ExitCode> {
+  await session.login();
+  return rollBackCluster(await readProvisioned(session, { rollbackTo: to }), ask);
+}
+
+/** Prints the current run and the health of every member. */
+export async function status(session: ClusterSession, answer: (status: Status) => void): Promise<ExitCode> {
+  return clusterStatus(await readProvisioned(session), answer);
+}

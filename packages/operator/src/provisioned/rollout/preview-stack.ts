@@ -1,0 +1,62 @@
+import type { ClusterDescription } from '@moult/cluster-stack';
+import type { Observation } from '@moult/rolling-upgrade';
+import type { Preview } from '../../rollout/managed-cluster.js';
+import { planStack } from '../commands/apply-stack.js';
+import { sayCredentialsEnd } from '../commands/credentials-end.js';
+import type { ClusterSession } from '../session/cluster-session.js';
+import { changeLines } from '../stack/change-lines.js';
+import { isLockedOut } from '../stack/choose-spec.js';
+import { clusterCautions } from '../stack/cluster-cautions.js';
+import { refuseForbidden } from '../stack/refuse-forbidden.js';
+import { refuseWeakerAccess } from './refuse-weaker-access.js';
+import { observeStack, stackTarget } from './stack-target.js';
+
+/** Prints Terraform's plan. `running` is null if the cluster has no instances, so that the plan is one of a creation. */
+export async function previewStack(
+  session: ClusterSession,
+  running: ClusterDescription | null,
+): Promise<Preview> {
+  const { release, say, typed } = session;
+  // The nodes are observed while Terraform plans.
+  const observing = observeIfReachable(session, running);
+  const settled = observing.catch(() => undefined);
+  // Even if the plan is refused, no SSH session may open after the command has closed them.
+  const planned = await planStack(session, 'counts').finally(() => settled);
+  const { image, strategy, spec, changes, halfMade } = planned;
+  const result = { terraform: halfMade.length > 0 ? null : changes, image: image.image };
+  const withoutNodes = async (line: string, hasChanges = true): Promise<Preview> => {
+    say(line);
+    await sayCredentialsEnd(session);
+    return { hasChanges, result, target: null };
+  };
+  for (const line of planned.differs) say(line);
+  for (const address of halfMade) say(`only partly created: ${address}; create keeps it`);
+  if (halfMade.length > 0)
+    return withoutNodes(`Terraform can plan the rest once it is kept: ${typed.other('create')}`);
+  if (running !== null) refuseForbidden(changes, spec);
+  for (const line of changeLines(changes, planned.existing === null ? 'new' : 'stands')) say(line);
+  const { id, name, version } = image.image;
+  say(`image: ${name} ${version} (${id}), ${release.service.name} ${image.serviceVersion}`);
+  if (running === null) return withoutNodes(`${String(spec.nodes)} nodes would be created, all side by side`);
+  await refuseWeakerAccess(session);
+  const hasChanges = changes.length > 0;
+  if (planned.isSshBlocked)
+    return withoutNodes('the order is known once Terraform has opened SSH to this machine', hasChanges);
+  // A launch template that Terraform changes gets the next version.
+  const step = changes.some(({ type }) => type === 'aws_launch_template') ? 1 : 0;
+  const launchTemplate = { ...running.launchTemplate, version: running.launchTemplate.version + step };
+  const description = { ...running, release: release.name, imageId: id, launchTemplate };
+  const [cautions, observed] = [await clusterCautions(session), await observing];
+  return {
+    hasChanges,
+    result,
+    target: stackTarget(session, { description, before: running, image, strategy, cautions, observed }),
+  };
+}
+
+async function observeIfReachable(
+  session: ClusterSession,
+  running: ClusterDescription | null,
+): Promise<Observation | null> {
+  return running === null || (await isLockedOut(session, running)) ? null : observeStack(session, running);
+}

@@ -1,0 +1,157 @@
+import { clusterInstances, type RunRecord, tagKeys, tagOf } from '@moult/aws';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import { currentRun, isRunnerGone } from '../../rollout/current-run.js';
+import type { Deployment, ManagedCluster, Runner, Target } from '../../rollout/managed-cluster.js';
+import { type Situation, situationOf } from '../../rollout/situation.js';
+import { applyStack, applyStackWithSecrets } from '../commands/apply-stack.js';
+import { sayCredentialsEnd } from '../commands/credentials-end.js';
+import { restoreSharedSecret } from '../commands/restore-shared-secret.js';
+import { type ClusterSummary, sayCluster } from '../commands/summary.js';
+import { checkAccount } from '../preflight/check-account.js';
+import {
+  clusterId,
+  type ClusterSession,
+  currentStackState,
+  recordsOf,
+  stateLocation,
+} from '../session/cluster-session.js';
+import { chooseSpec, isLockedOut } from '../stack/choose-spec.js';
+import { restoreSecrets } from '../stack/ensure-secrets.js';
+import { previewStack } from './preview-stack.js';
+import { refuseWeakerAccess } from './refuse-weaker-access.js';
+import { rollbackSession, sessionOfRun } from './rollback-session.js';
+import { rollbackImage, type RunOrigin } from './run-origin.js';
+import { stackDeployment, stackTarget } from './stack-target.js';
+
+/** A cluster that Moult creates with Terraform. */
+export interface ProvisionedCluster extends ManagedCluster {
+  /** Null if Terraform's state describes no complete stack. */
+  readonly stack: ClusterDescription | null;
+  describe(): Promise<{ readonly cluster: ClusterSummary | null }>;
+}
+
+/** What one command adds to the flow. */
+export interface ProvisionedOptions {
+  /** The target of a rollback. Default: the image that the last run started from. */
+  readonly rollbackTo?: 'previous-image' | 'previous-release';
+  /** Called when a run has created or repaired the cluster. */
+  readonly onCreated?: ((cluster: ClusterSummary) => void) | undefined;
+  /** Recorded with a new run. Default: derived from the running instances. */
+  readonly origin?: RunOrigin | undefined;
+}
+
+/** Reads the last run, Terraform's state and the instances. Changes nothing, and opens no SSH session. */
+export async function readProvisioned(
+  session: ClusterSession,
+  options: ProvisionedOptions = {},
+): Promise<ProvisionedCluster> {
+  const { release, config, typed, clients } = session;
+  const records = recordsOf(session);
+  const [last, state, found] = await Promise.all([
+    currentRun(records),
+    currentStackState(session),
+    clusterInstances(clients.ec2Reads, clusterId(session)),
+  ]);
+  const stack = state?.description ?? null;
+  const instances = found.map(({ id, tags }) => ({ id, release: tagOf(tags, tagKeys.release) }));
+  const situation = situationOf({ ...last, state, instances, runnerGone: await isRunnerGone(records, last) });
+  const { bucket, key } = stateLocation(session);
+  const previousImage = stack === null ? undefined : rollbackImage(last, release.name, stack);
+  const cluster: ProvisionedCluster = {
+    runner: runnerOf(session),
+    records,
+    last,
+    situation,
+    stack,
+    context: {
+      release: release.name,
+      previous: release.previous?.name,
+      hasRollbackImage: previousImage !== undefined,
+      environment: config.environment,
+      state: `s3://${bucket}/${key}`,
+      typed,
+    },
+    ...rolloutSteps(session, options),
+    preview: () => previewStack(session, hasInstances(situation) ? stack : null),
+    previous: async () => {
+      const image = options.rollbackTo === 'previous-release' ? undefined : previousImage;
+      const { back, origin } = await rollbackSession(session, required(stack), image);
+      return { ...cluster, ...rolloutSteps(back, { ...options, origin }) };
+    },
+    resume: (record) => resume(session, { record, stack: required(stack) }, options),
+    describe: async () => {
+      if (stack !== null) return { cluster: await sayCluster(session, stack) };
+      await sayCredentialsEnd(session);
+      return { cluster: null };
+    },
+  };
+  return cluster;
+}
+
+/** The runner of a session's command. */
+export function runnerOf({
+  holder,
+  say,
+  typed,
+  interrupts,
+  now,
+  writes,
+  report = 'off',
+  onEvent,
+}: ClusterSession): Runner {
+  return {
+    holder,
+    say,
+    hints: typed,
+    interrupts,
+    now,
+    writeProbe: writes === 'tried' ? 'on' : 'off',
+    report,
+    onEvent,
+  };
+}
+
+function rolloutSteps(
+  session: ClusterSession,
+  options: ProvisionedOptions,
+): Pick<ManagedCluster, 'check' | 'prepare'> {
+  return {
+    check: () => check(session),
+    prepare: async () => stackTarget(session, { ...(await applyStackWithSecrets(session)), ...options }),
+  };
+}
+
+async function check(session: ClusterSession): Promise<Target | null> {
+  // Read again, because a rollback may have opened SSH since the command began.
+  const before = required((await currentStackState(session))?.description ?? null);
+  await checkAccount(session, before);
+  await restoreSecrets(session, before);
+  await refuseWeakerAccess(session);
+  const { image, strategy, isSshBlocked } = await chooseSpec(session, before);
+  // The remaining checks run after Terraform has opened SSH.
+  if (isSshBlocked) return null;
+  await restoreSharedSecret(session, before);
+  const description = { ...before, release: session.release.name, imageId: image.image.id };
+  return stackTarget(session, { description, before, image, strategy, isUnapplied: true });
+}
+
+async function resume(
+  typed: ClusterSession,
+  { record, stack }: { readonly record: RunRecord; readonly stack: ClusterDescription },
+  { onCreated }: ProvisionedOptions,
+): Promise<Deployment> {
+  const session = sessionOfRun(typed, record);
+  // If the operator's address has changed, the run's own release opens SSH to it.
+  const applied = (await isLockedOut(session, stack)) ? await applyStack(session) : { description: stack };
+  return stackDeployment(session, { ...applied, onCreated, isResumed: true });
+}
+
+function hasInstances({ kind }: Situation): boolean {
+  return kind !== 'no-machines';
+}
+
+/** The command table refuses before any step that needs a stack. */
+function required(stack: ClusterDescription | null): ClusterDescription {
+  if (stack === null) throw new Error('the stack is not in the state any more');
+  return stack;
+}

@@ -1,0 +1,66 @@
+import { findImage, type RunRecord } from '@moult/aws';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import { CommandFailed } from '@moult/service';
+import type { Config } from '../../config/config.js';
+import { firstRelease } from '../../rollout/next-action.js';
+import type { ClusterRelease } from '../release/cluster-release.js';
+import type { ClusterSession } from '../session/cluster-session.js';
+import type { ReleaseImage, RunOrigin } from './run-origin.js';
+
+/** The session that applies the rollback, and what its run records. */
+export async function rollbackSession(
+  session: ClusterSession,
+  has: ClusterDescription,
+  image: ReleaseImage | undefined,
+): Promise<{ readonly back: ClusterSession; readonly origin: RunOrigin }> {
+  const { name, previous } = session.release;
+  if (image?.release === name) {
+    const back = await pinnedTo(sessionOfPrevious(session, session.release), has, image);
+    // It records its own target, so that a repeated `rollback` goes no further back.
+    if (back !== null) return { back, origin: { from: image } };
+    throw CommandFailed.of(
+      'image-not-found',
+      4,
+      `Cannot roll back: the previous image ${image.imageId} was removed or revoked. Build a working image, abort any stopped run, and upgrade.`,
+      session.typed.build?.(session.release.image),
+    );
+  }
+  if (previous === undefined) {
+    const { reason, exitCode, because } = firstRelease(name);
+    throw CommandFailed.of(reason, exitCode, because);
+  }
+  const back = sessionOfPrevious(session, previous);
+  // If the exact image is gone, the newest one of that release serves.
+  const exact = image?.release === previous.name ? await pinnedTo(back, has, image) : null;
+  return { back: exact ?? back, origin: {} };
+}
+
+/** The session with this image chosen. Null if the image is no longer usable. */
+async function pinnedTo(
+  session: ClusterSession,
+  has: ClusterDescription,
+  { imageId }: ReleaseImage,
+): Promise<ClusterSession | null> {
+  const { clients, release, config, typed } = session;
+  const newest = await findImage(clients.ec2Reads, release.image);
+  if (newest.kind === 'found' && newest.image.id === imageId)
+    return has.imageId === imageId ? session : { ...session, config: { ...config, imageId: 'by-name' } };
+  if ((await findImage(clients.ec2Reads, release.image, imageId)).kind === 'none') return null;
+  const unpin = typed.by(release.name, 'upgrade', '--image-id by-name');
+  session.say(`a rollback pins the cluster to ${imageId}; to return to the newest image later: ${unpin}`);
+  return { ...session, config: { ...config, imageId } };
+}
+
+/** The session for the release that a run goes to: the command's own, or in a rollback the previous one. */
+export function sessionOfRun(session: ClusterSession, { intent, release }: RunRecord): ClusterSession {
+  const { previous } = session.release;
+  if (previous?.name === release) return sessionOfPrevious(session, previous);
+  return intent === 'rollback' ? sessionOfPrevious(session, session.release) : session;
+}
+
+/** The session for the release that a rollback goes to. It ignores `--image-id`, which names the image that is being left. */
+function sessionOfPrevious(session: ClusterSession, previous: ClusterRelease): ClusterSession {
+  const config: { -readonly [Key in keyof Config]: Config[Key] } = { ...session.config };
+  delete config.imageId;
+  return { ...session, release: previous, config };
+}

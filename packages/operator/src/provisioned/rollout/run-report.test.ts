@@ -1,0 +1,65 @@
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { parseReport } from '@moult/report';
+import type { Ports } from '@moult/rolling-upgrade';
+import { Scenario } from '@moult/rolling-upgrade/simulator';
+import { expect, test } from 'vitest';
+import type { Target } from '../../rollout/managed-cluster.js';
+import { startRun } from '../../rollout/run-rollout.js';
+import { recordedSession } from '../../testing/recorded-session.js';
+import { description } from '../../testing/test-session.js';
+import { readProvisioned } from './provisioned-cluster.js';
+import { stackDeployment } from './stack-target.js';
+
+/** Upgrades simulated nodes with the report of a provisioned cluster, whose own account shows no nodes. */
+async function upgrade(changePorts: (ports: Ports) => Ports) {
+  const { session: plain } = recordedSession();
+  const said: string[] = [];
+  const release = { ...plain.release, package: { name: '@moult/infra-v1', version: '0.1.0' } };
+  const session = { ...plain, release, report: 'on', say: (line: string) => void said.push(line) } as const;
+  const scenario = new Scenario({ seed: 1, nodes: 3 });
+  const planned = {
+    kind: 'planned',
+    plan: await scenario.mustPlan('upgrade', '2'),
+    seen: await scenario.observe(),
+  } as const;
+  const changes = [
+    { address: 'aws_launch_template.machine', type: 'aws_launch_template', action: 'update' },
+    { address: 'aws_ebs_volume.data', type: 'aws_ebs_volume', action: 'noop' },
+  ] as const;
+  const { plan } = planned;
+  const target: Target = {
+    observe: async () => ({ release: plan, observation: await scenario.observe(), rules: scenario.rules }),
+    checkPlan: () => Promise.resolve(),
+    advise: () => Promise.resolve({ sentences: [], next: undefined }),
+    deployment: {
+      ...stackDeployment(session, { description, before: { ...description, release: 'infra-v0' }, changes }),
+      execute: (_run, _plan, work) => work({ ports: changePorts(scenario.hands().ports), writer: undefined }),
+      recheck: () => Promise.resolve({ target, pending: [] }),
+      finish: () => Promise.resolve(),
+    },
+  };
+  const cluster = await readProvisioned(session);
+  const code = await startRun(cluster, { target, planned, last: cluster.last });
+  return { code, said, reports: join(session.folder, 'reports') };
+}
+
+test('a report has the applied changes, and the nodes as the plan and the final check saw them', async () => {
+  const { code, said, reports } = await upgrade((ports) => ports);
+  expect([code, said.at(-1)]).toEqual([0, expect.stringMatching(/^report: /)]);
+  const [run = ''] = await readdir(reports);
+  const parsed = parseReport(await readFile(join(reports, run, 'report.json'), 'utf8'));
+  if (parsed.kind !== 'report') throw new Error(parsed.because);
+  const { changed, nodes } = parsed.report;
+  expect(changed.terraform).toEqual([{ address: 'aws_launch_template.machine', action: 'update' }]);
+  expect(changed.release.from).toBe('infra-v0');
+  const ids = nodes.flatMap(({ instance }) => [instance.before, instance.after]);
+  expect(new Set(ids.filter((id) => id !== null)).size).toBe(6);
+});
+
+test('a command that added nothing to the journal writes no report', async () => {
+  const acquire = () => Promise.resolve({ kind: 'taken', by: 'another runner', until: 0 } as const);
+  const { code, said } = await upgrade((ports) => ({ ...ports, lease: { ...ports.lease, acquire } }));
+  expect(code).toBe(3);
+  expect(said.filter((line) => line.includes('report'))).toEqual([]);
+});

@@ -1,0 +1,160 @@
+import { clusterInstances, tagKeys, tagOf, templateVersions } from '@moult/aws';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import type { Observation, StrategyName } from '@moult/rolling-upgrade';
+import { withAppliedChanges } from '../../report/applied-changes.js';
+import { runEnvironment } from '../../report/environment.js';
+import { rulesForRun } from '../../rollout/execute-run.js';
+import type { Deployment, Target } from '../../rollout/managed-cluster.js';
+import { planStack } from '../commands/apply-stack.js';
+import { finishCreation, finishUpgrade } from '../commands/finish-creation.js';
+import type { ClusterSummary } from '../commands/summary.js';
+import { nodesOf, releaseOf } from '../engine/release-of.js';
+import type { ChosenImage } from '../session/choose-image.js';
+import { clusterId, type ClusterSession } from '../session/cluster-session.js';
+import { holdServiceAddresses } from '../stack/hold-addresses.js';
+import type { PlannedChange } from '../terraform/messages.js';
+import { toolVersions } from '../terraform/tool-versions.js';
+import { adviseRefusal } from './advise-refusal.js';
+import { reportKeptSnapshots } from './kept-snapshots.js';
+import { observeCluster } from './observe-cluster.js';
+import { openObservedCluster, openRun } from './open-run.js';
+import { pickTemplate } from './pick-template.js';
+import { refuseHiddenRoll } from './refuse-hidden-roll.js';
+import { refuseUnreachable } from './refuse-unreachable.js';
+import { type RunOrigin, runOrigin } from './run-origin.js';
+
+/** A stack that a run works on. */
+interface RunStack {
+  readonly description: ClusterDescription;
+  /** The stack before this command. */
+  readonly before?: ClusterDescription | null;
+  /** The changes that this command applied. */
+  readonly changes?: readonly PlannedChange[];
+  readonly isResumed?: true;
+  readonly onCreated?: ((cluster: ClusterSummary) => void) | undefined;
+}
+
+/** A stack, and the image for its nodes. */
+interface TargetStack extends RunStack {
+  readonly image: ChosenImage;
+  readonly strategy: StrategyName;
+  /** Set if Terraform is about to be applied. */
+  readonly isUnapplied?: true;
+  /** An observation that was just made. Default: the nodes are observed anew. */
+  readonly observed?: Observation | null;
+  /** Further warnings for the plan. */
+  readonly cautions?: readonly string[];
+  readonly origin?: RunOrigin | undefined;
+}
+
+/** The target of a provisioned cluster. */
+export function stackTarget(session: ClusterSession, stack: TargetStack): Target {
+  const { clients, config, release, typed } = session;
+  const { description, image, strategy, cautions = [] } = stack;
+  const instances = (): ReturnType<typeof clusterInstances> =>
+    clusterInstances(clients.ec2Reads, clusterId(session));
+  return {
+    observe: async ({ maxObservations }) => {
+      const [versions, running] = await Promise.all([
+        templateVersions(clients.ec2Reads, description.launchTemplate.id),
+        instances(),
+      ]);
+      const inUse = running.map(({ templateVersion }) => templateVersion);
+      const wanted = releaseOf(
+        { ...description, launchTemplate: pickTemplate(description.launchTemplate, versions, inUse) },
+        { ...image, strategy, settings: config.settings ?? {}, instanceType: config.instanceType },
+      );
+      const seen = stack.observed ?? (await observeStack(session, description, maxObservations));
+      const service = { ...seen.service, cautions: [...(seen.service.cautions ?? []), ...cautions] };
+      const observation = { ...seen, service };
+      session.onSeen?.({ kind: 'nodes', seen: observation });
+      return { release: wanted, observation, rules: release.service.rules(service, image.serviceVersion) };
+    },
+    checkPlan: async (planned) => {
+      if (planned.kind === 'planned') await refuseUnreachable(clients, planned.plan, description.network);
+      else if (stack.isUnapplied === true && planned.refusals.length > 0)
+        refuseHiddenRoll(planned.refusals, (await planStack(session)).changes, typed.other('status'));
+    },
+    advise: (request, refusals, seen) => {
+      const current = stack.before?.release ?? release.name;
+      return Promise.resolve(adviseRefusal({ release, typed, current }, request, { refusals, seen }));
+    },
+    origin: async (plan, last) => {
+      if (stack.origin !== undefined || plan.intent === 'create') return stack.origin ?? {};
+      const running = (await instances()).map(({ image: imageId, tags }) => ({
+        imageId,
+        release: tagOf(tags, tagKeys.release) ?? plan.release,
+      }));
+      return runOrigin(plan, running, last);
+    },
+    deployment: stackDeployment(session, stack),
+  };
+}
+
+/** The nodes of a provisioned cluster. */
+export function stackDeployment(session: ClusterSession, stack: RunStack): Deployment {
+  const { clients, cloud, config, folder, release, typed } = session;
+  const { description, before, changes = [] } = stack;
+  return {
+    execute: async (run, plan, work) => {
+      // While the run was stopped, the address of a node without an instance may have been released.
+      if (stack.isResumed === true) await holdServiceAddresses(session, description);
+      const { service } = release;
+      await using opened = await openRun(session, { description, rules: rulesForRun(service, plan), run });
+      const end = await work({ ports: opened.ports, writer: service.keyValue?.bind(service, opened.reach) });
+      if (end.kind === 'finished') await reportKeptSnapshots(session, plan.hash);
+      return end;
+    },
+    recheck: async () => {
+      const { existing, changes: pending, halfMade, image, strategy } = await planStack(session);
+      if (existing === null) throw new Error('the stack is not in the state any more');
+      return {
+        target: stackTarget(session, { description: existing, image, strategy }),
+        pending: [
+          ...halfMade.map((address) => `${address} is only partly created`),
+          ...pending.map(({ action, address }) => `terraform would ${action} ${address}`),
+        ],
+      };
+    },
+    finish: async ({ intent }) => {
+      if (intent !== 'create' && intent !== 'heal') return finishUpgrade(session, description);
+      const summary = await finishCreation(session, description);
+      stack.onCreated?.(summary);
+    },
+    report: {
+      folder,
+      ec2: clients.ec2Reads,
+      applied: withAppliedChanges([], changes),
+      from: () => ({ release: before?.release ?? null, imageId: before?.imageId ?? null }),
+      environment: async () =>
+        runEnvironment({
+          name: config.environment,
+          cloud: cloud.kind,
+          region: config.region,
+          command: typed.again,
+          tools: [...(await toolVersions({ folder })), release.package],
+        }),
+      observe: () => observeStack(session, description),
+    },
+  };
+}
+
+/** Observes a stack's nodes for a plan. */
+export async function observeStack(
+  session: ClusterSession,
+  description: ClusterDescription,
+  maxObservations?: number,
+): Promise<Observation> {
+  const { instanceType } = session.config;
+  const { cluster, launchTemplate: template, network } = description;
+  await using opened = await openObservedCluster(session, description);
+  const release = {
+    cluster,
+    nodes: nodesOf(description),
+    template,
+    ...(instanceType === undefined ? {} : { instanceType }),
+    ...(network === undefined ? {} : { network }),
+  };
+  // Awaited, because the connections close when the function returns.
+  return await observeCluster(session.clients, opened.eyes, release, maxObservations);
+}

@@ -1,0 +1,40 @@
+import { readdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { Environment } from '@moult/report';
+import { z } from 'zod';
+import { childEnvironment } from '../../program/child-environment.js';
+import { findTerraform } from './find-terraform.js';
+
+/** The programs that worked on a cluster, with their versions: Node.js, Terraform, and the providers Terraform used there. */
+export async function toolVersions({ folder }: { readonly folder: string }): Promise<Environment['tools']> {
+  return [{ name: 'Node.js', version: process.versions.node }, ...(await terraformTools(folder))];
+}
+
+const versionSchema = z.object({
+  terraform_version: z.string(),
+  provider_selections: z.record(z.string(), z.string()).default({}),
+});
+
+/** The output of `terraform version` in the initialized directory below `folder`; `unknown` if it cannot be parsed. */
+async function terraformTools(folder: string): Promise<Environment['tools']> {
+  const files = await readdir(folder, { recursive: true }).catch(() => []);
+  const lock = files.find((path) => path.endsWith('.terraform.lock.hcl'));
+  const { binary, env } = findTerraform(process.env);
+  const { execa } = await import('execa');
+  const { stdout } = await execa(binary, ['version', '-json'], {
+    ...(lock === undefined ? {} : { cwd: dirname(join(folder, lock)) }),
+    env: { ...childEnvironment('terraform', process.env), ...env },
+    extendEnv: false,
+    timeout: 20_000,
+    reject: false,
+  });
+  try {
+    const { terraform_version: version, provider_selections: providers } = versionSchema.parse(
+      JSON.parse(stdout),
+    );
+    const used = Object.entries(providers).map(([source, chosen]) => ({ name: source, version: chosen }));
+    return [{ name: 'Terraform', version }, ...used];
+  } catch {
+    return [{ name: 'Terraform', version: 'unknown' }];
+  }
+}

@@ -1,0 +1,69 @@
+import {
+  type Journal,
+  type Plan,
+  type Ports,
+  run,
+  type RunEnd,
+  type ServiceRules,
+} from '@moult/rolling-upgrade';
+import type { ServiceDefinition } from '@moult/service';
+import { waitForStaleLease } from '../account/stale-lease.js';
+import { linesFor, nothingShown, type Shown } from '../render/run-lines.js';
+import type { Deployment, Runner } from './managed-cluster.js';
+import { noMembersSeen } from './members.js';
+import { withWriteProbe } from './write-probe.js';
+
+/** A run and its plan. */
+export interface RunToExecute {
+  readonly run: string;
+  readonly plan: Plan;
+  /** The journal of a new run. Absent if the run has begun. */
+  readonly journal?: Journal;
+}
+
+/** The rules of a run. The service's traits stay as planned, whatever versions its members have reached since. */
+export function rulesForRun(
+  service: Pick<ServiceDefinition, 'rules'>,
+  plan: Pick<Plan, 'service' | 'serviceVersion'>,
+): ServiceRules {
+  return { ...service.rules(noMembersSeen, plan.serviceVersion), traits: plan.service };
+}
+
+/** Executes a run until it ends or is stopped, and prints its progress. */
+export function executeRun(
+  runner: Runner,
+  deployment: Pick<Deployment, 'execute'>,
+  what: RunToExecute,
+): Promise<RunEnd> {
+  const { plan } = what;
+  return deployment.execute(what.run, plan, ({ ports, writer }) => {
+    // A cluster that is being formed has no quorum to protect, and accepts no writes.
+    const safePoint = plan.forms === 'yes' ? 'after the call under way' : 'when no node is out';
+    const work = (): Promise<RunEnd> =>
+      runner.interrupts.until(safePoint, () => runEngine(runner, ports, what));
+    if (plan.forms === 'yes' || runner.writeProbe === 'off' || writer === undefined) return work();
+    return withWriteProbe({ nodes: plan.nodes.map(({ name }) => name), writer, say: runner.say }, work);
+  });
+}
+
+async function runEngine(runner: Runner, ports: Ports, what: RunToExecute): Promise<RunEnd> {
+  const { holder, interrupts, say } = runner;
+  const { plan, journal } = what;
+  const events = run(
+    { ...ports, journal: journal ?? ports.journal },
+    { plan: journal === undefined ? null : plan, holder, stop: interrupts, leaseMs: plan.settings.leaseMs },
+  );
+  let shown: Shown = { ...nothingShown, forms: plan.forms };
+  for (;;) {
+    const next = await events.next();
+    if (next.done === true) {
+      const end = next.value;
+      const isFreeNow = end.kind === 'busy' && (await waitForStaleLease(end, say, interrupts.first));
+      return isFreeNow ? runEngine(runner, ports, what) : end;
+    }
+    runner.onEvent?.(next.value);
+    const printed = linesFor(shown, next.value);
+    shown = printed.shown;
+    for (const line of printed.lines) say(line);
+  }
+}

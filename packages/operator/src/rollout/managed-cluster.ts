@@ -1,0 +1,132 @@
+import type { RunRecord } from '@moult/aws';
+import type {
+  Intent,
+  Observation,
+  Plan,
+  PlanRequest,
+  Ports,
+  Refusal,
+  RunEnd,
+  RunEvent,
+} from '@moult/rolling-upgrade';
+import type { KeyValueClient } from '@moult/service';
+import type { Interrupts } from '../program/interrupts.js';
+import type { CommandHints } from '../render/command-hints.js';
+import type { ReportSource } from '../report/write-report.js';
+import type { RunRecords, RunSeen } from './current-run.js';
+import type { CommandContext } from './next-action.js';
+import type { Situation } from './situation.js';
+
+/**
+ * A cluster as the operator flow sees it, at the start of one command and aimed at that command's image. Provisioned and adopted clusters
+ * implement it.
+ */
+export interface ManagedCluster {
+  readonly runner: Runner;
+  readonly records: RunRecords;
+  /** The current or last run. */
+  readonly last: RunSeen;
+  readonly situation: Situation;
+  readonly context: CommandContext;
+
+  /** For `plan`: prints the infrastructure changes, and makes none. */
+  preview(): Promise<Preview>;
+  /** Runs the checks that precede any change. Null if the nodes cannot be planned yet. */
+  check(request: RolloutRequest): Promise<Target | null>;
+  /** Makes the changes that precede a run. If it returns another target than the checked one, the nodes are planned again. */
+  prepare(checked: CheckedRollout | null): Promise<Target>;
+  /** The same cluster, aimed at the image from before the last upgrade. Rejects if there is none. */
+  previous(): Promise<ManagedCluster>;
+  /** The nodes, for continuing an unfinished run. */
+  resume(record: RunRecord): Promise<Deployment>;
+  /** Rejects if aborting the unfinished run would leave a node without a way to recover. */
+  checkAbort?(): Promise<void>;
+  /** For `status`: prints the members. Returns the fields to add to the JSON result. */
+  describe(): Promise<object>;
+}
+
+/** The process that runs a command. */
+export interface Runner {
+  /** Identifies this process in leases and journals. */
+  readonly holder: string;
+  readonly say: (line: string) => void;
+  readonly hints: CommandHints;
+  readonly interrupts: Interrupts;
+  readonly now: () => Date;
+  /** Whether a test key is written while nodes are replaced. */
+  readonly writeProbe: 'on' | 'off';
+  /** Whether each run ends with a report. */
+  readonly report: 'on' | 'off';
+  readonly onEvent?: ((event: RunEvent) => void) | undefined;
+}
+
+/** The input of a plan, apart from the target. */
+export interface RolloutRequest {
+  readonly intent: Intent;
+  /** The run that the new one follows. If another begins meanwhile, the new one does not. */
+  readonly last: RunSeen;
+  /** How often to observe at most while a member is unhealthy. Default: a few times. */
+  readonly maxObservations?: number;
+}
+
+/** A plan or the reasons why none is needed, and the observation that it rests on. */
+export type PlannedRollout = { readonly seen: Observation } & (
+  | { readonly kind: 'planned'; readonly plan: Plan }
+  | {
+      readonly kind: 'nothing-to-do';
+      readonly because: readonly string[];
+      readonly cautions: readonly string[];
+      /** What would refuse a plan if there were something to do. These are among the cautions too. */
+      readonly refusals: readonly Refusal[];
+    }
+);
+
+/** A target, and its plan before anything was changed. */
+export interface CheckedRollout {
+  readonly target: Target;
+  readonly planned: PlannedRollout;
+}
+
+/** The infrastructure part of `plan`. */
+export interface Preview {
+  readonly hasChanges: boolean;
+  /** Fields for the JSON result. */
+  readonly result: object;
+  /** Null if the nodes cannot be planned yet. */
+  readonly target: Target | null;
+}
+
+/** An image for the nodes. */
+export interface Target {
+  /** Observes the nodes, and returns the planner's input. */
+  observe(request: RolloutRequest): Promise<Omit<PlanRequest, 'guardLeft' | 'intent'>>;
+  /** Rejects a result of the planner that this kind of cluster cannot carry out. Changes nothing. */
+  checkPlan(planned: PlannedRollout): Promise<void>;
+  /** Advice for a refused plan: further sentences, and the next command. */
+  advise(
+    request: RolloutRequest,
+    refusals: readonly Refusal[],
+    seen: Observation,
+  ): Promise<{ readonly sentences: readonly string[]; readonly next: string | undefined }>;
+  /** The fields of a new run's record that a later rollback needs. Omit if the plan has everything. */
+  origin?(plan: Plan, last: RunSeen): Promise<Pick<RunRecord, 'from' | 'keepsImage'>>;
+  readonly deployment: Deployment;
+}
+
+/** The connections of one run. */
+export interface RunConnections {
+  readonly ports: Ports;
+  /** Absent if the service lacks the capability `keyValue`. */
+  readonly writer: ((node: string) => Promise<Pick<KeyValueClient, 'delete' | 'write'>>) | undefined;
+}
+
+/** The nodes that a run works on. */
+export interface Deployment {
+  /** Connects to the nodes for the duration of `work`, with whatever has to surround a run. */
+  execute(run: string, plan: Plan, work: (connections: RunConnections) => Promise<RunEnd>): Promise<RunEnd>;
+  /** After a completed run: its target, and the infrastructure changes still pending (null without Terraform). */
+  recheck(plan: Plan): Promise<{ readonly target: Target; readonly pending: readonly string[] | null }>;
+  /** The last steps after a completed run. */
+  finish(plan: Plan, last: RunSeen): Promise<void>;
+  readonly report: ReportSource;
+}

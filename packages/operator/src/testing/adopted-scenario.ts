@@ -1,0 +1,58 @@
+import type { Ports } from '@moult/rolling-upgrade';
+import { Scenario } from '@moult/rolling-upgrade/simulator';
+import type { AdoptedSession } from '../adopted/adopted-target.js';
+import { runRecordsOf } from '../adopted/managed-adopted.js';
+import { journalOf } from '../rollout/current-run.js';
+import { adoptedAccount } from './adopted-account.js';
+import { recordedSession } from './recorded-session.js';
+import { instances } from './test-session.js';
+
+/** A simulated adopted cluster. */
+export interface AdoptedScenario {
+  readonly scenario: Scenario;
+  readonly session: AdoptedSession;
+  /** The lines that commands printed. */
+  readonly lines: readonly string[];
+  /** The instances whose service a run has stopped. */
+  readonly stopped: readonly string[];
+}
+
+/** Three simulated nodes with this user data, whose runs are recorded in a state bucket in memory. */
+export async function adoptedScenario(userData: string): Promise<AdoptedScenario> {
+  const scenario = new Scenario({ seed: 1, nodes: 3, strategy: 'replace-root-volume' });
+  const { cloud } = await scenario.observe();
+  const nodes = (await scenario.mustPlan('upgrade', '2')).nodes.map((node) => ({
+    ...node,
+    instance: cloud.instances.find((one) => one.node === node.name)?.id,
+    data: '/srv/kv/member',
+    mount: { at: '/srv/kv' },
+  }));
+  const Instances = nodes.map(({ instance }) => ({ ...instances[0], InstanceId: instance }));
+  const { clients, folder } = recordedSession({
+    DescribeInstancesCommand: { Reservations: [{ Instances }] },
+    DescribeInstanceAttributeCommand: { UserData: { Value: btoa(userData) } },
+    DescribeImagesCommand: {},
+  }).session;
+  const account = { ...adoptedAccount(), clients, folder };
+  const { ports } = scenario.hands();
+  const stopped: string[] = [];
+  const guests: Ports['guests'] = {
+    ...ports.guests,
+    stopService: (effect, call) => {
+      stopped.push(effect.instance);
+      return ports.guests.stopService(effect, call);
+    },
+  };
+  const cluster = { name: 'kv', service: 'etcd', nodes };
+  const opened = {
+    look: ports,
+    rules: () => scenario.rules,
+    ports: (run: string) => ({ ...ports, guests, journal: journalOf(runRecordsOf(account, cluster), run) }),
+  };
+  return {
+    scenario,
+    session: { account, cluster, opened } as unknown as AdoptedSession,
+    lines: account.lines,
+    stopped,
+  };
+}

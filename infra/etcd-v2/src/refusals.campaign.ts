@@ -1,14 +1,6 @@
 import { CreateTagsCommand, DescribeImagesCommand } from '@aws-sdk/client-ec2';
 import { etcdMember, etcdService, type Reason } from '@moult/cli';
-import {
-  expectReason,
-  expectReasons,
-  Laboratory,
-  phrases,
-  scripts,
-  settingsWith,
-  type TypedEnd,
-} from '@moult/laboratory';
+import { expectReason, Laboratory, phrases, scripts, settingsWith, type TypedEnd } from '@moult/laboratory';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ByHand } from './testing/by-hand.js';
 

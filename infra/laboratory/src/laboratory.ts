@@ -143,8 +143,8 @@ export class Laboratory implements AsyncDisposable {
   }
 
   /** What Terraform's state says of the cluster. */
-  async describe(environment = 'dev'): Promise<ClusterDescription> {
-    const state = await this.object(`terraform/${environment}/${this.service.name}`);
+  async describe(environment = 'dev', cluster: string = this.service.name): Promise<ClusterDescription> {
+    const state = await this.object(`terraform/${environment}/${cluster}`);
     const { outputs } = JSON.parse(state) as { outputs: { cluster: { value: unknown } } };
     return clusterDescriptionSchema.parse(outputs.cluster.value);
   }
@@ -175,13 +175,13 @@ export class Laboratory implements AsyncDisposable {
   }
 
   /** The way to the members, as any command has it that changes nothing. */
-  async openForObservation(environment = 'dev'): Promise<ObservedCluster> {
+  async openForObservation(environment = 'dev', cluster?: string): Promise<ObservedCluster> {
     return openForObservation({
       clients: this.clients,
       service: this.service,
       stateBucket: this.bucket,
       reachedAt: 'private',
-      description: await this.describe(environment),
+      description: await this.describe(environment, cluster),
       login: this.#operator,
       tags: {},
     });

@@ -10,24 +10,33 @@ export const phraseSources = {
   noTerraformChanges: ['nothing to change', 'packages/operator/src/provisioned/stack/change-lines.ts'],
   terraformAdds: ['to add', 'packages/operator/src/provisioned/stack/change-lines.ts'],
   terraformProgress: ['resources done', 'packages/operator/src/provisioned/stack/progress.ts'],
-  waitsForTerraform: ['when Terraform has applied its plan', 'packages/operator/src/provisioned/stack/stack.ts'],
+  waitsForTerraform: [
+    'when Terraform has applied its plan',
+    'packages/operator/src/provisioned/stack/stack.ts',
+  ],
   lockRemains: [
     'its lock remains, and the next command removes it',
     'packages/operator/src/provisioned/terraform/terraform.ts',
   ],
-  staleLockRemoved: ['a run that has ended: the lock is removed', 'packages/operator/src/provisioned/stack/stack.ts'],
+  staleLockRemoved: [
+    'a run that has ended: the lock is removed',
+    'packages/operator/src/provisioned/stack/stack.ts',
+  ],
   valueVerified: [
     'a value was written and read on every member',
-    'packages/operator/src/provisioned/commands/finish-creation.ts',
+    'packages/operator/src/provisioned/rollout/finish-creation.ts',
   ],
-  valuesKept: ['values are there, on every member', 'packages/operator/src/provisioned/commands/test-upgrade.ts'],
+  valuesKept: [
+    'values are there, on every member',
+    'packages/operator/src/provisioned/commands/test-upgrade.ts',
+  ],
   settingChanged: ['from now on', 'packages/operator/src/provisioned/session/resolve-settings.ts'],
   orderUnknown: [
     'the order is known once Terraform has opened SSH to this machine',
     'packages/operator/src/rollout/plan.ts',
   ],
   noSshLogin: ['accepts no SSH login', 'packages/aws/src/guest/ssh-pool.ts'],
-  memberUnreachable: ['does not answer', 'packages/operator/src/provisioned/commands/summary.ts'],
+  memberUnreachable: ['does not answer', 'packages/operator/src/provisioned/rollout/summary.ts'],
   healthyVoters: ['are healthy voters', 'packages/operator/src/render/leadership.ts'],
   stopRequested: ['press Ctrl-C again to stop now', 'packages/operator/src/program/interrupts.ts'],
   stoppingNow: ['stopping now:', 'packages/operator/src/program/interrupts.ts'],
@@ -38,16 +47,22 @@ export const phraseSources = {
   noLeftovers: ['no resources of', 'packages/operator/src/provisioned/commands/throwaway.ts'],
   settingLost: ['is replaced,', 'packages/rolling-upgrade/src/plan/warnings.ts'],
   oldRootVolume: ['Its old root volume', 'packages/rolling-upgrade/src/decide/what-is-safe.ts'],
-  loginRequired: ['members now require a login', 'packages/operator/src/provisioned/commands/finish-creation.ts'],
+  loginRequired: [
+    'members now require a login',
+    'packages/operator/src/provisioned/rollout/finish-creation.ts',
+  ],
   secretRestored: [
     'is stored again as the members have it',
-    'packages/operator/src/provisioned/commands/restore-shared-secret.ts',
+    'packages/operator/src/provisioned/rollout/restore-shared-secret.ts',
   ],
   renewalUnfinished: [
     'The renewal of certificates and keys is not finished',
     'packages/operator/src/provisioned/stack/secrets-note.ts',
   ],
-  renewalDone: ['every node has read the stored secrets', 'packages/operator/src/provisioned/commands/renew-certificates.ts'],
+  renewalDone: [
+    'every node has read the stored secrets',
+    'packages/operator/src/provisioned/commands/renew-certificates.ts',
+  ],
   bothGossipKeys: [
     'every agent takes the old and the new gossip key',
     'packages/consul-probe/src/service/gossip-renewal.ts',

@@ -44,7 +44,7 @@ export { connect } from './provisioned/commands/connect.js';
 export { create, type Created } from './provisioned/commands/create.js';
 export { destroy, type DestroyRequest } from './provisioned/commands/destroy.js';
 export { plan, rollback, status, type Status, upgrade } from './provisioned/commands/operate.js';
-export { outputs } from './provisioned/commands/outputs.js';
+export { outputs } from './provisioned/rollout/outputs.js';
 export { policy, type PolicyRequest } from './provisioned/commands/policy.js';
 export { preflight } from './provisioned/commands/preflight.js';
 export { type RemovalTarget, removeEnvironment } from './provisioned/commands/remove-environment.js';

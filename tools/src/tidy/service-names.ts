@@ -23,6 +23,7 @@ export const compatibilityFiles: Readonly<Record<string, string>> = {
   'infra/cluster-stack/src/peer-ports.ts': 'the released default of peerPorts',
   'infra/cluster-stack/src/cluster-stack.ts': 'applies that default',
   'infra/cluster-stack/src/index.ts': 'exports that default',
+  'packages/aws/src/adopted/compat.ts': 'the released form of the machine survey',
   'packages/aws/src/ec2/tags.ts': 'released client images read a tag that is named after their service',
   'tools/src/tidy/service-names.ts': 'contains this list',
 };

@@ -185,6 +185,12 @@ test('a role is passed to EC2 alone, and only one of the cluster', () => {
   expect(mayOn('iam:PutRolePolicy', role('admin'))).toBe(false);
 });
 
+test('a role is read by its bare name only if that name is the cluster’s', () => {
+  const mayRead = (name: string): boolean => mayOn('iam:GetRole', `arn:aws:iam::123456789012:role/${name}`);
+  expect(['prod-consul', 'prod-consul-eu-central-1'].map(mayRead)).toEqual([true, true]);
+  expect(['prod-consul-2', 'prod-consul-2-eu-central-1', 'prod-consul2'].filter(mayRead)).toEqual([]);
+});
+
 test('records and secrets are those of the cluster', () => {
   const object = (key: string): string => `arn:aws:s3:::moult-state/${key}`;
   for (const key of ['terraform/prod/consul', 'terraform/prod/consul.tflock', 'moult/prod/consul/lease.json'])

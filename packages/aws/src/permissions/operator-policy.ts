@@ -170,10 +170,14 @@ function recordStatements(scope: PolicyScope): readonly Statement[] {
   return [
     // Without ListBucket, S3 returns 403 instead of 404 for a missing object.
     allow('Records', actionsOn(scope, 'state bucket'), [
-      bucket, state, `${state}.tflock`, `${bucket}/${own(scope)}`,
+      bucket,
+      state,
+      `${state}.tflock`,
+      `${bucket}/${own(scope)}`,
     ]),
     allow('Secrets', actionsOn(scope, 'secrets of the cluster'), [
-      `${parameters}/${nodes}`, `${parameters}/${nodes}/*`,
+      `${parameters}/${nodes}`,
+      `${parameters}/${nodes}/*`,
       // One wildcard covers a folder and its contents, to keep the policy short. No cluster name may contain these suffixes.
       ...[operators, outputs].map((folder) => `${parameters}/${folder}*`),
     ]),

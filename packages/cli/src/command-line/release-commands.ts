@@ -59,13 +59,13 @@ const rolls: readonly ReleaseCommand[] = [
     options: [
       new Option('--undo', 'return to the certificates and keys from before an unfinished renewal'),
       new Option('--reread', 'renew nothing; replace every node, so that it reads what is stored'),
-      new Option('--rpc-tls', 'renew nothing; have Consul use TLS for RPC, in two rounds'),
-      new Option('--authority', "replace Consul's certificate authority"),
+      new Option('--rpc-tls', 'renew nothing; have members use TLS for RPC, in two rounds'),
+      new Option('--authority', 'replace the certificate authority, if the service rotates it separately'),
       new Option(
         '--applications-ready',
-        'go on with a renewal of PostgreSQL: all applications have the new ca.pem',
+        'continue a renewal that waits for applications: all of them have the new ca.pem',
       ),
-      new Option('--passwords', 'renew only the passwords of the users root and operator of etcd'),
+      new Option('--passwords', 'renew only the passwords of the users that Moult created in the service'),
       noWrites,
     ],
   },

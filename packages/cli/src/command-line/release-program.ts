@@ -1,4 +1,5 @@
 import { Command } from 'commander';
+import { builtInServices } from '../built-in.js';
 import type { InfraRelease } from '../compat/release.js';
 import type { ClusterRelease } from '@moult/operator';
 import { withConfigFlags } from '@moult/operator/flags';
@@ -44,6 +45,7 @@ export async function releaseProgram(
             environment,
             options,
             operands,
+            serviceNames: builtInServices.map((service) => service.name),
           }),
         );
       });

@@ -1,5 +1,4 @@
 import type { TerraformChange } from '@moult/report';
-import type { PlannedChange } from '../provisioned/terraform/messages.js';
 
 /**
  * Adds the changes of an applied plan to those of earlier plans. Reads, no-ops and moves within the state change no resource and are
@@ -7,7 +6,10 @@ import type { PlannedChange } from '../provisioned/terraform/messages.js';
  */
 export function withAppliedChanges(
   earlier: readonly TerraformChange[],
-  applied: readonly Pick<PlannedChange, 'address' | 'action'>[],
+  applied: readonly {
+    readonly address: string;
+    readonly action: TerraformChange['action'] | 'move' | 'noop' | 'read';
+  }[],
 ): readonly TerraformChange[] {
   const added = applied.flatMap(({ address, action }): TerraformChange[] => {
     if (action === 'read' || action === 'noop' || action === 'move') return [];

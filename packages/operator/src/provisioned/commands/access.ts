@@ -18,7 +18,7 @@ import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { openObservedCluster } from '../rollout/open-run.js';
 import { accessPlace, operatorSecrets } from '../stack/cluster-secrets.js';
 import type { AccessRequest } from './access-request.js';
-import { isPortOpen } from './outputs.js';
+import { isPortOpen } from '../rollout/outputs.js';
 
 /** How a command that gives access talks to whoever typed it. */
 export interface AccessDialog {

@@ -8,9 +8,9 @@ import { fakeTerraform } from '../../testing/fake-terraform.js';
 import type { AwsAnswers } from '../../testing/aws-clients.js';
 import { clusterTags, recordedSession } from '../../testing/recorded-session.js';
 import { description, instances } from '../../testing/test-session.js';
-import { applyStack, planStack } from './apply-stack.js';
+import { applyStack, planStack } from '../rollout/apply-stack.js';
 import { destroy } from './destroy.js';
-import { restoreSharedSecret } from './restore-shared-secret.js';
+import { restoreSharedSecret } from '../rollout/restore-shared-secret.js';
 import { writeSecrets } from './write-secrets.js';
 import { provisioningOf } from '../release/cluster-release.js';
 

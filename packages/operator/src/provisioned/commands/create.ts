@@ -8,10 +8,10 @@ import { refuseWeakerAccess } from '../rollout/refuse-weaker-access.js';
 import { stackTarget } from '../rollout/stack-target.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { chooseSpec } from '../stack/choose-spec.js';
-import { applyStackWithSecrets } from './apply-stack.js';
+import { applyStackWithSecrets } from '../rollout/apply-stack.js';
 import { type CreationTime, creationTimeLine, TimeSplit } from './creation-time.js';
-import { finishCreation } from './finish-creation.js';
-import type { ClusterSummary } from './summary.js';
+import { finishCreation } from '../rollout/finish-creation.js';
+import type { ClusterSummary } from '../rollout/summary.js';
 
 /** The result of `create --json`. */
 export interface Created {

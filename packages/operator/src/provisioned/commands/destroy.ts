@@ -28,7 +28,7 @@ import { tagVolumesWithBlock } from '../stack/existing-volumes.js';
 import { Stack, writeConfiguration } from '../stack/stack.js';
 import { type LeasedSession, withClusterLease } from '../stack/with-cluster-lease.js';
 import { terminateInstances } from './terminate-instances.js';
-import { outputParameters } from './keep-outputs.js';
+import { outputParameters } from '../rollout/keep-outputs.js';
 import {
   holdsData,
   isOutput,
@@ -225,10 +225,7 @@ async function removeRest(session: ClusterSession, deleteData: boolean, signal: 
 }
 
 /** A throwaway environment has a key of its own, which goes with the last cluster that it opens. */
-async function removeKeys(
-  session: ClusterSession,
-  signal: AbortSignal,
-): Promise<void> {
+async function removeKeys(session: ClusterSession, signal: AbortSignal): Promise<void> {
   const { clients, say } = session;
   const { environment, cluster } = clusterId(session);
   const things = await listResources(clients.ec2Reads, environment);

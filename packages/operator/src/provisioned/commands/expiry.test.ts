@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { openSession, type SessionOptions } from '../session/open-session.js';
 import { clusterTags, recordedSession } from '../../testing/recorded-session.js';
+import { openThrowaway } from './throwaway.js';
 import { sweepAll } from './sweep.js';
 
 function tagSet(tags: Readonly<Record<string, string>>): string {
@@ -69,4 +70,33 @@ test('an expiry time on the command line does not make a lasting environment a t
   const { options } = httpAccount();
   await using session = await openSession({ ...options, config: { ...options.config, expires: future } });
   expect(session.lifetime).toEqual({ kind: 'lasting' });
+});
+
+test('a session is refused on a cluster of another service', async () => {
+  const { options } = httpAccount();
+  const release = { ...options.release, service: { ...options.release.service, name: 'etcd' } };
+  const config = { ...options.config, cluster: 'consul' };
+  await expect(openSession({ ...options, release, config })).rejects.toMatchObject({
+    reasons: ['other-service'],
+  });
+});
+
+test('a session is refused on a reserved name that a program passes', async () => {
+  const { options } = httpAccount();
+  const config = { ...options.config, cluster: 'consul-access' };
+  await expect(openSession({ ...options, config })).rejects.toMatchObject({ reasons: ['invalid-input'] });
+});
+
+test('a named cluster has a local folder of its own', async () => {
+  const { options } = httpAccount();
+  await using session = await openSession({ ...options, config: { ...options.config, cluster: 'orders' } });
+  expect(session.folder).toMatch(/prod.orders$/);
+});
+
+test('the cluster of a throwaway environment has its service’s name, also in printed commands', async () => {
+  const { options } = httpAccount();
+  const config = { ...options.config, cluster: 'orders' };
+  const { session } = await openThrowaway({ ...options, config }, 1_000, 'test-1');
+  expect(session.folder).toMatch(/test-1.consul$/);
+  expect(session.typed.other('destroy')).toContain('--cluster consul');
 });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { fakeTerraform } from '../../testing/fake-terraform.js';
 import { clusterTags, recordedSession, stateKey } from '../../testing/recorded-session.js';
 import { description, instances } from '../../testing/test-session.js';
-import { applyStack, planStack } from './apply-stack.js';
+import { applyStack, planStack } from '../rollout/apply-stack.js';
 import { destroy } from './destroy.js';
 
 const keepData = { deleteData: false, confirm: () => Promise.resolve(true) };

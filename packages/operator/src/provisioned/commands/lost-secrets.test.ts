@@ -5,7 +5,7 @@ import { postgres } from '@moult/postgres-probe/service';
 import { fakeTerraform } from '../../testing/fake-terraform.js';
 import { recordedSession } from '../../testing/recorded-session.js';
 import { description, instances } from '../../testing/test-session.js';
-import { applyStackWithSecrets } from './apply-stack.js';
+import { applyStackWithSecrets } from '../rollout/apply-stack.js';
 
 test('applying a stack does not generate a replacement for a lost gossip key while instances run', async () => {
   const account = recordedSession({ DescribeInstancesCommand: { Reservations: [{ Instances: instances }] } });

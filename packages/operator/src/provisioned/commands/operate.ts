@@ -6,7 +6,7 @@ import { clusterStatus, type RunStatus } from '../../rollout/status.js';
 import { upgradeCluster } from '../../rollout/upgrade.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import type { ClusterSession } from '../session/cluster-session.js';
-import type { ClusterSummary } from './summary.js';
+import type { ClusterSummary } from '../rollout/summary.js';
 
 /** The result of `status --json`. */
 export interface Status extends RunStatus {

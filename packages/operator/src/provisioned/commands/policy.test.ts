@@ -65,3 +65,9 @@ test('a policy that is too large for IAM is printed in parts only', async () => 
 test('a policy that fits is its own first part', async () => {
   expect(await printed('123456789012', { part: '1' })).toEqual(await printed('123456789012'));
 });
+
+test('the policy of a named cluster names no resource of the default cluster', async () => {
+  const { resources } = await printed('123456789012', { config: { cluster: 'orders' } });
+  expect(resources).toContain('arn:aws:iam::123456789012:role/moult/prod/orders/*');
+  expect(resources.filter((one) => one.includes('consul'))).toEqual([]);
+});

@@ -7,7 +7,7 @@ import { commandHints } from '../../render/command-hints.js';
 import { expectedLine, expectedMs } from '../../rollout/expected.js';
 import { entryLine } from '../../rollout/journal.js';
 import { runLines } from '../../rollout/status.js';
-import { summaryLines } from './summary.js';
+import { summaryLines } from '../rollout/summary.js';
 
 const typed = commandHints('infra-v2', 'status', 'nx');
 const record: RunRecord = {

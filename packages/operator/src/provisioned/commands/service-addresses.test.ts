@@ -8,7 +8,7 @@ import { fakeTerraform } from '../../testing/fake-terraform.js';
 import { clusterTags, recordedSession, stateKey, terraformState } from '../../testing/recorded-session.js';
 import { description } from '../../testing/test-session.js';
 import { chooseSpec } from '../stack/choose-spec.js';
-import { applyStack } from './apply-stack.js';
+import { applyStack } from '../rollout/apply-stack.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
 
 const subnets = description.nodes.map(({ subnetId }) => subnetId);

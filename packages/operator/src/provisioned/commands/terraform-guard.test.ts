@@ -5,7 +5,7 @@ import { noteOwner } from '../stack/terraform-owner.js';
 import { fakeTerraform } from '../../testing/fake-terraform.js';
 import { clusterTags, recordedSession, stateKey } from '../../testing/recorded-session.js';
 import { instances } from '../../testing/test-session.js';
-import { applyStack } from './apply-stack.js';
+import { applyStack } from '../rollout/apply-stack.js';
 import { destroy } from './destroy.js';
 import { plan } from './operate.js';
 

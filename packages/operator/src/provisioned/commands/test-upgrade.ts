@@ -16,7 +16,7 @@ import { type ClusterValues, clusterValues, noMembersSeen } from '../../rollout/
 import { asVariables, installRelease } from './previous-release.js';
 import { inThrowaway, type ThrowawayOptions } from './test-create.js';
 import type { Throwaway } from './throwaway.js';
-import { type Patience, readUntilThere, writeUntilTaken } from './trial-value.js';
+import { type Patience, readUntilThere, writeUntilTaken } from '../rollout/trial-value.js';
 import { upgrade } from './operate.js';
 
 /** Values put in before the upgrade and looked for after it, on every member. */

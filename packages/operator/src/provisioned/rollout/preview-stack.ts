@@ -1,8 +1,8 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { Observation } from '@moult/rolling-upgrade';
 import type { Preview } from '../../rollout/managed-cluster.js';
-import { planStack } from '../commands/apply-stack.js';
-import { sayCredentialsEnd } from '../commands/credentials-end.js';
+import { planStack } from './apply-stack.js';
+import { sayCredentialsEnd } from './credentials-end.js';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { changeLines } from '../stack/change-lines.js';
 import { isLockedOut } from '../stack/choose-spec.js';

@@ -3,13 +3,14 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import { currentRun, isRunnerGone } from '../../rollout/current-run.js';
 import type { Deployment, ManagedCluster, Runner, Target } from '../../rollout/managed-cluster.js';
 import { type Situation, situationOf } from '../../rollout/situation.js';
-import { applyStack, applyStackWithSecrets } from '../commands/apply-stack.js';
-import { sayCredentialsEnd } from '../commands/credentials-end.js';
-import { restoreSharedSecret } from '../commands/restore-shared-secret.js';
-import { type ClusterSummary, sayCluster } from '../commands/summary.js';
+import { applyStack, applyStackWithSecrets } from './apply-stack.js';
+import { sayCredentialsEnd } from './credentials-end.js';
+import { restoreSharedSecret } from './restore-shared-secret.js';
+import { type ClusterSummary, sayCluster } from './summary.js';
 import { checkAccount } from '../preflight/check-account.js';
 import {
   clusterId,
+  clusterLabel,
   type ClusterSession,
   currentStackState,
   recordsOf,
@@ -67,7 +68,7 @@ export async function readProvisioned(
       release: release.name,
       previous: release.previous?.name,
       hasRollbackImage: previousImage !== undefined,
-      environment: config.environment,
+      environment: clusterLabel(config),
       state: `s3://${bucket}/${key}`,
       typed,
     },

@@ -62,6 +62,6 @@ export function secondaryBlockCautions(
     return [];
   return [
     `Nodes are outside the VPC's primary CIDR block ${primary}, and image ${image.id} is not tagged as supporting that. ` +
-      'Members of etcd and PostgreSQL would reject each other: build the image again.',
+      'Members that check their peers’ addresses would reject each other: build the image again.',
   ];
 }

@@ -12,6 +12,7 @@ import {
 import type { Lifetime } from '@moult/cluster-stack';
 import { type RunEvent } from '@moult/rolling-upgrade';
 import { credentialsFailed } from '../../account/credentials-failed.js';
+import { clusterNameSchema } from '../../config/cluster-name.js';
 import { type Config, settingsProblems } from '../../config/config.js';
 import { childEnvironment } from '../../program/child-environment.js';
 import { CommandFailed } from '@moult/service';
@@ -68,6 +69,8 @@ export async function openAccountSession(parts: SessionOptions): Promise<Cluster
   const { config, cloud } = parts;
   const [problem] = settingsProblems(config.settings ?? {});
   if (problem !== undefined) throw CommandFailed.of('invalid-input', 1, `settings: ${problem}.`);
+  const [misnamed] = clusterNameSchema.optional().safeParse(config.cluster).error?.issues ?? [];
+  if (misnamed !== undefined) throw CommandFailed.of('invalid-input', 1, `cluster: ${misnamed.message}.`);
   const clients = newClients(cloud.client);
   if (cloud.notice !== undefined) parts.say(cloud.notice);
   const { account } = await callerIdentity(clients.sts).catch((error: unknown) => {

@@ -4,7 +4,16 @@ import type { HintOptions } from '../../render/command-hints.js';
 import { configFlags } from '../../config/flags.js';
 
 /** The settings that locate a cluster and give access to it. Its other settings are read from its state. */
-const locationKeys: readonly (keyof Config)[] = ['environment', 'cluster', 'cloud', 'region', 'stateBucket', 'keyPair', 'identityFile', 'via'];
+const locationKeys: readonly (keyof Config)[] = [
+  'environment',
+  'cluster',
+  'cloud',
+  'region',
+  'stateBucket',
+  'keyPair',
+  'identityFile',
+  'via',
+];
 
 /**
  * The flags and variables that a printed command must repeat to reach the same cluster. A variable in front of a command does not reach the

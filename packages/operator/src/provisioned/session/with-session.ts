@@ -1,5 +1,6 @@
 import { pathVariable, variable } from '@moult/aws';
 import { CommandFailed } from '@moult/service';
+import { TerraformFailed } from '../terraform/terraform.js';
 import type { Config } from '../../config/config.js';
 import { configOf, lastingCredentials } from '../../account/command-setup.js';
 import { cloudFor } from '../../account/cloud-for.js';
@@ -66,6 +67,14 @@ export async function withSessionOptions<Code extends number>(
     const cloud = invocation.credentials === undefined ? found : await lastingCredentials(found, interrupts);
     return await work({ config, release, cloud, environment, say, interrupts, typed, home });
   } catch (error) {
+    if (error instanceof TerraformFailed) {
+      throw CommandFailed.of(
+        'terraform-failed',
+        1,
+        [`terraform: ${error.message}`, error.advice, `log:  ${error.log}`],
+        typed.again,
+      );
+    }
     throw withNext(error, typed);
   }
 }

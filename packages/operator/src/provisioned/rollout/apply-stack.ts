@@ -3,6 +3,7 @@ import type { Resource } from '@moult/aws';
 import { chooseSpec, type ChosenSpec } from '../stack/choose-spec.js';
 import { type StackState, volumesIn } from '../session/stack-state.js';
 import { type ClusterSession, currentStackState, clusterId } from '../session/cluster-session.js';
+import { claimCluster } from '../session/cluster-owner.js';
 import { clientLines } from '../session/resolve-clients.js';
 import { CommandFailed } from '@moult/service';
 import { reclaimedLines, type ReclaimedData, clearOrphans, findReclaimable } from '../stack/clear-orphans.js';
@@ -45,6 +46,7 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
   const applied = await withClusterLease(from, async (leased) => {
     const { session } = leased;
     await refuseRunningTerraform(session);
+    await claimCluster(session, clusterId(session), session.release.service.name);
     const state = await currentStackState(session);
     await sayStrays(session, state);
     const existing = state?.description ?? null;

@@ -1,7 +1,7 @@
 import { clusterInstances } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { CommandFailed, type SharedSecret } from '@moult/service';
-import { openObservedCluster } from '../rollout/open-run.js';
+import { openObservedCluster } from './open-run.js';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 import { nodeSecrets } from '../stack/cluster-secrets.js';
 import { isSettled, readSecretsNote } from '../stack/secrets-note.js';

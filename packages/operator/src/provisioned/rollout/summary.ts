@@ -4,8 +4,8 @@ import { type MemberSeen, type Observation, warningsOf } from '@moult/rolling-up
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 import { leadershipLine, leadershipOf } from '../../render/leadership.js';
 import { sshRoute } from '../../account/ssh-route.js';
-import { openObservedCluster } from '../rollout/open-run.js';
-import { observeCluster } from '../rollout/observe-cluster.js';
+import { openObservedCluster } from './open-run.js';
+import { observeCluster } from './observe-cluster.js';
 import { clusterCautions } from '../stack/cluster-cautions.js';
 import { hostOf } from '../../account/host-of.js';
 import type { ObservedCluster } from '../engine/open-cluster.js';

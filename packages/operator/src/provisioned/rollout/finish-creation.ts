@@ -2,7 +2,7 @@ import { clusterInstances, withdrawInitialise } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 import { CommandFailed } from '@moult/service';
-import { openObservedCluster } from '../rollout/open-run.js';
+import { openObservedCluster } from './open-run.js';
 import type { ObservedCluster } from '../engine/open-cluster.js';
 import { accessPlace, allowedOperatorSecrets } from '../stack/cluster-secrets.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';

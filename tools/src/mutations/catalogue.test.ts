@@ -57,8 +57,8 @@ test('the engine’s table of invariants lists its mutations', () => {
   );
 });
 
-test('every data invariant of ARCHITECTURE.md has mutations of its rule and of its call sites', () => {
-  const [, section = ''] = read('ARCHITECTURE.md').split('### Data invariants');
+test('every data invariant in the documentation has mutations of its rule and of its call sites', () => {
+  const [, section = ''] = read('docs/design/invariants.md').split('## Data invariants');
   const documented = firstTable(section).map(([id]) => id);
   const covered = dataInvariants.filter(({ rules, callSites }) => rules.length > 0 && callSites.length > 0);
   expect(covered).toEqual(dataInvariants);

@@ -1,5 +1,6 @@
 import { addressInvariants } from './data/addresses.js';
 import { adoptionInvariants } from './data/adoption.js';
+import { clusterNameInvariants } from './data/cluster-names.js';
 import { emptyStartInvariants } from './data/empty-start.js';
 import { leaseInvariants } from './data/leases.js';
 import { postgresInvariants } from './data/postgres.js';
@@ -30,7 +31,7 @@ export const engineRules: readonly Mutation[] = [
   ...wayBackRules,
 ];
 
-/** The data invariants of ARCHITECTURE.md. */
+/** The data invariants of docs/design/invariants.md. */
 export const dataInvariants: readonly DataInvariant[] = [
   ...terraformInvariants,
   ...volumeInvariants,
@@ -42,6 +43,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...adoptionInvariants,
   ...postgresInvariants,
   ...emptyStartInvariants,
+  ...clusterNameInvariants,
 ];
 
 /** Every mutation, with its rule prefixed by `engine: ` or `data/ID: `. */

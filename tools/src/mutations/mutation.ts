@@ -15,7 +15,7 @@ export interface Mutation {
   readonly test: readonly [file: string, name: string];
 }
 
-/** The mutations for one row of the table of data invariants in ARCHITECTURE.md. */
+/** The mutations for one row of the table of data invariants in docs/design/invariants.md. */
 export interface DataInvariant {
   /** The row's first column. */
   readonly id: string;

@@ -5,6 +5,7 @@ export type { Transport, TransportAnswer, TransportRequest } from './transport/t
 export {
   type Asked,
   type Heard,
+  HttpRefused,
   MemberRefused,
   MemberSilent,
   MemberUnreadable,

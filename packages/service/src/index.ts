@@ -35,6 +35,7 @@ export type {
 } from './provisioning.js';
 export { parseReasons, type Reason, reasonCodes, reasonLines, sayReasons } from './reason.js';
 export type { Rotation, RotationContext, RotationStep } from './rotation.js';
+export { tryParseJson } from './try-parse-json.js';
 export type {
   Answer,
   Bakes,

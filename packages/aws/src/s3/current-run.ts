@@ -1,4 +1,5 @@
 import type { S3Client } from '@aws-sdk/client-s3';
+import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
 import { Objects, type ObjectLocation } from './objects.js';
 
@@ -50,7 +51,7 @@ export class S3CurrentRun {
   async read(): Promise<CurrentRun> {
     const stored = await this.#objects.read(name);
     if (stored === null) return { record: null, etag: null };
-    const json = jsonOf(stored.body);
+    const json = tryParseJson(stored.body);
     if (noneSchema.safeParse(json).success) return { record: null, etag: stored.etag };
     const parsed = recordSchema.safeParse(json);
     if (parsed.success) return { record: parsed.data, etag: stored.etag };
@@ -70,13 +71,5 @@ export class S3CurrentRun {
         : ({ kind: 'unchanged', etag: after.etag } as const);
     const written = await this.#objects.write(name, JSON.stringify(next), condition);
     return written === 'written' ? 'begun' : 'taken';
-  }
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
   }
 }

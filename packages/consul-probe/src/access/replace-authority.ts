@@ -1,3 +1,4 @@
+import type { RotationStep } from '@moult/service';
 import { createHash, X509Certificate } from 'node:crypto';
 import { listApplications } from './applications.js';
 import {
@@ -55,12 +56,6 @@ const says: Readonly<Record<Stage, string>> = {
   'authority-alone': 'servers trust only the new authority',
 };
 
-/** A step from one stage to the next; null is before the replacement and after it. */
-interface Step {
-  readonly from: string | null;
-  readonly to: string | null;
-}
-
 /** The stage after one. `back`: towards the old authority. Throws an Error for a stage that this version does not know. Pure. */
 export function authorityStageAfter(stage: string | null, direction: 'forward' | 'back'): string | null {
   if (stage === null && direction === 'back') return null;
@@ -96,7 +91,7 @@ interface Means {
  */
 export async function writeAuthorityStage(
   stores: { readonly servers: AccessStore; readonly operators: AccessStore },
-  { from, to }: Step,
+  { from, to }: RotationStep,
   { servers, certificates, deleted }: Means,
 ): Promise<'changed' | 'unchanged'> {
   if (to === null) {
@@ -191,7 +186,7 @@ function nameOf(signing: string): string {
  */
 export async function outdatedApplications(
   operators: Pick<AccessStore, 'list' | 'read'>,
-  { from, to }: Step,
+  { from, to }: RotationStep,
 ): Promise<readonly string[]> {
   const [has, wants]: [State, State] = [stages[stageNamed(from)], stages[stageNamed(to)]];
   // On the way back servers may have their old certificates at once: files since the new authority signs are good for both.

@@ -1,3 +1,4 @@
+import type { SecretStore } from '@moult/service';
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 
@@ -45,13 +46,7 @@ export async function readAccessMode(
 }
 
 /** Where secrets are kept. `ClusterSecrets` of `@moult/aws` is one. */
-export interface AccessStore {
-  list(): Promise<readonly string[]>;
-  read(names: readonly string[]): Promise<ReadonlyMap<string, string>>;
-  ensure(name: string, make: () => string): Promise<'created' | 'found'>;
-  replace(name: string, value: string): Promise<void>;
-  delete(names: readonly string[]): Promise<void>;
-}
+export type AccessStore = Omit<SecretStore, 'path' | 'deleteAll'>;
 
 /** How certificates are made. */
 export interface Certificates {

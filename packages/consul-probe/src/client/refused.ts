@@ -1,17 +1,6 @@
-import { type Asked, type Heard, MemberRefused } from '@moult/member-probe';
+import { HttpRefused } from '@moult/member-probe';
 
 /** The agent answered, and the answer is no. */
-export class ConsulRefused extends MemberRefused {
+export class ConsulRefused extends HttpRefused {
   override readonly name = 'ConsulRefused';
-  /** HTTP's. */
-  readonly status: number;
-
-  constructor(asked: Asked, status: number, says: string) {
-    super(asked, says, String(status));
-    this.status = status;
-  }
-
-  override get heard(): Heard | undefined {
-    return this.status === 401 || this.status === 403 ? 'no-rights' : undefined;
-  }
 }

@@ -47,23 +47,17 @@ export function describeMemberReason(reason: MemberReason): string {
   return describeBy(words, reason);
 }
 
+const ofCluster: Words<ClusterReason> = {
+  ...clusterWords,
+  member: ({ member, reason }) => `${member} ${describeMemberReason(reason)}`,
+  'unasked-voter': ({ node, address }) => `${node} (${address}) is a voter and was not asked`,
+  'asked-twice': ({ node, labels }) => `${labels.join(' and ')} are the same member ${node}`,
+  'autopilot-doubts': ({ servers }) =>
+    `the leader’s own report does not call ${servers.join(' and ')} healthy`,
+  'autopilot-unread': ({ because }) => `the leader’s own report could not be read: ${because}`,
+};
+
 /** The same for the cluster. */
 export function describeReason(reason: ClusterReason): string {
-  switch (reason.kind) {
-    case 'member':
-      return `${reason.member} ${describeMemberReason(reason.reason)}`;
-    case 'unasked-voter':
-      return `${reason.node} (${reason.address}) is a voter and was not asked`;
-    case 'asked-twice':
-      return `${reason.labels.join(' and ')} are the same member ${reason.node}`;
-    case 'autopilot-doubts':
-      return `the leader’s own report does not call ${reason.servers.join(' and ')} healthy`;
-    case 'autopilot-unread':
-      return `the leader’s own report could not be read: ${reason.because}`;
-    case 'voters-unknown':
-    case 'no-quorum':
-    case 'no-tolerance':
-    case 'nobody-asked':
-      return describeBy(clusterWords, reason);
-  }
+  return describeBy(ofCluster, reason);
 }

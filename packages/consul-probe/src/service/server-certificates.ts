@@ -9,7 +9,7 @@ import {
 } from '@moult/member-probe/certificates';
 
 /** How long certificates of Consul's servers are good (ms): ten years. */
-export const certificateMs: number = 10 * 365 * 86_400_000;
+const certificateMs = 10 * 365 * 86_400_000;
 
 /** Clocks differ; a certificate must not be from the future anywhere (ms). */
 export const leewayMs = 3_600_000;

@@ -1,3 +1,4 @@
+import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
 
 /** What was issued to an application, as it is kept for operators; no key is in it. */
@@ -13,7 +14,7 @@ const kept = z.object({ prefix: z.string().min(1), ends: z.record(z.string(), z.
 
 /** Reads what was kept. Throws an Error that names the application. */
 export function readGrant(name: string, text: string): Grant {
-  const read = kept.safeParse(jsonOf(text));
+  const read = kept.safeParse(tryParseJson(text));
   if (read.success) return { name, ...read.data };
   throw new Error(`what was issued to ${name} cannot be read: ${z.prettifyError(read.error)}`);
 }
@@ -43,12 +44,4 @@ export function withCertificate(
 /** Whether an application has a certificate of this authority that has not ended. Pure. */
 export function usesAuthority({ ends }: Grant, authority: string, now: number): boolean {
   return Date.parse(ends[authority] ?? '') > now;
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,3 +1,4 @@
+import type { AccessWanted } from '@moult/service';
 import type { Tls } from '@moult/member-probe';
 import type { EtcdAuth } from '../client/auth.js';
 import { etcdClient } from '../client/client.js';
@@ -10,13 +11,7 @@ import { keepGrant, listGrants } from './grants.js';
 import type { EtcdAccessPlace, EtcdAccessRefusal } from './place.js';
 
 /** What an application is to get. */
-export interface EtcdAccessWanted {
-  /** Lower-case letters, digits and dashes. */
-  readonly name: string;
-  /** Beginning of the keys that it may read and write; null: as before, and `NAME/` for a new one. */
-  readonly prefix: string | null;
-  readonly days: number;
-}
+export type EtcdAccessWanted = Omit<AccessWanted, 'daysSaid'>;
 
 /** What it got: its certificate and key exist nowhere else. */
 export interface EtcdAccessIssued {

@@ -1,5 +1,5 @@
 import type { Dial, Tls } from '@moult/member-probe';
-import type { AdoptedConnection } from '@moult/service';
+import type { ClusterConnection } from '@moult/service';
 import { type EtcdAuth, etcdAuth } from '../client/auth.js';
 import { etcdClient, type EtcdClient } from '../client/client.js';
 import { type Credentials, type Login, newLogin } from '../client/login.js';
@@ -9,20 +9,9 @@ import { credentialsOf } from '../secrets/passwords.js';
 import { httpTransport } from '../transport/http-transport.js';
 import type { Transport } from '../transport/transport.js';
 
-/** How the members of one cluster are reached, and as whom. */
-export interface EtcdReach {
-  readonly nodes: readonly string[];
-  /** A way to a port on the loopback of the machine that embodies the node now. */
+/** A `ClusterConnection` whose dials may take a signal. */
+export interface EtcdReach extends Omit<ClusterConnection, 'forward'> {
   forward(node: string, port: number): Promise<Dial>;
-  /** The secrets `client-ca` and `operator`, by those names. Asked for with every connection: an implementation keeps them. */
-  secrets(): Promise<ReadonlyMap<string, string>>;
-  /**
-   * Those of `etcdService.operatorOnlySecrets` that exist, by name. Asked for when a member wants a login. Absent: nobody logs in.
-   */
-  operatorOnly?(): Promise<ReadonlyMap<string, string>>;
-  /** Present for a cluster that Moult did not create. It replaces `forward` and the secrets. */
-  readonly adopted?: AdoptedConnection;
-  readonly now: () => number;
 }
 
 /** Where members listen to their clients. */

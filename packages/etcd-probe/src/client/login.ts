@@ -1,4 +1,5 @@
 import type { Asked } from '@moult/member-probe';
+import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
 import type { Transport } from '../transport/transport.js';
 import { EtcdRefused, grpcCodes } from './refusal.js';
@@ -131,7 +132,7 @@ async function authenticateWith(
     if (size <= maxTokenBytes) chunks.push(chunk);
   }
   const text = Buffer.concat(chunks).toString('utf8');
-  const said: unknown = tryJson(text);
+  const said = tryParseJson(text);
   if (answer.status !== 200) throw refusedLogin(asked, credentials.name, { said, status: answer.status });
   const read = authenticated.safeParse(said);
   if (read.success) return read.data.token;
@@ -153,12 +154,4 @@ function refusedLogin(
   const { data } = refusal.safeParse(said);
   const code = data?.code === grpcCodes.failedPrecondition ? grpcCodes.permissionDenied : data?.code;
   return new EtcdRefused(asked, code ?? null, `${name} cannot log in: ${data?.message ?? String(status)}`);
-}
-
-function tryJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }

@@ -1,4 +1,5 @@
 import { type Asked, type Heard, MemberRefused } from '@moult/member-probe';
+import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
 
 /** gRPC's words for what went wrong. https://grpc.io/docs/guides/status-codes/ */
@@ -39,12 +40,8 @@ export class EtcdRefused extends MemberRefused {
 
 /** A refusal as etcd words it; of a page that is not etcd's JSON, what it says. */
 export function readRefusal(asked: Asked, text: string, status: number): EtcdRefused {
-  try {
-    const read = refusal.safeParse(JSON.parse(text));
-    if (read.success) return new EtcdRefused(asked, read.data.code, read.data.message);
-  } catch {
-    // Not JSON: a plain page, or somebody else on this port.
-  }
+  const read = refusal.safeParse(tryParseJson(text));
+  if (read.success) return new EtcdRefused(asked, read.data.code, read.data.message);
   // The gateway of 3.4 answers "Not Found" in plain words to a path that it does not know.
   const code = status === 404 ? grpcCodes.notFound : null;
   return new EtcdRefused(asked, code, `${String(status)} ${text.trim()}`);

@@ -52,25 +52,18 @@ export function describeMemberReason(reason: MemberReason): string {
   return describeBy(words, reason);
 }
 
+const ofCluster: Words<ClusterReason> = {
+  ...clusterWords,
+  member: ({ member, reason }) => `${member} ${describeMemberReason(reason)}`,
+  'unasked-voter': ({ member, address }) => `${member} (${address}) is a voter and was not asked`,
+  'never-started': ({ id, address }) => `the member ${id} (${address}) was added and has never started`,
+  'asked-twice': ({ member, labels }) => `${labels.join(' and ')} are the same member ${member}`,
+  'unequal-hashes': describeHashes,
+};
+
 /** The same for the cluster. */
 export function describeReason(reason: ClusterReason): string {
-  switch (reason.kind) {
-    case 'member':
-      return `${reason.member} ${describeMemberReason(reason.reason)}`;
-    case 'unasked-voter':
-      return `${reason.member} (${reason.address}) is a voter and was not asked`;
-    case 'never-started':
-      return `the member ${reason.id} (${reason.address}) was added and has never started`;
-    case 'asked-twice':
-      return `${reason.labels.join(' and ')} are the same member ${reason.member}`;
-    case 'unequal-hashes':
-      return describeHashes(reason);
-    case 'voters-unknown':
-    case 'no-quorum':
-    case 'no-tolerance':
-    case 'nobody-asked':
-      return describeBy(clusterWords, reason);
-  }
+  return describeBy(ofCluster, reason);
 }
 
 /** Which members have which data. */

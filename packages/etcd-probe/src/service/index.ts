@@ -1,12 +1,5 @@
-import type {
-  ClientPort,
-  ClientSupport,
-  ClusterConnection,
-  Provisioning,
-  ServiceDefinition,
-} from '@moult/service';
+import type { ClientPort, ClientSupport, Provisioning, ServiceDefinition } from '@moult/service';
 import { memberOf } from '../access/reach.js';
-import type { EtcdClient } from '../client/client.js';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
 import { etcdAdoption } from './adoption.js';
 import { accessToEtcd } from './application-access.js';
@@ -17,11 +10,6 @@ const readMs = 10_000;
 
 /** The port of applications, with mutual TLS. */
 export const etcdClientPorts: readonly ClientPort[] = [{ name: 'client', port: 2379, protocol: 'tcp' }];
-
-/** A client of a node's member. */
-export function etcdMember(reach: ClusterConnection, node: string): Promise<EtcdClient> {
-  return memberOf(reach, node);
-}
 
 /** The members' certificates are also valid for loopback, where the tunnels end. */
 const client: ClientSupport = {
@@ -94,7 +82,7 @@ export const etcd: ServiceDefinition = {
   client,
   workload: async () => (await import('../workload/index.js')).workload,
   keyValue: async (connection, node) => {
-    const member = await etcdMember(connection, node);
+    const member = await memberOf(connection, node);
     return {
       write: async (key, value, limits) => {
         await member.writeKey({ key, value }, limits);
@@ -112,4 +100,4 @@ export const etcd: ServiceDefinition = {
   },
 };
 
-export { etcd as service };
+export { etcd as service, memberOf as etcdMember };

@@ -3,7 +3,8 @@ import type { Duplex } from 'node:stream';
 import { type Address, maxAnswerBytes, printAddress } from '@moult/member-probe';
 import type { GrpcAnswer, GrpcRequest } from './transport.js';
 
-const frameHeadBytes = 5;
+/** A compression flag and the message length. */
+export const frameHeadBytes = 5;
 
 /**
  * One gRPC call with one message each way, over a stream that is open: an HTTP/2 request whose trailers say how it ended.
@@ -55,7 +56,8 @@ export function grpcCall(stream: Duplex, address: Address, asked: GrpcRequest): 
   });
 }
 
-function frameOf(message: Uint8Array): Buffer {
+/** Frames one uncompressed message. */
+export function frameOf(message: Uint8Array): Buffer {
   const head = Buffer.alloc(frameHeadBytes);
   head.writeUInt32BE(message.byteLength, 1);
   return Buffer.concat([head, message]);

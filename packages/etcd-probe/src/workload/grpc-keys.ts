@@ -2,6 +2,7 @@ import { MemberSilent, type Transport } from '@moult/member-probe';
 import protobuf from 'protobufjs';
 import { z } from 'zod';
 import { EtcdRefused } from '../client/refusal.js';
+import { frameHeadBytes, frameOf } from '../transport/grpc-call.js';
 import type { EtcdKeys } from './traffic.js';
 
 /** A subset of etcd's messages: https://github.com/etcd-io/etcd/blob/main/api/etcdserverpb/rpc.proto */
@@ -74,7 +75,7 @@ function calling(transport: Transport): Call {
       method: 'POST' as const,
       path,
       headers: { 'content-type': 'application/grpc', te: 'trailers' },
-      body: framed(root.lookupType(method).encode(message).finish()),
+      body: frameOf(root.lookupType(method).encode(message).finish()),
       signal,
     };
     const [status, says, answer] = await transport
@@ -94,13 +95,4 @@ function calling(transport: Transport): Call {
     const type = root.lookupType(`${method}Answer`);
     return type.toObject(type.decode(answer.subarray(frameHeadBytes)), { longs: Number, defaults: true });
   };
-}
-
-/** A compression flag and the message length: https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md */
-const frameHeadBytes = 5;
-
-function framed(message: Uint8Array): Uint8Array {
-  const head = Buffer.alloc(frameHeadBytes);
-  head.writeUInt32BE(message.byteLength, 1);
-  return Buffer.concat([head, message]);
 }

@@ -1,5 +1,6 @@
 import { type Asked, MemberRefused, MemberSilent, MemberUnreadable } from './errors.js';
 import { linkedSignal } from './linked-signal.js';
+import { untilAborted } from './until-aborted.js';
 
 /** Options of every client call. */
 export interface CallOptions {
@@ -26,6 +27,7 @@ export async function withinDeadline<T>(
   const limit = linkedSignal(outer, deadlineMs);
   const { signal } = limit;
   try {
+    // A transport that ignores its signal must not delay the caller past the deadline.
     return await untilAborted(work(signal), signal);
   } catch (error) {
     outer?.throwIfAborted();
@@ -46,22 +48,5 @@ export function aboutToSend({ beforeSend }: CallOptions): void {
     beforeSend?.();
   } catch (cause) {
     throw new NotSent('not sent', { cause });
-  }
-}
-
-/** A transport that forgets its signal must not hold up a caller past the deadline. */
-export async function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  let giveUp: (() => void) | undefined;
-  const aborted = new Promise<never>((_, reject) => {
-    giveUp = () => reject(signal.reason as Error);
-    if (signal.aborted) giveUp();
-    else signal.addEventListener('abort', giveUp, { once: true });
-  });
-  try {
-    return await Promise.race([work, aborted]);
-  } finally {
-    if (giveUp !== undefined) signal.removeEventListener('abort', giveUp);
-    // The loser of the race must not become an unhandled rejection.
-    work.catch(() => undefined);
   }
 }

@@ -1,7 +1,7 @@
 import type { MemberAnswer, MemberSilence, ServiceSeen } from '@moult/rolling-upgrade';
 import { silenceOf } from '../ask/errors.js';
 import { linkedSignal } from '../ask/linked-signal.js';
-import { untilAborted } from '../ask/within-deadline.js';
+import { untilAborted } from '../ask/until-aborted.js';
 import type { MemberHealth, MemberNumbers } from '../health/health.js';
 import { type Answered, reportOf } from '../health/judge-report.js';
 import type { Observer, QueriedMember } from './operations.js';

@@ -1,19 +1,14 @@
 import { connect as connectTcp } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
+import type { ClientTls } from '@moult/service';
 import type { Address } from './address.js';
 
 /** Opens a byte stream to the member, for example a channel of an SSH connection. The signal ends the attempt. */
 export type Dial = (signal: AbortSignal) => Promise<Duplex>;
 
-/** Who the member must be, and who we are. All PEM. */
-export interface Tls {
-  /** Certificates that may have signed the member's; Node's own list unless given. */
-  readonly ca?: string;
-  /** Our certificate and its key, where members ask for one. */
-  readonly cert?: string;
-  readonly key?: string;
-}
+/** Who the member must be, and who we are. All PEM. Without `ca`, Node's own list of CAs applies. */
+export type Tls = ClientTls;
 
 /** How one member is connected to. */
 export interface ConnectionOptions {

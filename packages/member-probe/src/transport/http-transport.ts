@@ -59,7 +59,8 @@ function exchange(
   });
 }
 
-function answerOf(message: IncomingMessage): TransportAnswer {
+/** Wraps a response of `node:http`; the body is not read. */
+export function answerOf(message: IncomingMessage): TransportAnswer {
   const headers = Object.entries(message.headers).map(([name, value]): [string, string] => [
     name,
     Array.isArray(value) ? value.join(', ') : (value ?? ''),

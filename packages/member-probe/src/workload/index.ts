@@ -3,4 +3,4 @@ export { keepAliveTransport } from './keep-alive-transport.js';
 export { MemberClients } from './member-clients.js';
 export { MemberRequests, neverSent } from './member-requests.js';
 export { overTls } from './over-tls.js';
-export { untilAborted } from './until-aborted.js';
+export { untilAborted } from '../ask/until-aborted.js';

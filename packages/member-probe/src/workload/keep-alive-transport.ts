@@ -1,5 +1,6 @@
-import { Agent, type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http';
+import { Agent, type ClientRequest, request as httpRequest } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { answerOf } from '../transport/http-transport.js';
 import type { Transport, TransportAnswer, TransportRequest } from '../transport/transport.js';
 
 /** The limit on idle connections: the number of concurrent requests when a member stalls for half a second. */
@@ -88,12 +89,4 @@ function exchange(
     sent.on('error', reject);
     sent.end(body ?? undefined);
   });
-}
-
-function answerOf(message: IncomingMessage): TransportAnswer {
-  const headers = Object.entries(message.headers).map(([name, value]): [string, string] => [
-    name,
-    Array.isArray(value) ? value.join(', ') : (value ?? ''),
-  ]);
-  return { status: message.statusCode ?? 0, headers: new Map(headers), body: message };
 }

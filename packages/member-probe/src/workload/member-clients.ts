@@ -1,4 +1,4 @@
-import { untilAborted } from './until-aborted.js';
+import { untilAborted } from '../ask/until-aborted.js';
 
 /** A client, or the reason why there is none. In that case nothing was sent. */
 export type ClientOrError<Client> =

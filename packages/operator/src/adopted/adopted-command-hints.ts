@@ -5,7 +5,7 @@ import { shellWord } from '../render/shell-word.js';
 import type { CommandHints } from '../render/command-hints.js';
 
 /** How a command for an adopted cluster was typed. */
-export interface AdoptedCommand {
+interface AdoptedCommand {
   readonly name: string;
   /** What every such command needs again: `--region` and `eu-central-1`. */
   readonly flags: Readonly<Record<string, string>>;
@@ -16,7 +16,7 @@ export interface AdoptedCommand {
 }
 
 /** Commands for an adopted cluster as a person types them, for a "next:". Pure. */
-export function adoptedCommandHints({ name, flags, args, starter }: AdoptedCommand): CommandHints {
+function adoptedCommandHints({ name, flags, args, starter }: AdoptedCommand): CommandHints {
   const moult = starter?.startsWith('npx ') === true ? starter : 'npx moult';
   const line = (...words: readonly string[]): string =>
     [moult, ...words.filter((one) => one !== '')].join(' ');

@@ -105,7 +105,7 @@ export function runName(now: Date, salt: string): string {
 }
 
 /** The journal of a new run, which begins only if no other has begun since `after` was read. `status`: the command that tells of the other. */
-export function pointedJournalAt(
+function pointedJournalAt(
   records: RunRecords,
   { next, after, status }: { readonly next: RunRecord; readonly after: CurrentRun; readonly status: string },
 ): Journal {

@@ -114,7 +114,7 @@ export interface Target {
 }
 
 /** The connections of one run. */
-export interface RunConnections {
+interface RunConnections {
   readonly ports: Ports;
   /** Absent if the service lacks the capability `keyValue`. */
   readonly writer: ((node: string) => Promise<Pick<KeyValueClient, 'delete' | 'write'>>) | undefined;

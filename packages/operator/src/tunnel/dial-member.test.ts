@@ -1,6 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { expect, test, vi } from 'vitest';
-import { dialAnyMember, type Dial, dialMember } from './dial-member.js';
+import type { Dial } from '@moult/service';
+import { dialAnyMember, dialMember } from './dial-member.js';
 
 const taking = (): Dial => vi.fn(() => Promise.resolve(new PassThrough()));
 const refusing = (because: string): Dial => vi.fn(() => Promise.reject(new Error(because)));

@@ -1,9 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { withTimeout } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
-
-/** Gives a new connection. */
-export type Dial = () => Promise<Duplex>;
+import type { Dial } from '@moult/service';
 
 /** A member takes a connection at once; a machine that froze or is gone never does (ms). */
 const takenMs = 5_000;

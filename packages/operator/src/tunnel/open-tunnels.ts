@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { errorMessage } from '@moult/rolling-upgrade';
-import type { ClientSupport } from '@moult/service';
-import { dialAnyMember, type Dial } from './dial-member.js';
+import type { ClientSupport, Dial } from '@moult/service';
+import { dialAnyMember } from './dial-member.js';
 
 /** The members of a cluster behind addresses of this machine. */
 export interface Tunnels extends AsyncDisposable {

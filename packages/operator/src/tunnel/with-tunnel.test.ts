@@ -5,9 +5,8 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import type { ClientSupport } from '@moult/service';
+import type { ClientSupport, Dial } from '@moult/service';
 import { withTunnel, type ConnectRequest } from './with-tunnel.js';
-import type { Dial } from './dial-member.js';
 
 /** A member that answers whatever it is asked, once the question has ended. */
 async function member(name: string): Promise<Dial> {

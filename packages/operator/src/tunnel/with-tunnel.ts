@@ -1,9 +1,8 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { openInBrowser } from '../program/open-in-browser.js';
-import type { ClientSupport } from '@moult/service';
+import type { ClientSupport, Dial } from '@moult/service';
 import { programVariables, shellLines } from './client-variables.js';
-import type { Dial } from './dial-member.js';
 import { openTunnels } from './open-tunnels.js';
 import { runInside } from './run-inside.js';
 import { secretFiles } from './secret-files.js';

@@ -5,7 +5,6 @@ export type { Transport, TransportAnswer, TransportRequest } from './transport/t
 export {
   type Asked,
   type Heard,
-  HttpRefused,
   MemberRefused,
   MemberSilent,
   MemberUnreadable,

@@ -1,6 +1,17 @@
-import { HttpRefused } from '@moult/member-probe';
+import { type Asked, type Heard, MemberRefused } from '@moult/member-probe';
 
 /** The agent answered, and the answer is no. */
-export class ConsulRefused extends HttpRefused {
+export class ConsulRefused extends MemberRefused {
   override readonly name = 'ConsulRefused';
+  /** HTTP's. */
+  readonly status: number;
+
+  constructor(asked: Asked, status: number, says: string) {
+    super(asked, says, String(status));
+    this.status = status;
+  }
+
+  override get heard(): Heard | undefined {
+    return this.status === 401 || this.status === 403 ? 'no-rights' : undefined;
+  }
 }

@@ -66,20 +66,6 @@ export class MemberRefused extends Error {
   }
 }
 
-/** A refusal by HTTP status. */
-export class HttpRefused extends MemberRefused {
-  readonly status: number;
-
-  constructor(asked: Asked, status: number, says: string) {
-    super(asked, says, String(status));
-    this.status = status;
-  }
-
-  override get heard(): Heard | undefined {
-    return this.status === 401 || this.status === 403 ? 'no-rights' : undefined;
-  }
-}
-
 /** The member answered, and the answer cannot be what the service says: not JSON, a field of another type, too long. */
 export class MemberUnreadable extends Error {
   override readonly name = 'MemberUnreadable';

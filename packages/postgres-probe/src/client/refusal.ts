@@ -1,4 +1,4 @@
-import { type Asked, type Heard, HttpRefused, MemberRefused } from '@moult/member-probe';
+import { type Asked, type Heard, MemberRefused } from '@moult/member-probe';
 
 /** PostgreSQL answered, and the answer is an error. Codes: https://www.postgresql.org/docs/current/errcodes-appendix.html */
 export class PostgresRefused extends MemberRefused {
@@ -18,6 +18,17 @@ export class PostgresRefused extends MemberRefused {
 }
 
 /** Patroni answered, and the answer is no. */
-export class PatroniRefused extends HttpRefused {
+export class PatroniRefused extends MemberRefused {
   override readonly name = 'PatroniRefused';
+  /** HTTP's. */
+  readonly status: number;
+
+  constructor(asked: Asked, status: number, says: string) {
+    super(asked, says, String(status));
+    this.status = status;
+  }
+
+  override get heard(): Heard | undefined {
+    return this.status === 401 || this.status === 403 ? 'no-rights' : undefined;
+  }
 }

@@ -118,6 +118,18 @@ export const lintSins: readonly LintSin[] = [
     rule: '@nx/enforce-module-boundaries',
   },
   {
+    sin: 'the operator imports a service',
+    path: 'packages/operator/src/sin-service.ts',
+    text: "export { etcd } from '@moult/etcd-probe/service';\n",
+    rule: '@nx/enforce-module-boundaries',
+  },
+  {
+    sin: 'a service imports AWS',
+    path: 'packages/etcd-probe/src/sin-aws.ts',
+    text: "export { ClusterSecrets } from '@moult/aws';\n",
+    rule: '@nx/enforce-module-boundaries',
+  },
+  {
     sin: 'the definition of an image starts a cloud',
     path: 'images/consul/v1/sin-layer.ts',
     text: "export * as cloud from '@moult/local-cloud';\n",

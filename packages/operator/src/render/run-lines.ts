@@ -39,8 +39,14 @@ export const nothingShown: Shown = {
 
 /** What takes a node or an instance away, or guards the others meanwhile: where there is none yet, each passes at once. */
 const idleInFormation: ReadonlySet<StepName> = new Set<StepName>([
-  ...(['set-guard', 'save-snapshot', 'hand-over', 'take-down', 'detach-volume', 'snapshot-volume'] as const),
-  ...(['retire-old', 'restore-guard'] as const),
+  'set-guard',
+  'save-snapshot',
+  'hand-over',
+  'take-down',
+  'detach-volume',
+  'snapshot-volume',
+  'retire-old',
+  'restore-guard',
 ]);
 
 /** Steps that some services or nodes do not need. One that passes without a call is shown as skipped. */

@@ -46,8 +46,8 @@ export const addressInvariants: readonly DataInvariant[] = [
       {
         rule: 'findNetwork passes the kept addresses',
         file: operator.findNetwork,
-        find: 'uses, kept, whose:',
-        put: 'uses, kept: null, whose:',
+        find: 'uses, kept, whose',
+        put: 'uses, kept: null, whose',
         test: [operator.serviceAddressesTest, 'is created with the addresses of its kept data'],
       },
       {

@@ -53,14 +53,14 @@ export const clusterNameInvariants: readonly DataInvariant[] = [
       {
         rule: 'openSession checks the service',
         file: operator.openSession,
-        find: 'await refuseOtherService(session, clusterId(session), parts.release.service.name);',
+        find: 'await refuseOtherService(storesOf(session), parts.release.service.name);',
         put: '',
         test: [operator.expiryTest, 'refused on a cluster of another service'],
       },
       {
         rule: 'applyStack claims the name under the lease',
         file: operator.applyStack,
-        find: 'await claimCluster(session, clusterId(session), session.release.service.name);',
+        find: 'await claimCluster(stores, session.release.service.name);',
         put: '',
         test: [operator.clusterNamesTest, 'has claimed since the session opened'],
       },

@@ -43,7 +43,6 @@ export const operator = inFolder('packages/operator/src', {
   heldLeaseTest: 'account/held-lease.test.ts',
   holdAddresses: 'provisioned/stack/hold-addresses.ts',
   keptDataTest: 'provisioned/commands/kept-data.test.ts',
-  keptSnapshots: 'provisioned/rollout/kept-snapshots.ts',
   keptSnapshotsTest: 'provisioned/rollout/kept-snapshots.test.ts',
   leaseCallsTest: 'provisioned/commands/cluster-lease.test.ts',
   lifetime: 'provisioned/session/lifetime.ts',

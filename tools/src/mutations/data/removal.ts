@@ -101,21 +101,21 @@ export const removalInvariants: readonly DataInvariant[] = [
     callSites: [
       {
         rule: 'pruneSnapshots passes the unfinished plans',
-        file: operator.keptSnapshots,
+        file: operator.sweep,
         find: 'new Set(plans.flat())',
         put: 'new Set()',
         test: [operator.keptSnapshotsTest, 'pruning keeps the expired snapshots'],
       },
       {
         rule: 'pruneSnapshots reads the journal of each snapshot’s environment',
-        file: operator.keptSnapshots,
+        file: operator.sweep,
         find: '{ ...session.config, environment }',
         put: 'session.config',
         test: [operator.keptSnapshotsTest, 'pruning keeps the expired snapshots'],
       },
       {
         rule: 'a dry run deletes no snapshot',
-        file: operator.keptSnapshots,
+        file: operator.sweep,
         find: 'if (!dryRun) await removeResource(',
         put: 'await removeResource(',
         test: [operator.keptSnapshotsTest, 'a dry run of pruning'],

@@ -32,8 +32,8 @@ export const secretInvariants: readonly DataInvariant[] = [
       {
         rule: 'ensureSecrets checks for a lost set',
         file: operator.ensureSecrets,
-        find: 'await refuseForgotten(session, secrets);',
-        put: '',
+        find: 'await refuseForgotten(stores);',
+        put: ';',
         test: [operator.ensureSecretsTest, 'secrets that are all gone'],
       },
       {

@@ -102,14 +102,14 @@ export const terraformInvariants: readonly DataInvariant[] = [
       {
         rule: 'applyStack checks for a running Terraform process',
         file: operator.applyStack,
-        find: 'await refuseRunningTerraform(session);',
+        find: 'await refuseRunningTerraform(stores.records, session.typed);',
         put: '',
         test: [operator.guardCallsTest, 'no stack is applied while'],
       },
       {
         rule: 'destroy checks for a running Terraform process',
         file: operator.destroy,
-        find: 'await refuseRunningTerraform(session);',
+        find: 'await refuseRunningTerraform(recordsOf(session), session.typed);',
         put: '',
         test: [operator.guardCallsTest, 'nothing is destroyed while'],
       },

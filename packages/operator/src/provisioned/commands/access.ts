@@ -12,11 +12,11 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
-import { type ClusterSession, clusterId } from '../session/cluster-session.js';
+import { type ClusterSession, clusterId, secretsOf } from '../session/cluster-session.js';
 import { columnLines } from '../../render/column-lines.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { openObservedCluster } from '../rollout/open-run.js';
-import { accessPlace, operatorSecrets } from '../stack/cluster-secrets.js';
+import { accessContext } from '../stack/cluster-secrets.js';
 import type { AccessRequest } from './access-request.js';
 import { isPortOpen } from '../rollout/outputs.js';
 
@@ -31,7 +31,7 @@ export interface AccessDialog {
 interface At {
   readonly session: ClusterSession;
   readonly given: ApplicationAccess;
-  readonly place: ReturnType<typeof accessPlace>;
+  readonly place: ReturnType<typeof accessContext>;
 }
 
 /** Gives applications access to a cluster, lists who has it, and ends it. */
@@ -48,7 +48,7 @@ export async function access(
     throw CommandFailed.of('no-cluster', 4, because, session.typed.other('create'));
   }
   await using opened = await openObservedCluster(session, stack);
-  const at = { session, given, place: accessPlace(session, stack, opened.reach) };
+  const at = { session, given, place: accessContext(secretsOf(session), stack, opened.reach, session.now()) };
   switch (request.does) {
     case 'issue':
       return await issue(at, request, talk);
@@ -131,7 +131,7 @@ async function list(
   given: ApplicationAccess,
   { answer }: AccessDialog,
 ): Promise<ExitCode> {
-  const grants = await given.list(operatorSecrets(session));
+  const grants = await given.list(secretsOf(session).operators);
   answer?.(grants);
   if (grants.length === 0) session.say('nothing was issued to applications');
   else {

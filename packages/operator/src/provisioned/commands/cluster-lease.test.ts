@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Rotation } from '@moult/service';
-import type { ClusterSession } from '../session/cluster-session.js';
+import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
 import { ensureSecrets } from '../stack/ensure-secrets.js';
 import { readSecretsNote } from '../stack/secrets-note.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
@@ -28,7 +28,11 @@ function restoreGossipKey(session: ClusterSession): Promise<void> {
 
 async function rotateSecrets(session: ClusterSession): Promise<unknown> {
   const renewal = { next: () => null, write: () => Promise.resolve('changed') } as unknown as Rotation;
-  return writeSecrets(session, { renewal, note: await readSecretsNote(session), direction: 'forward' });
+  return writeSecrets(session, {
+    renewal,
+    note: await readSecretsNote(recordsOf(session)),
+    direction: 'forward',
+  });
 }
 
 test.each<[string, (session: ClusterSession) => Promise<unknown>, AwsAnswers]>([

@@ -12,6 +12,7 @@ import { typedOptions } from '../session/typed-options.js';
 import { withSessionOptions } from '../session/with-session.js';
 import { applyStack } from '../rollout/apply-stack.js';
 import { destroy } from './destroy.js';
+import { storesOf } from '../session/cluster-session.js';
 
 const record = 'moult/prod/orders/service';
 const orders = { environment: 'prod', cluster: 'orders' };
@@ -88,13 +89,13 @@ test.each([
   'kept %s belong to the recorded service, or without a record to the service of that name',
   async (_, kept) => {
     const { session, store } = named('orders', kept);
-    await expect(refuseOtherService(session, orders, 'consul')).rejects.toThrow(
+    await expect(refuseOtherService(storesOf(session), 'consul')).rejects.toThrow(
       'were not created for consul',
     );
-    await expect(refuseOtherService(session, orders, 'orders')).resolves.toBe('orders');
+    await expect(refuseOtherService(storesOf(session), 'orders')).resolves.toBe('orders');
     store.objects.set(record, 'etcd\n');
-    await expect(refuseOtherService(session, orders, 'orders')).rejects.toThrow('is a cluster of etcd');
-    await expect(refuseOtherService(session, orders, 'etcd')).resolves.toBe('etcd');
+    await expect(refuseOtherService(storesOf(session), 'orders')).rejects.toThrow('is a cluster of etcd');
+    await expect(refuseOtherService(storesOf(session), 'etcd')).resolves.toBe('etcd');
   },
 );
 

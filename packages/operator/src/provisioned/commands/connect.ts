@@ -2,9 +2,9 @@ import { requireCapability, CommandFailed, type ClusterConnection } from '@moult
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { readStackState } from '../session/stack-state.js';
-import { type ClusterSession, stateLocation, clusterId } from '../session/cluster-session.js';
+import { type ClusterSession, stateLocation, clusterId, secretsOf } from '../session/cluster-session.js';
 import { openObservedCluster } from '../rollout/open-run.js';
-import { accessPlace } from '../stack/cluster-secrets.js';
+import { accessContext } from '../stack/cluster-secrets.js';
 import { withTunnel, type ConnectRequest } from '../../tunnel/with-tunnel.js';
 import { dialMember } from '../../tunnel/dial-member.js';
 
@@ -49,7 +49,8 @@ async function secretsFor(
   reach: ClusterConnection,
 ): Promise<ReadonlyMap<string, string>> {
   const { access } = session.release.service;
-  const isAsked = (await access?.isAsked(accessPlace(session, description, reach))) === true;
+  const isAsked =
+    (await access?.isAsked(accessContext(secretsOf(session), description, reach, session.now()))) === true;
   return new Map([
     ...(await reach.secrets()),
     ...((isAsked ? await reach.operatorOnly?.() : undefined) ?? []),

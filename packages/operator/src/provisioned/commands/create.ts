@@ -3,10 +3,10 @@ import { decideAction } from '../../rollout/next-action.js';
 import { checkRollout, planRollout } from '../../rollout/plan-rollout.js';
 import { resumeRun, startRun } from '../../rollout/run-rollout.js';
 import { checkAccount } from '../preflight/check-account.js';
-import { readProvisioned } from '../rollout/provisioned-cluster.js';
+import { readProvisioned, accountCheckOf } from '../rollout/provisioned-cluster.js';
 import { refuseWeakerAccess } from '../rollout/refuse-weaker-access.js';
 import { stackTarget } from '../rollout/stack-target.js';
-import type { ClusterSession } from '../session/cluster-session.js';
+import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
 import { chooseSpec } from '../stack/choose-spec.js';
 import { applyStackWithSecrets } from '../rollout/apply-stack.js';
 import { type CreationTime, creationTimeLine, TimeSplit } from './creation-time.js';
@@ -35,9 +35,9 @@ export async function create(
   const request = { intent: action.intent, last: cluster.last };
   if (action.intent === 'heal') await checkRollout(cluster, request);
   else {
-    await checkAccount(session, cluster.stack);
+    await checkAccount(accountCheckOf(session), cluster.stack, session.say);
     // Data and secrets may be left from a destroyed cluster.
-    await refuseWeakerAccess(session);
+    await refuseWeakerAccess(secretsOf(session), session.release, session.typed);
     await chooseSpec(session, cluster.stack);
   }
   const applied = await applyStackWithSecrets(session);

@@ -9,6 +9,7 @@ import {
   type Resource,
 } from '@moult/aws';
 import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
+import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
 import { type StackState, volumesIn } from '../session/stack-state.js';
 import {
   type ClusterSession,
@@ -16,19 +17,19 @@ import {
   currentStackState,
   clusterId,
   clusterLabel,
+  secretsOf,
+  recordsOf,
 } from '../session/cluster-session.js';
 import { unclaimCluster } from '../session/cluster-owner.js';
 import { defaults, zonesOf } from '../session/resolve-settings.js';
 import { networkOf } from '../session/resolve-network.js';
-import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
 import { countChanges } from '../stack/change-lines.js';
 import { refuseRunningTerraform } from '../stack/refuse-running-terraform.js';
 import { unplacedLines } from '../stack/cluster-roles.js';
 import { tagVolumesWithBlock } from '../stack/existing-volumes.js';
 import { Stack, writeConfiguration } from '../stack/stack.js';
-import { type LeasedSession, withClusterLease } from '../stack/with-cluster-lease.js';
+import { type LeasedSession, withClusterLease, workspaceOf } from '../stack/with-cluster-lease.js';
 import { terminateInstances } from './terminate-instances.js';
-import { outputParameters } from '../rollout/keep-outputs.js';
 import {
   holdsData,
   isOutput,
@@ -110,7 +111,7 @@ async function refuseForeignResources(session: ClusterSession, things: readonly 
 
 async function takeDown(leased: LeasedSession, deleteData: boolean): Promise<void> {
   const { session, signals } = leased;
-  await refuseRunningTerraform(session);
+  await refuseRunningTerraform(recordsOf(session), session.typed);
   const state = await currentStackState(session);
   if (state?.lastKnown == null) await terminateInstances(session, signals.leave);
   else await destroyStack(leased, { state, description: state.lastKnown, deleteData });
@@ -136,7 +137,8 @@ async function destroyStack(
   // From now on only the volumes know the block. An earlier version may have left them with another one.
   if (!deleteData && state.description !== null)
     await tagVolumesWithBlock(session.clients, target, [...volumesIn(state).values()]);
-  await using stack = await Stack.open(leased, await writeConfiguration(session, target));
+  const workspace = workspaceOf(leased);
+  await using stack = await Stack.open(workspace, await writeConfiguration(workspace, target));
   await destroyStackResources(leased, stack, { state, deleteData });
 }
 
@@ -207,12 +209,12 @@ async function removeRest(session: ClusterSession, deleteData: boolean, signal: 
   if (deleteData) {
     await removeEnvironment({ ...clusterId(session), clients, stateBucket, say, signal });
     if (session.lifetime.kind === 'throwaway') await removeKeys(session, signal);
-    await unclaimCluster(session, clusterId(session));
+    await unclaimCluster(recordsOf(session));
     return;
   }
   const { things, roles, secrets, unplacedRoles = [] } = await remainsHere(session);
   // Asked for only where there are any: rights from before there were outputs do without.
-  if (secrets.some(isOutput)) await outputParameters(session).deleteAll();
+  if (secrets.some(isOutput)) await secretsOf(session).outputs.deleteAll();
   for (const thing of things.filter((one) => !holdsData(one))) {
     say(`removing ${thing.kind} ${thing.id}`);
     await removeResource(clients.ec2Reads, thing, signal);

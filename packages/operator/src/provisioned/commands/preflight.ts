@@ -6,9 +6,10 @@ import {
   newClients,
   newestBase,
 } from '@moult/aws';
+import { type ExitCode, sayReasons } from '@moult/service';
 import { chooseImage } from '../session/choose-image.js';
 import { readStackState } from '../session/stack-state.js';
-import { type ClusterSession, stateLocation } from '../session/cluster-session.js';
+import { type ClusterSession, stateLocation, clusterId } from '../session/cluster-session.js';
 import { zonesForType, instanceTypeLookup } from '../session/instance-type.js';
 import { loginFor } from '../../account/login.js';
 import { defaultStateBucket } from '../../account/default-state-bucket.js';
@@ -18,7 +19,7 @@ import { requireBucket } from '../../account/state-bucket.js';
 import { type Finding, findingLine } from '../preflight/finding.js';
 import { type Need, needBeside, needHere } from '../preflight/need.js';
 import { accountFindings, asked } from '../preflight/account-findings.js';
-import { type ExitCode, sayReasons } from '@moult/service';
+import { accountCheckOf } from '../rollout/provisioned-cluster.js';
 
 /**
  * Reads an account and says, a line each, what a cluster of this release would miss there. Changes nothing. 4 when something would
@@ -60,7 +61,7 @@ export async function findingsOf(
   const from = config.stateBucket === undefined ? 'account' : 'given';
   const need = await needOf({ ...parts, clients, stateBucket: name });
   const [account, ...own] = await Promise.all([
-    accountFindings({ ...parts, clients, identity, now: Date.now }, need),
+    accountFindings({ ...accountCheckOf({ ...parts, clients }), identity, now: Date.now }, need),
     asked('state bucket', async () => {
       // A local cloud gets its bucket with the first command that changes something.
       if (cloud.kind === 'aws')
@@ -76,12 +77,17 @@ export async function findingsOf(
       };
     }),
     asked('image', async () => {
-      const { image, serviceVersion } = await chooseImage({ ...parts, clients }, named);
+      const { image, serviceVersion } = await chooseImage(
+        clients.ec2Reads,
+        parts.release,
+        named,
+        parts.typed,
+      );
       const says = `${image.name} ${image.version} (${image.id}), ${parts.release.service.name} ${serviceVersion}`;
       return { subject: 'image', state: 'fine', says };
     }),
     asked('instance type', async () => {
-      const image = await chooseImage({ ...parts, clients }, named).catch(() => null);
+      const image = await chooseImage(clients.ec2Reads, parts.release, named, parts.typed).catch(() => null);
       const architecture = image?.architecture ?? null;
       const { instanceType: type } = need;
       const seen = await instanceTypeLookup(clients, parts.say)(type);
@@ -109,7 +115,9 @@ async function needOf(
 ): Promise<Need> {
   const state = await readStackState(at.clients.s3, stateLocation(at)).catch(() => null);
   const description = state?.description ?? null;
-  return needHere(at, description).catch(() => needBeside(at.config, { vpcs: 0, instances: 0, description }));
+  return needHere(at.clients.ec2Reads, clusterId(at), at.config, description).catch(() =>
+    needBeside(at.config, { vpcs: 0, instances: 0, description }),
+  );
 }
 
 const keyPlace = { key: 'the identity file', agent: 'the SSH agent' } as const;

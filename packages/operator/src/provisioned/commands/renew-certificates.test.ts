@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { neverInterrupted } from '../../program/interrupts.js';
 import { consul } from '@moult/consul-probe/service';
-import { reread } from '../stack/reread.js';
 import type { RotationStep, Rotation } from '@moult/service';
+import { neverInterrupted } from '../../program/interrupts.js';
+import { reread } from '../stack/reread.js';
 import {
   readSecretsNote,
   renewalCautions,
@@ -12,6 +12,7 @@ import {
 import { type RenewalDirection, writeSecrets } from './write-secrets.js';
 import { account, testSession } from '../../testing/test-session.js';
 import { inStages, renewCertificates } from './renew-certificates.js';
+import { recordsOf } from '../session/cluster-session.js';
 
 const order = [null, 'prepared', 'a', 'b', 'clean-up', null];
 
@@ -39,9 +40,9 @@ test('a stage is written only once every node has the one before, and each has a
   const { session } = groundHere();
   const story: string[] = [];
   const renewal = renewalOf(story);
-  const code = await inStages(await readSecretsNote(session), {
+  const code = await inStages(await readSecretsNote(recordsOf(session)), {
     bring: async () => {
-      story.push(`every node has edition ${String((await readSecretsNote(session)).edition)}`);
+      story.push(`every node has edition ${String((await readSecretsNote(recordsOf(session))).edition)}`);
       return 0;
     },
     write: (note) => writeSecrets(session, { renewal, note, direction: 'forward' }),
@@ -52,7 +53,7 @@ test('a stage is written only once every node has the one before, and each has a
     ...['every node has edition 1', 'a → b'],
     ...['every node has edition 2', 'b → clean-up', 'clean-up → none'],
   ]);
-  expect(await readSecretsNote(session)).toEqual({ edition: 2, stage: null, writing: null });
+  expect(await readSecretsNote(recordsOf(session))).toEqual({ edition: 2, stage: null, writing: null });
 });
 
 // Safety rule: a node that is out, or has older secrets, would be refused by all others after the next stage.
@@ -71,10 +72,10 @@ test('a stage that was begun is finished first, also when the renewal is to be u
   const { session } = groundHere();
   const steps: string[] = [];
   const go = async (renewal: Rotation, direction: RenewalDirection): Promise<SecretsNote> =>
-    writeSecrets(session, { renewal, note: await readSecretsNote(session), direction });
+    writeSecrets(session, { renewal, note: await readSecretsNote(recordsOf(session)), direction });
   await go(renewalOf(steps), 'forward');
   await expect(go(renewalOf([], 1), 'forward')).rejects.toThrow('killed');
-  expect(await readSecretsNote(session)).toEqual({ edition: 1, stage: 'a', writing: { to: 'b' } });
+  expect(await readSecretsNote(recordsOf(session))).toEqual({ edition: 1, stage: 'a', writing: { to: 'b' } });
   expect(await go(renewalOf(steps), 'back')).toEqual({ edition: 2, stage: 'b', writing: null });
   expect(steps.at(-1)).toBe('a → b');
   expect(await go(renewalOf(steps), 'back')).toEqual({ edition: 3, stage: 'a', writing: null });
@@ -84,7 +85,7 @@ test('a stage that was begun is finished first, also when the renewal is to be u
 test('who was overtaken writes nothing', async () => {
   const { session } = groundHere();
   const steps: string[] = [];
-  const note = await readSecretsNote(session);
+  const note = await readSecretsNote(recordsOf(session));
   await writeSecrets(session, { renewal: renewalOf(steps), note, direction: 'forward' });
   const late = writeSecrets(session, { renewal: renewalOf(steps), note, direction: 'forward' });
   await expect(late).rejects.toThrow('Another command went on with this renewal meanwhile.');
@@ -95,11 +96,11 @@ test('a stage that may not begin is not noted, so that the way back stays open',
   const { session } = groundHere();
   const steps: string[] = [];
   const renewal = { ...renewalOf(steps), check: () => Promise.reject(new Error('an agent is away')) };
-  const note = await readSecretsNote(session);
+  const note = await readSecretsNote(recordsOf(session));
   const begun = writeSecrets(session, { renewal, note, direction: 'forward' });
   await expect(begun).rejects.toThrow('an agent is away');
   expect(steps).toEqual([]);
-  expect(await readSecretsNote(session)).toEqual(note);
+  expect(await readSecretsNote(recordsOf(session))).toEqual(note);
 });
 
 // Safety rule: said before there are new files, it would lock out every application that waits for them.
@@ -114,7 +115,12 @@ test('that applications are ready counts for the stage at which it was said', as
     },
   };
   const go = async (readyAt: string | null): Promise<SecretsNote> =>
-    writeSecrets(session, { renewal, note: await readSecretsNote(session), direction: 'forward', readyAt });
+    writeSecrets(session, {
+      renewal,
+      note: await readSecretsNote(recordsOf(session)),
+      direction: 'forward',
+      readyAt,
+    });
   await go(null);
   await go('prepared');
   await go('b');
@@ -135,7 +141,11 @@ test('nothing is undone where no renewal is under way', async () => {
 test('nodes read what somebody has stored with an edition of its own, and no renewal begins meanwhile', async () => {
   const { session } = groundHere();
   const write = async (): Promise<SecretsNote> =>
-    writeSecrets(session, { renewal: reread, note: await readSecretsNote(session), direction: 'forward' });
+    writeSecrets(session, {
+      renewal: reread,
+      note: await readSecretsNote(recordsOf(session)),
+      direction: 'forward',
+    });
   expect(await write()).toEqual({ edition: 1, stage: 'reread', writing: null });
   await expect(renewCertificates(session, 'renew')).rejects.toMatchObject({
     message: 'Another renewal is not finished.',
@@ -147,8 +157,10 @@ test('nodes read what somebody has stored with an edition of its own, and no ren
 test('an authority that is being replaced is said with its stage, and has its own command', async () => {
   const { session: from } = groundHere();
   const session = { ...from, release: { ...from.release, service: consul } };
-  await writeSecretsNote(session, { edition: 1, stage: 'authority-trusted', writing: null });
-  expect(await renewalCautions(session)).toEqual([
+  await writeSecretsNote(recordsOf(session), { edition: 1, stage: 'authority-trusted', writing: null });
+  expect(
+    renewalCautions(await readSecretsNote(recordsOf(session)), session.release.service, session.typed),
+  ).toEqual([
     expect.stringMatching(
       /: servers trust the old and the new authority\. .*: npx infra-v1 renew-certificates --authority$/,
     ),
@@ -159,7 +171,7 @@ test('an authority that is being replaced is said with its stage, and has its ow
       next: 'npx infra-v1 renew-certificates --authority',
     });
   await expect(renewCertificates(from, 'renew')).rejects.toThrow('that infra-v1 does not know');
-  await writeSecretsNote(from, { edition: 1, stage: null, writing: null });
+  await writeSecretsNote(recordsOf(from), { edition: 1, stage: null, writing: null });
   await expect(renewCertificates(from, 'authority')).rejects.toThrow(
     'consul of infra-v1 has no authority that is replaced on its own.',
   );

@@ -1,9 +1,8 @@
-import type { ClusterSession } from '../session/cluster-session.js';
 import { CommandFailed, requireCapability, type ExitCode, type Rotation } from '@moult/service';
+import { type ClusterSession, secretsOf, recordsOf } from '../session/cluster-session.js';
 import { decideAction } from '../../rollout/next-action.js';
 import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { optionOf, renewalUnderWay, reread } from '../stack/reread.js';
-import { nodeSecrets } from '../stack/cluster-secrets.js';
 import { isSettled, readSecretsNote, type SecretsNote } from '../stack/secrets-note.js';
 import { writeSecrets } from './write-secrets.js';
 import { resumeRun } from '../../rollout/run-rollout.js';
@@ -31,12 +30,12 @@ export type Renewing =
 export async function renewCertificates(session: ClusterSession, what: Renewing): Promise<ExitCode> {
   await session.login();
   if (what === 'passwords') return renewPasswords(session);
-  const note = await readSecretsNote(session);
+  const note = await readSecretsNote(recordsOf(session));
   const renewal = renewalFor(session, note, what);
   const direction = what === 'undo' ? 'back' : 'forward';
   const readyAt = what === 'applications-ready' ? note.stage : null;
   if (isSettled(note) && renewal.plan !== undefined) {
-    const planned = await renewal.plan(nodeSecrets(session));
+    const planned = await renewal.plan(secretsOf(session).nodes);
     if (planned === null) {
       session.say('nothing to do: members use TLS for RPC already');
       return 0;

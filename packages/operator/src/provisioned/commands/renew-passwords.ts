@@ -1,8 +1,8 @@
 import { parameterFolders } from '@moult/aws';
-import { type ClusterSession, currentStackState, clusterId } from '../session/cluster-session.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
+import { type ClusterSession, currentStackState, clusterId, secretsOf } from '../session/cluster-session.js';
 import { openObservedCluster } from '../rollout/open-run.js';
-import { accessPlace } from '../stack/cluster-secrets.js';
+import { accessContext } from '../stack/cluster-secrets.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { accessFailure } from './access.js';
 
@@ -31,7 +31,7 @@ export async function renewPasswords(from: ClusterSession): Promise<ExitCode> {
           session.typed.other('create'),
         );
       await using opened = await openObservedCluster(session, description);
-      const answer = await renew(accessPlace(session, description, opened.reach));
+      const answer = await renew(accessContext(secretsOf(session), description, opened.reach, session.now()));
       if (answer.kind === 'refused') throw accessFailure(session, answer);
       return answer.users;
     }),

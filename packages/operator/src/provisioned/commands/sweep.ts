@@ -1,9 +1,11 @@
-import { listResources } from '@moult/aws';
-import { type SessionOptions, openAccountSession } from '../session/open-session.js';
+import { listResources, keptSnapshots, removeResource } from '@moult/aws';
 import type { ExitCode } from '@moult/service';
-import { pruneSnapshots } from '../rollout/kept-snapshots.js';
+import { type SessionOptions, openAccountSession } from '../session/open-session.js';
 import { findClusterRoles, unplacedLines } from '../stack/cluster-roles.js';
 import { type RemovalTarget, removeEnvironment } from './remove-environment.js';
+import { clusterId, recordsOf, type ClusterSession } from '../session/cluster-session.js';
+import { currentRun, runUnderWay } from '../../rollout/current-run.js';
+import { prunableSnapshots } from '../../rollout/prunable-snapshots.js';
 
 /** An environment that a sweep found. */
 export interface SweptEnvironment {
@@ -73,4 +75,33 @@ export async function sweepAll(parts: SessionOptions, { dryRun, answer }: SweepR
   await pruneSnapshots(session, { dryRun });
   answer(found);
   return 0;
+}
+
+/** Removes the expired volume snapshots of the clusters with this name in every environment, or only lists them. */
+export async function pruneSnapshots(
+  session: ClusterSession,
+  { dryRun }: { readonly dryRun: boolean },
+): Promise<void> {
+  const { clients, say } = session;
+  const all = await keptSnapshots(clients.ec2Reads, {
+    environment: null,
+    cluster: clusterId(session).cluster,
+  });
+  const old = prunableSnapshots(all, session.now().getTime(), new Set());
+  const environments = [...new Set(old.map(({ environment }) => environment))];
+  const plans = await Promise.all(environments.map((environment) => planUnderWay(session, environment)));
+  for (const { id, node, environment } of prunableSnapshots(
+    old,
+    session.now().getTime(),
+    new Set(plans.flat()),
+  )) {
+    say(`snapshot ${id} of ${environment}/${node} has expired${dryRun ? ' and would be removed' : ''}`);
+    if (!dryRun) await removeResource(clients.ec2, { kind: 'snapshot', id });
+  }
+}
+
+async function planUnderWay(session: ClusterSession, environment: string): Promise<readonly string[]> {
+  const seen = await currentRun(recordsOf({ ...session, config: { ...session.config, environment } }));
+  const { plan } = seen.progress;
+  return runUnderWay(seen) === null || plan === null ? [] : [plan.hash];
 }

@@ -71,8 +71,8 @@ async function refuseUnsupportedVersions(parts: SessionOptions, previous: Cluste
     });
     const named = config.imageId === undefined || config.imageId === 'by-name' ? null : config.imageId;
     const [before, after] = await Promise.all([
-      chooseImage({ clients, release: previous, typed }, null),
-      chooseImage({ clients, release, typed }, named),
+      chooseImage(clients.ec2Reads, previous, null, typed),
+      chooseImage(clients.ec2Reads, release, named, typed),
     ]);
     const to = after.convertsFrom ?? after.serviceVersion;
     refuseStep({ release, previous, from: before.serviceVersion, to, typed });

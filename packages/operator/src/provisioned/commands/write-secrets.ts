@@ -1,8 +1,14 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { type ClusterSession, stateLocation, currentStackState } from '../session/cluster-session.js';
 import { CommandFailed, type Rotation } from '@moult/service';
+import {
+  type ClusterSession,
+  stateLocation,
+  currentStackState,
+  secretsOf,
+  recordsOf,
+} from '../session/cluster-session.js';
 import { openObservedCluster } from '../rollout/open-run.js';
-import { allowedOperatorSecrets, nodeSecrets } from '../stack/cluster-secrets.js';
+import { allowedOperatorSecrets } from '../stack/cluster-secrets.js';
 import { isSettled, readSecretsNote, type SecretsNote, writeSecretsNote } from '../stack/secrets-note.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 
@@ -26,7 +32,7 @@ export async function writeSecrets(from: ClusterSession, what: Renewal): Promise
   const write = (): Promise<SecretsNote> =>
     withClusterLease(from, async ({ session }) => {
       const description = await describe(session);
-      let note = await readSecretsNote(session);
+      let note = await readSecretsNote(recordsOf(session));
       refuseOvertaken(session, what.note, note);
       for (;;) {
         const written = await writeStage(session, { ...what, note, description });
@@ -59,18 +65,18 @@ async function writeStage(
   const place = {
     description,
     reach: opened.reach,
-    operators: () => allowedOperatorSecrets(session),
+    operators: () => allowedOperatorSecrets(secretsOf(session)),
     // Safety rule: what was said before there were new files says nothing of them.
     applications: from !== null && what.readyAt === from ? ('ready' as const) : ('unknown' as const),
     typed: session.typed,
     now: session.now().getTime(),
   };
-  const secrets = nodeSecrets(session);
+  const secrets = secretsOf(session).nodes;
   if (writing === null) await renewal.check?.(secrets, { from, to }, place);
-  await writeSecretsNote(session, { edition, stage: from, writing: { to } });
+  await writeSecretsNote(recordsOf(session), { edition, stage: from, writing: { to } });
   const inUse = await renewal.write(secrets, { from, to }, place);
   const note = { edition: inUse === 'changed' ? edition + 1 : edition, stage: to, writing: null };
-  await writeSecretsNote(session, note);
+  await writeSecretsNote(recordsOf(session), note);
   if (to !== null) session.say(`secrets: ${renewal.says(to)}`);
   return { note, inUse };
 }

@@ -17,9 +17,8 @@ import {
 } from '@moult/aws';
 import { partitionOf } from '@moult/cluster-stack';
 import { errorMessage } from '@moult/rolling-upgrade';
-import { clusterId, type ClusterSession } from '../session/cluster-session.js';
-import { defaultStateBucket } from '../../account/default-state-bucket.js';
 import { CommandFailed } from '@moult/service';
+import { defaultStateBucket } from '../../account/default-state-bucket.js';
 import type { Finding } from './finding.js';
 import {
   judgeCalls,
@@ -31,9 +30,23 @@ import {
 } from './judge.js';
 import type { Need } from './need.js';
 import { networkScope } from './network-scope.js';
+import type { ClusterId } from '../session/cluster-stores.js';
+import type { CommandHints } from '../../render/command-hints.js';
+import type { Config } from '../../config/config.js';
+import type { CloudAccess } from '../../account/cloud-access.js';
+import type { ClusterRelease } from '../release/cluster-release.js';
 
-type Parts = Pick<ClusterSession, 'config' | 'release' | 'cloud' | 'typed'> & {
+/** The account to check, and the cluster that it is checked for. */
+export interface AccountCheck {
+  readonly id: ClusterId;
   readonly clients: Clients;
+  readonly cloud: CloudAccess['kind'];
+  readonly config: Config;
+  readonly image: ClusterRelease['image'];
+  readonly hints: CommandHints;
+}
+
+type Parts = AccountCheck & {
   readonly identity: CallerIdentity;
   readonly now: () => number;
 };
@@ -49,7 +62,7 @@ export async function accountFindings(parts: Parts, need: Need): Promise<readonl
     return judgeCredentials({ ...identity, sessionToken, expiration }, now());
   });
   const clock = asked('clock', async () => judgeClock(await clockOffset(clients.sts, now)));
-  if (cloud.kind === 'local') return Promise.all([credentials, clock]);
+  if (cloud === 'local') return Promise.all([credentials, clock]);
   const quotas = quotasBeside(clients.ec2Reads);
   try {
     return await Promise.all([
@@ -86,17 +99,17 @@ export async function accountFindings(parts: Parts, need: Need): Promise<readonl
 
 /** The least that an operator needs, put to IAM as a question. */
 async function permissions(parts: Parts, { description }: Need): Promise<Finding> {
-  const { config, release, clients, identity, typed } = parts;
+  const { config, image, clients, identity, hints } = parts;
   const { region, keyPair, stateBucket = defaultStateBucket(identity.account, region) } = config;
-  const scope = { account: identity.account, region, keyPair, stateBucket, image: release.image.name };
+  const scope = { account: identity.account, region, keyPair, stateBucket, image: image.name };
   const policy = operatorPolicy({
     ...scope,
     partition: partitionOf(region),
-    ...clusterId(parts),
+    ...parts.id,
     ...networkScope(config, description),
   });
   const denied = await deniedActions(clients.iam, { arn: identity.arn, policy });
-  return judgePermissions(denied, `what an operator needs: ${typed.other('policy')}`);
+  return judgePermissions(denied, `what an operator needs: ${hints.other('policy')}`);
 }
 
 /** A key of the account's own is used in the name of who starts a machine. */
@@ -113,11 +126,11 @@ async function diskEncryption({ clients, identity }: Parts): Promise<Finding> {
 
 /** The calls that make the cluster, put to EC2 as questions. */
 async function wouldAllow(parts: Parts, need: Need): Promise<Finding> {
-  const { clients, release, config } = parts;
+  const { clients, config } = parts;
   const { description, instanceType } = need;
   const [[zone = ''], image] = await Promise.all([
     config.zones ?? availableZones(clients.ec2Reads),
-    findImage(clients.ec2Reads, release.image, config.imageId === 'by-name' ? undefined : config.imageId),
+    findImage(clients.ec2Reads, parts.image, config.imageId === 'by-name' ? undefined : config.imageId),
   ]);
   const [node] = description?.nodes ?? [];
   const from =
@@ -130,7 +143,7 @@ async function wouldAllow(parts: Parts, need: Need): Promise<Finding> {
           ...(description.network === undefined ? {} : { securityGroupId: description.securityGroupId }),
         };
   const denied = await deniedCalls(clients.ec2Reads, {
-    ...clusterId(parts),
+    ...parts.id,
     stack: description === null ? { vpcs: need.vpcs, zone } : null,
     // Without an image there is nothing to launch yet, which is a finding of its own.
     machine:

@@ -4,6 +4,7 @@ import { findingsOf } from '../commands/preflight.js';
 import { type AwsAnswers, awsClients, named } from '../../testing/aws-clients.js';
 import { account, testSession, description, instances } from '../../testing/test-session.js';
 import { checkAccount } from './check-account.js';
+import { accountCheckOf } from '../rollout/provisioned-cluster.js';
 
 const own = [
   { Key: 'moult:environment', Value: 'prod' },
@@ -31,6 +32,10 @@ function full(more: AwsAnswers = {}): AwsAnswers {
   };
 }
 
+function check(session: ClusterSession, has: typeof description | null): Promise<void> {
+  return checkAccount(accountCheckOf(session), has, session.say);
+}
+
 function onAws(answers: AwsAnswers): ClusterSession {
   const { session } = testSession(account({}));
   return {
@@ -41,15 +46,15 @@ function onAws(answers: AwsAnswers): ClusterSession {
 }
 
 test('a create that was stopped goes on where its own VPC was the last one allowed', async () => {
-  await expect(checkAccount(onAws(full()), null)).resolves.toBeUndefined();
+  await expect(check(onAws(full()), null)).resolves.toBeUndefined();
   const five = [...foreign, { VpcId: 'vpc-5', CidrBlock: '10.5.0.0/16' }];
-  await expect(checkAccount(onAws(full({ DescribeVpcsCommand: { Vpcs: five } })), null)).rejects.toThrow(
+  await expect(check(onAws(full({ DescribeVpcsCommand: { Vpcs: five } })), null)).rejects.toThrow(
     'VPCs per Region: 5 of 5 used, 1 more wanted',
   );
 });
 
 test('machines that a cluster has are not wanted a second time, and those that it lacks all are', async () => {
-  await expect(checkAccount(onAws(full()), description)).resolves.toBeUndefined();
+  await expect(check(onAws(full()), description)).resolves.toBeUndefined();
   const [first] = instances;
   const Instances = [
     { ...first, ...machine },
@@ -59,7 +64,7 @@ test('machines that a cluster has are not wanted a second time, and those that i
     // By tags only the first is found.
     Reservations: [{ Instances: Filters.length > 1 ? Instances.slice(0, 1) : Instances }],
   });
-  await expect(checkAccount(onAws(full({ DescribeInstancesCommand })), description)).rejects.toThrow(
+  await expect(check(onAws(full({ DescribeInstancesCommand })), description)).rejects.toThrow(
     'processors: 5 of 8 used, 4 more wanted',
   );
 });
@@ -110,7 +115,7 @@ test('a create that the organisation forbids is refused before anything is made'
   const answers = { DescribeVpcsCommand, DescribeAvailabilityZonesCommand: {}, DescribeImagesCommand: {} };
   const asked = { CreateVpcCommand: dry, CreateVolumeCommand: rule };
   await expect(
-    checkAccount(onAws(full({ ...answers, ...asked, DescribeInstancesCommand: {} })), null),
+    check(onAws(full({ ...answers, ...asked, DescribeInstancesCommand: {} })), null),
   ).rejects.toThrow('ec2:CreateVolume is denied: an explicit deny in a service control policy.');
 });
 
@@ -130,7 +135,7 @@ test('an account that encrypts disks with its own key is named with what is lack
     }),
   );
   const said: string[] = [];
-  await checkAccount({ ...session, say: (line) => void said.push(line) }, description);
+  await check({ ...session, say: (line) => void said.push(line) }, description);
   expect(said.find((line) => line.startsWith('! disk encryption'))).toBe(
     `! disk encryption: all new disks of this account get its own key ${arn}, on which perhaps not allowed: kms:CreateGrant; ` +
       'without them machines end right after their start; allow them in the policy of the key, or in another policy of the operator',
@@ -141,7 +146,7 @@ test('who may not ask for that key is told what machines would lack', async () =
   const GetEbsDefaultKmsKeyIdCommand = named('UnauthorizedOperation', 'no');
   const said: string[] = [];
   const session = onAws(full({ GetEbsDefaultKmsKeyIdCommand, GetEbsEncryptionByDefaultCommand: {} }));
-  await checkAccount({ ...session, say: (line) => void said.push(line) }, description);
+  await check({ ...session, say: (line) => void said.push(line) }, description);
   expect(said.find((line) => line.startsWith('! disk encryption'))).toMatch(
     /may not ask for its key .*machines end right after their start without kms:CreateGrant, kms:Decrypt/,
   );
@@ -149,7 +154,7 @@ test('who may not ask for that key is told what machines would lack', async () =
 
 test('VPCs that other accounts share do not count against the quota', async () => {
   const Vpcs = [...foreign, { VpcId: 'vpc-5', CidrBlock: '10.5.0.0/16', OwnerId: '210987654321' }];
-  await expect(checkAccount(onAws(full({ DescribeVpcsCommand: { Vpcs } })), null)).resolves.toBeUndefined();
+  await expect(check(onAws(full({ DescribeVpcsCommand: { Vpcs } })), null)).resolves.toBeUndefined();
 });
 
 test('a type with a quota of its own is not refused for the standard quota', async () => {
@@ -158,7 +163,7 @@ test('a type with a quota of its own is not refused for the standard quota', asy
   };
   const session = onAws(full({ DescribeInstanceTypesCommand }));
   const config = { ...session.config, instanceType: 'inf2.xlarge' };
-  await expect(checkAccount({ ...session, config }, description)).resolves.toBeUndefined();
+  await expect(check({ ...session, config }, description)).resolves.toBeUndefined();
 });
 
 test('the first launch is tested in the named subnet, and its denial is only a warning', async () => {
@@ -177,7 +182,7 @@ test('the first launch is tested in the named subnet, and its denial is only a w
   );
   const said: string[] = [];
   const config = { ...session.config, subnets: ['subnet-1', 'subnet-2', 'subnet-3'] };
-  await checkAccount({ ...session, config, say: (line) => void said.push(line) }, null);
+  await check({ ...session, config, say: (line) => void said.push(line) }, null);
   expect(launches).toMatchObject([
     { NetworkInterfaces: [{ SubnetId: 'subnet-1', AssociatePublicIpAddress: false }] },
   ]);

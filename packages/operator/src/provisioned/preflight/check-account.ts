@@ -1,24 +1,31 @@
 import { callerIdentity } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { ClusterSession } from '../session/cluster-session.js';
 import { CommandFailed } from '@moult/service';
 import { findingLine } from './finding.js';
 import { needHere } from './need.js';
-import { accountFindings } from './account-findings.js';
+import { accountFindings, type AccountCheck } from './account-findings.js';
 
 /**
- * Asks the account before a command makes anything, and says what speaks against it; nothing where all is fine. When
- * credentials end is asked when a session is opened. `has`: the cluster that a command works on, null while it is not whole.
+ * Checks the account before a command creates anything, and prints warnings. The expiry of the credentials is checked when a session
+ * opens. `has` is the existing cluster, or null if its stack is incomplete.
  * @throws {CommandFailed} (4) when AWS would refuse what the command is going to do.
  */
-export async function checkAccount(session: ClusterSession, has: ClusterDescription | null): Promise<void> {
+export async function checkAccount(
+  check: AccountCheck,
+  has: ClusterDescription | null,
+  say: (line: string) => void,
+): Promise<void> {
   // A local cloud has neither quotas nor policies, and its clock is this machine's.
-  if (session.cloud.kind === 'local') return;
-  const [identity, need] = await Promise.all([callerIdentity(session.clients.sts), needHere(session, has)]);
-  const findings = await accountFindings({ ...session, identity, now: Date.now }, need);
+  if (check.cloud === 'local') return;
+  const { id, clients, config } = check;
+  const [identity, need] = await Promise.all([
+    callerIdentity(clients.sts),
+    needHere(clients.ec2Reads, id, config, has),
+  ]);
+  const findings = await accountFindings({ ...check, identity, now: Date.now }, need);
   const against = findings.filter(({ state, subject }) => state !== 'fine' && subject !== 'credentials');
   const refused = against.filter(({ state }) => state === 'refused');
-  for (const finding of against) if (finding.state === 'warning') session.say(findingLine(finding));
+  for (const finding of against) if (finding.state === 'warning') say(findingLine(finding));
   if (refused.length > 0)
     throw CommandFailed.of(
       'account-not-ready',

@@ -1,8 +1,9 @@
-import { type Clients, clusterInstances, listVpcs } from '@moult/aws';
+import { clusterInstances, listVpcs } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
+import type { EC2Client } from '@aws-sdk/client-ec2';
 import type { Config } from '../../config/config.js';
-import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 import { defaults } from '../session/resolve-settings.js';
+import type { ClusterId } from '../session/cluster-stores.js';
 
 /** What a command is going to make, beside what is there. */
 export interface Need {
@@ -28,15 +29,13 @@ interface Has {
  * used. Changes nothing.
  */
 export async function needHere(
-  session: Pick<ClusterSession, 'config' | 'release'> & { readonly clients: Pick<Clients, 'ec2Reads'> },
+  ec2: EC2Client,
+  own: ClusterId,
+  config: Config,
   description: ClusterDescription | null,
 ): Promise<Need> {
-  const own = clusterId(session);
-  const [vpcs, instances] = await Promise.all([
-    listVpcs(session.clients.ec2Reads),
-    clusterInstances(session.clients.ec2Reads, own),
-  ]);
-  return needBeside(session.config, {
+  const [vpcs, instances] = await Promise.all([listVpcs(ec2), clusterInstances(ec2, own)]);
+  return needBeside(config, {
     vpcs: vpcs.filter(
       ({ environment, cluster }) => environment === own.environment && cluster === own.cluster,
     ).length,

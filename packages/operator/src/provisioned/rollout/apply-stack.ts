@@ -1,18 +1,26 @@
 import { type ClusterDescription, planAddresses, regionalRole } from '@moult/cluster-stack';
-import type { Resource } from '@moult/aws';
+import { publishOutputs, type Resource, type Clients } from '@moult/aws';
+import { CommandFailed } from '@moult/service';
+import { errorMessage } from '@moult/rolling-upgrade';
 import { chooseSpec, type ChosenSpec } from '../stack/choose-spec.js';
 import { type StackState, volumesIn } from '../session/stack-state.js';
-import { type ClusterSession, currentStackState, clusterId } from '../session/cluster-session.js';
+import {
+  type ClusterSession,
+  currentStackState,
+  clusterId,
+  storesOf,
+  secretsOf,
+  stateLocation,
+} from '../session/cluster-session.js';
 import { claimCluster } from '../session/cluster-owner.js';
 import { clientLines } from '../session/resolve-clients.js';
-import { CommandFailed } from '@moult/service';
 import { reclaimedLines, type ReclaimedData, clearOrphans, findReclaimable } from '../stack/clear-orphans.js';
 import { cautionLine } from '../../render/plan-lines.js';
-import { withClusterLease } from '../stack/with-cluster-lease.js';
+import { withClusterLease, workspaceOf } from '../stack/with-cluster-lease.js';
 import { changeLines } from '../stack/change-lines.js';
 import { ensureSecrets } from '../stack/ensure-secrets.js';
 import { holdServiceAddresses } from '../stack/hold-addresses.js';
-import { updateOutputs } from './keep-outputs.js';
+import { parametersOf, readOutputs } from './outputs.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
 import { refuseForbidden } from '../stack/refuse-forbidden.js';
 import { refuseRunningTerraform } from '../stack/refuse-running-terraform.js';
@@ -26,6 +34,7 @@ import {
   tagVolumesWithPlacements,
 } from '../stack/existing-volumes.js';
 import type { PlannedChange } from '../terraform/messages.js';
+import type { Runner } from '../../rollout/managed-cluster.js';
 
 /** The stack as it stands now, and what is to run on it. */
 export interface AppliedStack extends Pick<ChosenSpec, 'image' | 'strategy'> {
@@ -45,8 +54,9 @@ export interface AppliedStack extends Pick<ChosenSpec, 'image' | 'strategy'> {
 export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
   const applied = await withClusterLease(from, async (leased) => {
     const { session } = leased;
-    await refuseRunningTerraform(session);
-    await claimCluster(session, clusterId(session), session.release.service.name);
+    const stores = storesOf(session);
+    await refuseRunningTerraform(stores.records, session.typed);
+    await claimCluster(stores, session.release.service.name);
     const state = await currentStackState(session);
     await sayStrays(session, state);
     const existing = state?.description ?? null;
@@ -56,15 +66,17 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
     for (const line of [...chosen.changes, ...chosen.cautions.map(cautionLine)]) session.say(line);
     await tagVolumesWithBlock(session.clients, chosen.spec, [...volumesIn(state).values()]);
     await tagVolumesWithPlacements(session.clients, chosen.spec, kept);
-    await using stack = await Stack.open(leased, await writeConfiguration(session, chosen.spec));
+    const workspace = workspaceOf(leased);
+    await using stack = await Stack.open(workspace, await writeConfiguration(workspace, chosen.spec));
     await stack.keepTainted(state?.taintedVolumes ?? []);
     const plan = await stack.explained(await stack.plan());
     // What an interrupted terraform has half made may be replaced as long as there is nothing to lose.
     if (state?.description != null || holdsData) refuseForbidden(plan.changes, chosen.spec);
     for (const line of changeLines(plan.changes, existing === null ? 'new' : 'stands')) session.say(line);
-    const description = await stack.apply(plan);
-    await holdServiceAddresses(session, description);
-    sayClients(session, existing, description);
+    await stack.apply(plan);
+    const description = await readApplied(session, plan.changes);
+    await holdServiceAddresses(stores.ec2, description, session.typed);
+    sayChangedClients(existing, description, session.say);
     const { image, strategy } = chosen;
     return {
       description,
@@ -89,14 +101,39 @@ export async function applyStackWithSecrets(session: ClusterSession): Promise<Ap
   return applied;
 }
 
-/** Says what applications need of a cluster, where that is otherwise than before. */
-function sayClients(
-  { say }: ClusterSession,
+function sayChangedClients(
   before: ClusterDescription | null,
   now: ClusterDescription,
+  say: Runner['say'],
 ): void {
-  const known = new Set(before === null ? [] : clientLines(before));
-  for (const line of clientLines(now)) if (!known.has(line)) say(line);
+  const known = before === null ? [] : clientLines(before);
+  for (const line of clientLines(now)) if (!known.includes(line)) say(line);
+}
+
+/** Reports the applied changes, and reads the cluster's description from the new state. */
+async function readApplied(
+  session: ClusterSession,
+  changes: readonly PlannedChange[],
+): Promise<ClusterDescription> {
+  session.onApplied?.(changes);
+  const description = (await currentStackState(session))?.description ?? null;
+  if (description !== null) return description;
+  const { bucket, key } = stateLocation(session);
+  throw new Error(
+    `Terraform has applied its plan, and s3://${bucket}/${key} does not describe a complete cluster`,
+  );
+}
+
+/** Publishes the parameters that other stacks read. A failure is only a warning, because the cluster does not need them. */
+async function updateOutputs(session: ClusterSession, description: ClusterDescription): Promise<void> {
+  const { clients, lifetime, release } = session;
+  const expires = lifetime.kind === 'throwaway' ? lifetime.expires : null;
+  try {
+    const values = parametersOf(await readOutputs(secretsOf(session).nodes, description, release.service));
+    await publishOutputs(clients.ssm, { ...clusterId(session), expires }, values);
+  } catch (error) {
+    session.say(`warning: the SSM parameters for other stacks were not written: ${errorMessage(error)}`);
+  }
 }
 
 /** What Terraform would do. */
@@ -128,7 +165,9 @@ export async function planStack(from: ClusterSession, last: LastPlan = 'ignored'
         ? chosen.changes
         : foundLines(kept, spec, session.config.cidr === undefined && state === null);
     const halfMade = state?.taintedVolumes ?? [];
-    const changes = halfMade.length > 0 ? [] : await plannedChanges(leased, { spec, state, last });
+    const workspace = workspaceOf(leased);
+    const changes =
+      halfMade.length > 0 ? [] : await plannedChanges(workspace, session.clients, { spec, state, last });
     const said = [...differs, ...chosen.cautions.map(cautionLine)];
     return { image, strategy, isSshBlocked, existing, spec, changes, differs: said, halfMade };
   });
@@ -149,19 +188,19 @@ async function chooseWithKept(
   const volumes = kept?.volumes ?? {};
   refuseStrays(chosen.spec, volumes);
   const holdsData = kept !== null && kept.block !== null;
-  const spec = await asItIs(session, chosen.spec, { state, volumes });
+  const spec = await withExisting(session.clients, chosen.spec, { state, volumes });
   return { chosen: { ...chosen, spec, changes: [...chosen.changes, ...grownLines(spec)] }, holdsData };
 }
 
 /** The same stack with what exists of it already: volumes as large as they are, and the role by its name. */
-async function asItIs(
-  session: ClusterSession,
+async function withExisting(
+  clients: Clients,
   wanted: ChosenSpec['spec'],
   { state, volumes }: { readonly state: StackState | null; readonly volumes: ReclaimedData['volumes'] },
 ): Promise<ChosenSpec['spec']> {
   const nodes = state?.description?.nodes ?? [];
   const own = Object.fromEntries(nodes.map(({ name, volumeId }) => [name, volumeId]));
-  const volumeSizes = await grownVolumes(session.clients, { ...own, ...volumes }, wanted.dataVolumeGiB);
+  const volumeSizes = await grownVolumes(clients, { ...own, ...volumes }, wanted.dataVolumeGiB);
   return {
     ...wanted,
     // A role cannot be renamed: machines that run would lose it.

@@ -1,35 +1,42 @@
 import { clusterInstances, withdrawInitialise } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 import { CommandFailed } from '@moult/service';
+import { type ClusterSession, clusterId, storesOf, secretsOf, runnerOf } from '../session/cluster-session.js';
 import { openObservedCluster } from './open-run.js';
 import type { ObservedCluster } from '../engine/open-cluster.js';
-import { accessPlace, allowedOperatorSecrets } from '../stack/cluster-secrets.js';
+import { accessContext, allowedOperatorSecrets } from '../stack/cluster-secrets.js';
+import { nodesOf } from '../engine/release-of.js';
+import { observeCluster } from './observe-cluster.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
-import { type ClusterSummary, observeForSummary, saySummary, summarise } from './summary.js';
+import { type ClusterSummary, saySummary, summarise } from './summary.js';
 import { type ClusterValues, clusterValues } from '../../rollout/members.js';
 import { type Patience, readUntilThere, writeUntilTaken } from './trial-value.js';
+import type { Runner } from '../../rollout/managed-cluster.js';
+import { sshRoute } from '../../account/ssh-route.js';
+import { provisioningOf } from '../release/cluster-release.js';
+import { clusterCautions } from '../stack/cluster-cautions.js';
 
-/** The cluster stands: nobody may format or found any more, and a value goes through every member. */
+/** After a creation: withdraws the permission to format volumes and bootstrap, and tests a write on every member. */
 export async function finishCreation(
   session: ClusterSession,
   description: ClusterDescription,
 ): Promise<ClusterSummary> {
-  await withdraw(session);
+  const { ec2, ec2Reads } = session.clients;
+  const ids = (await clusterInstances(ec2Reads, clusterId(session))).map(({ id }) => id);
+  await withdrawInitialise({ ec2, now: Date.now }, ids, { notAfter: Date.now() + 20_000 });
   await using opened = await openObservedCluster(session, description);
-  const refusal = await demandLogin(session, description, opened);
+  const refusal = await enableAuthentication(session, description, opened);
   if (refusal !== null) throw CommandFailed.of('access-refused', 3, refusal, session.typed.other('status'));
   // Made before the first machine: on volumes that were kept, members may have another one.
   await restoreSharedSecret(session, description);
   // Before a value is written: a look opens the SSH sessions of all members side by side.
-  const seen = await observeForSummary(session, description, opened);
-  const summary = await summarise(session, description, seen);
+  const summary = await describeCluster(session, description, opened);
   const { service } = session.release;
   if (service.keyValue !== undefined) {
     const patience = { clock: opened.eyes.clock, stop: session.interrupts.first };
-    await smokeTest(session, clusterValues(service, opened.reach), patience);
+    await smokeTest(runnerOf(session), clusterValues(service, opened.reach), patience);
   }
-  saySummary(session, summary);
+  saySummary(summary, provisioningOf(session.release), session.say);
   return summary;
 }
 
@@ -37,14 +44,56 @@ export async function finishCreation(
 export async function finishUpgrade(session: ClusterSession, description: ClusterDescription): Promise<void> {
   await using opened = await openObservedCluster(session, description);
   // A refusal does not undo the upgrade. The summary comes afterwards, because it says how to log in.
-  const refusal = await demandLogin(session, description, opened);
+  const refusal = await enableAuthentication(session, description, opened);
   if (refusal !== null) session.say(refusal);
-  const seen = await observeForSummary(session, description, opened);
-  saySummary(session, await summarise(session, description, seen));
+  const summary = await describeCluster(session, description, opened);
+  saySummary(summary, provisioningOf(session.release), session.say);
+}
+
+/** Prints the members and how to connect. */
+export async function sayCluster(
+  session: ClusterSession,
+  description: ClusterDescription,
+): Promise<ClusterSummary> {
+  await using opened = await openObservedCluster(session, description);
+  const summary = await describeCluster(session, description, opened);
+  saySummary(summary, provisioningOf(session.release), session.say);
+  return summary;
+}
+
+/** Observes every member, and summarises the cluster. */
+export async function describeCluster(
+  session: ClusterSession,
+  description: ClusterDescription,
+  { eyes: observer }: Pick<ObservedCluster, 'eyes'>,
+): Promise<ClusterSummary> {
+  const { clients, cloud, config, release } = session;
+  const { cluster, network, launchTemplate: template } = description;
+  const seen = await observeCluster(clients, observer, {
+    cluster,
+    nodes: nodesOf(description),
+    template,
+    network,
+  });
+  session.onSeen?.({ kind: 'nodes', seen });
+  const [instances, cautions] = await Promise.all([
+    clusterInstances(clients.ec2Reads, clusterId(session)),
+    cautionsOf(session),
+  ]);
+  const user = provisioningOf(release).loginUser;
+  const route = sshRoute({ ...config, cloud, user, auth: await session.login() });
+  return summarise(description, { seen, instances, cautions }, route, config);
+}
+
+/** The warnings about a cluster's secrets. */
+export function cautionsOf(session: ClusterSession): Promise<readonly string[]> {
+  const { service } = session.release;
+  const [isRotating, now] = [session.renewal === 'here', session.now().getTime()];
+  return clusterCautions(storesOf(session), { service, hints: session.typed, isRotating, now });
 }
 
 async function smokeTest(
-  { holder, say, typed }: Pick<ClusterSession, 'holder' | 'say' | 'typed'>,
+  { holder, say, hints }: Runner,
   members: ClusterValues,
   patience: Patience,
 ): Promise<void> {
@@ -53,31 +102,23 @@ async function smokeTest(
   const unread = await readUntilThere(members, values, patience);
   if (unread.length > 0) {
     const because = `A written value cannot be read back: ${unread.join(', ')}.`;
-    throw CommandFailed.of('value-not-readable', 3, because, typed.other('status'));
+    throw CommandFailed.of('value-not-readable', 3, because, hints.other('status'));
   }
   say('a value was written and read on every member');
 }
 
-/**
- * Members of a cluster that was created so ask everybody for a login from now on, and people have one of their own. Gives why not, or null.
- */
-async function demandLogin(
+/** Turns authentication on if the cluster was created to require it. Returns the reason for a refusal, or null. */
+async function enableAuthentication(
   session: ClusterSession,
   description: ClusterDescription,
   { reach }: ObservedCluster,
 ): Promise<string | null> {
   const { access } = session.release.service;
-  // Whoever may not read what only operators may has not created the cluster so.
-  if (access === undefined || (await allowedOperatorSecrets(session)) === undefined) return null;
-  const enabled = await access.enable(accessPlace(session, description, reach), 'if-wanted');
+  const secrets = secretsOf(session);
+  // A caller without access to the operator-only secrets cannot have created the cluster with authentication.
+  if (access === undefined || (await allowedOperatorSecrets(secrets)) === undefined) return null;
+  const enabled = await access.enable(accessContext(secrets, description, reach, session.now()), 'if-wanted');
   if (enabled.kind === 'refused') return enabled.because;
   if (enabled.kind === 'enabled') session.say('members now require a login');
   return null;
-}
-
-async function withdraw(session: ClusterSession): Promise<void> {
-  const { clients } = session;
-  const instances = await clusterInstances(clients.ec2Reads, clusterId(session));
-  const ids = instances.map(({ id }) => id);
-  await withdrawInitialise({ ec2: clients.ec2, now: Date.now }, ids, { notAfter: Date.now() + 20_000 });
 }

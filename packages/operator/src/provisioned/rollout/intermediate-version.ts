@@ -1,5 +1,6 @@
 import type { Refusal } from '@moult/rolling-upgrade';
-import type { ClusterSession } from '../session/cluster-session.js';
+import type { CommandHints } from '../../render/command-hints.js';
+import type { ClusterRelease } from '../release/cluster-release.js';
 
 /** What an operator does about a step that is too long for the service: a sentence, and the command to begin with. */
 export interface IntermediateVersion {
@@ -12,7 +13,7 @@ export interface IntermediateVersion {
  * it has, because that can be undone, and from one version to the next afterwards. Null where another version does not help.
  */
 export function intermediateVersion(
-  { release, typed }: Pick<ClusterSession, 'release' | 'typed'>,
+  { release, typed }: { readonly release: ClusterRelease; readonly typed: CommandHints },
   refusals: readonly Refusal[],
   has: string,
 ): IntermediateVersion | null {

@@ -1,9 +1,10 @@
 import type { KeptSnapshot } from '@moult/aws';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
+import { pruneSnapshots } from '../commands/sweep.js';
 import { clusterTags, recordedSession } from '../../testing/recorded-session.js';
 import { journalOf } from '../../rollout/current-run.js';
-import { keptLine, pruneSnapshots } from './kept-snapshots.js';
+import { keptLine } from './kept-snapshots.js';
 import { prunableSnapshots } from '../../rollout/prunable-snapshots.js';
 
 const day = 86_400_000;

@@ -1,7 +1,6 @@
-import { ClusterSecrets, parameterFolders } from '@moult/aws';
+import { type ClusterSecrets, parameterFolders } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { type ClusterSession, currentStackState, clusterId } from '../session/cluster-session.js';
-import { CommandFailed, type ExitCode, type ServiceDefinition } from '@moult/service';
+import type { ServiceDefinition } from '@moult/service';
 import { columnLines } from '../../render/column-lines.js';
 
 /** What applications and other stacks need to know of a cluster. It holds no secret. */
@@ -85,40 +84,19 @@ export function parametersOf({
 
 /** Reads what the stack and the service's secrets say. */
 export async function readOutputs(
-  session: ClusterSession,
+  secrets: ClusterSecrets,
   description: ClusterDescription,
+  service: ServiceDefinition,
 ): Promise<Outputs> {
-  const { service } = session.release;
   const name = service.client?.served?.authority;
-  const secrets = new ClusterSecrets(session.clients.ssm, clusterId(session));
+
   // A cluster of the release before may not have it yet.
   const isThere = name !== undefined && (await secrets.list()).includes(name);
   const authority = isThere ? ((await secrets.read([name])).get(name) ?? null) : null;
   return outputsOf(description, service, authority);
 }
 
-/** Says what other stacks and applications need to know. Changes nothing. */
-export async function outputs(
-  session: ClusterSession,
-  answer: (outputs: Outputs) => void,
-): Promise<ExitCode> {
-  const description = (await currentStackState(session))?.description ?? null;
-  if (description === null) {
-    const { environment } = clusterId(session);
-    throw CommandFailed.of(
-      'no-cluster',
-      1,
-      `There is no cluster in ${environment}.`,
-      session.typed.other('create'),
-    );
-  }
-  const found = await readOutputs(session, description);
-  for (const line of outputLines(found)) session.say(line);
-  answer(found);
-  return 0;
-}
-
-/** The same for a person. Pure. */
+/** The outputs as text. Pure. */
 export function outputLines(found: Outputs): readonly string[] {
   const { environment, cluster, region, addresses, clients } = found;
   const parameters = parametersOf(found);

@@ -3,13 +3,13 @@ import type { Observation } from '@moult/rolling-upgrade';
 import type { Preview } from '../../rollout/managed-cluster.js';
 import { planStack } from './apply-stack.js';
 import { sayCredentialsEnd } from './credentials-end.js';
-import type { ClusterSession } from '../session/cluster-session.js';
+import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
 import { changeLines } from '../stack/change-lines.js';
 import { isLockedOut } from '../stack/choose-spec.js';
-import { clusterCautions } from '../stack/cluster-cautions.js';
 import { refuseForbidden } from '../stack/refuse-forbidden.js';
 import { refuseWeakerAccess } from './refuse-weaker-access.js';
 import { observeStack, stackTarget } from './stack-target.js';
+import { cautionsOf } from './finish-creation.js';
 
 /** Prints Terraform's plan. `running` is null if the cluster has no instances, so that the plan is one of a creation. */
 export async function previewStack(
@@ -38,7 +38,7 @@ export async function previewStack(
   const { id, name, version } = image.image;
   say(`image: ${name} ${version} (${id}), ${release.service.name} ${image.serviceVersion}`);
   if (running === null) return withoutNodes(`${String(spec.nodes)} nodes would be created, all side by side`);
-  await refuseWeakerAccess(session);
+  await refuseWeakerAccess(secretsOf(session), session.release, session.typed);
   const hasChanges = changes.length > 0;
   if (planned.isSshBlocked)
     return withoutNodes('the order is known once Terraform has opened SSH to this machine', hasChanges);
@@ -46,7 +46,7 @@ export async function previewStack(
   const step = changes.some(({ type }) => type === 'aws_launch_template') ? 1 : 0;
   const launchTemplate = { ...running.launchTemplate, version: running.launchTemplate.version + step };
   const description = { ...running, release: release.name, imageId: id, launchTemplate };
-  const [cautions, observed] = [await clusterCautions(session), await observing];
+  const [cautions, observed] = [await cautionsOf(session), await observing];
   return {
     hasChanges,
     result,

@@ -1,12 +1,13 @@
 import { clusterInstances, type RunRecord, tagKeys, tagOf } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
+import { requireCapability } from '@moult/service';
 import { currentRun, isRunnerGone } from '../../rollout/current-run.js';
-import type { Deployment, ManagedCluster, Runner, Target } from '../../rollout/managed-cluster.js';
+import type { Deployment, ManagedCluster, Target } from '../../rollout/managed-cluster.js';
 import { type Situation, situationOf } from '../../rollout/situation.js';
 import { applyStack, applyStackWithSecrets } from './apply-stack.js';
 import { sayCredentialsEnd } from './credentials-end.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
-import { type ClusterSummary, sayCluster } from './summary.js';
+import type { ClusterSummary } from './summary.js';
 import { checkAccount } from '../preflight/check-account.js';
 import {
   clusterId,
@@ -15,6 +16,8 @@ import {
   currentStackState,
   recordsOf,
   stateLocation,
+  secretsOf,
+  runnerOf,
 } from '../session/cluster-session.js';
 import { chooseSpec, isLockedOut } from '../stack/choose-spec.js';
 import { restoreSecrets } from '../stack/ensure-secrets.js';
@@ -23,6 +26,8 @@ import { refuseWeakerAccess } from './refuse-weaker-access.js';
 import { rollbackSession, sessionOfRun } from './rollback-session.js';
 import { rollbackImage, type RunOrigin } from './run-origin.js';
 import { stackDeployment, stackTarget } from './stack-target.js';
+import type { AccountCheck } from '../preflight/account-findings.js';
+import { sayCluster } from './finish-creation.js';
 
 /** A cluster that Moult creates with Terraform. */
 export interface ProvisionedCluster extends ManagedCluster {
@@ -47,6 +52,7 @@ export async function readProvisioned(
   options: ProvisionedOptions = {},
 ): Promise<ProvisionedCluster> {
   const { release, config, typed, clients } = session;
+  requireCapability(release.service, 'provisioning');
   const records = recordsOf(session);
   const [last, state, found] = await Promise.all([
     currentRun(records),
@@ -89,27 +95,12 @@ export async function readProvisioned(
   return cluster;
 }
 
-/** The runner of a session's command. */
-export function runnerOf({
-  holder,
-  say,
-  typed,
-  interrupts,
-  now,
-  writes,
-  report = 'off',
-  onEvent,
-}: ClusterSession): Runner {
-  return {
-    holder,
-    say,
-    hints: typed,
-    interrupts,
-    now,
-    writeProbe: writes === 'tried' ? 'on' : 'off',
-    report,
-    onEvent,
-  };
+/** The input of the account checks. */
+export function accountCheckOf(
+  session: Pick<ClusterSession, 'clients' | 'cloud' | 'config' | 'release' | 'typed'>,
+): AccountCheck {
+  const { clients, cloud, config, release, typed } = session;
+  return { id: clusterId(session), clients, cloud: cloud.kind, config, image: release.image, hints: typed };
 }
 
 function rolloutSteps(
@@ -125,9 +116,9 @@ function rolloutSteps(
 async function check(session: ClusterSession): Promise<Target | null> {
   // Read again, because a rollback may have opened SSH since the command began.
   const before = required((await currentStackState(session))?.description ?? null);
-  await checkAccount(session, before);
+  await checkAccount(accountCheckOf(session), before, session.say);
   await restoreSecrets(session, before);
-  await refuseWeakerAccess(session);
+  await refuseWeakerAccess(secretsOf(session), session.release, session.typed);
   const { image, strategy, isSshBlocked } = await chooseSpec(session, before);
   // The remaining checks run after Terraform has opened SSH.
   if (isSshBlocked) return null;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { consul } from '@moult/consul-probe/service';
 import { create } from '../commands/create.js';
 import { checkUpgrade } from '../../testing/check-upgrade.js';
-import type { ClusterSession } from '../session/cluster-session.js';
-import { consul } from '@moult/consul-probe/service';
+import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
 import { account, testSession } from '../../testing/test-session.js';
 import { refuseWeakerAccess } from './refuse-weaker-access.js';
 
@@ -68,7 +68,9 @@ test('while it is unknown whether members ask for a token, no image takes a node
     readonly input: { readonly Path: keyof typeof folders };
   }) => Promise.resolve({ Parameters: folders[Path].map((name) => ({ Name: `${Path}/${name}` })) });
   for (const one of [session, { ...session, release }])
-    await expect(refuseWeakerAccess(one)).rejects.toThrow('acl-mode, rpc-tls are missing');
+    await expect(refuseWeakerAccess(secretsOf(one), one.release, one.typed)).rejects.toThrow(
+      'acl-mode, rpc-tls are missing',
+    );
 });
 
 test('where tokens do not count, or the image knows them, other things decide', async () => {

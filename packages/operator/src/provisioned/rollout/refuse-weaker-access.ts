@@ -1,7 +1,8 @@
 import { CommandFailed, type Reason, type SecurityFeature } from '@moult/service';
-import { provisioningOf } from '../release/cluster-release.js';
-import type { ClusterSession } from '../session/cluster-session.js';
-import { allowedOperatorSecrets, nodeSecrets } from '../stack/cluster-secrets.js';
+import { provisioningOf, type ClusterRelease } from '../release/cluster-release.js';
+import { allowedOperatorSecrets } from '../stack/cluster-secrets.js';
+import type { SecretStores } from '../session/cluster-stores.js';
+import type { CommandHints } from '../../render/command-hints.js';
 
 const refusals: Readonly<Record<SecurityFeature, { reason: Reason; uses: string; otherwise: string }>> = {
   authentication: {
@@ -16,15 +17,16 @@ const refusals: Readonly<Record<SecurityFeature, { reason: Reason; uses: string;
  * Refuses a release whose image lacks the authentication or encryption that the cluster uses.
  * @throws {CommandFailed} (4)
  */
-export async function refuseWeakerAccess(session: ClusterSession): Promise<void> {
-  const { release, typed } = session;
+export async function refuseWeakerAccess(
+  secrets: SecretStores,
+  release: ClusterRelease,
+  hints: CommandHints,
+): Promise<void> {
   const [feature] =
-    (await provisioningOf(release).missingFeatures?.(
-      nodeSecrets(session),
-      await allowedOperatorSecrets(session),
-    )) ?? [];
+    (await provisioningOf(release).missingFeatures?.(secrets.nodes, await allowedOperatorSecrets(secrets))) ??
+    [];
   if (feature === undefined) return;
   const { reason, uses, otherwise } = refusals[feature];
   const because = `Members of this cluster ${uses}, which the image of ${release.name} does not support: ${otherwise}.`;
-  throw CommandFailed.of(reason, 4, because, typed.other('status'));
+  throw CommandFailed.of(reason, 4, because, hints.other('status'));
 }

@@ -6,6 +6,7 @@ import { account, description, instances, testSession } from '../../testing/test
 import { finishCreation } from './finish-creation.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
 import { checkUpgrade } from '../../testing/check-upgrade.js';
+import { recordsOf } from '../session/cluster-session.js';
 
 const name = '/moult/prod/consul/gossip-key';
 
@@ -101,7 +102,7 @@ test('a key stays that servers use or do not tell, and so does the lack of one w
 // Safety rule: the new key is stored half a minute before servers use it.
 test('while secrets are renewed, no stored key is replaced', async () => {
   const { session, stored } = standing('bmV3', instances, told);
-  await writeSecretsNote(session, { edition: 0, stage: 'both-keys', writing: { to: 'new-key' } });
+  await writeSecretsNote(recordsOf(session), { edition: 0, stage: 'both-keys', writing: { to: 'new-key' } });
   await restoreSharedSecret(session, description);
   expect([...stored.values()]).toEqual(['bmV3']);
 });

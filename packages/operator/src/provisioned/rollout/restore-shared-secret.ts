@@ -2,8 +2,7 @@ import { clusterInstances } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { CommandFailed, type SharedSecret } from '@moult/service';
 import { openObservedCluster } from './open-run.js';
-import { type ClusterSession, clusterId } from '../session/cluster-session.js';
-import { nodeSecrets } from '../stack/cluster-secrets.js';
+import { type ClusterSession, clusterId, secretsOf, recordsOf } from '../session/cluster-session.js';
 import { isSettled, readSecretsNote } from '../stack/secrets-note.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { provisioningOf } from '../release/cluster-release.js';
@@ -26,7 +25,7 @@ export async function restoreSharedSecret(
     // Asked again: a renewal may have begun or ended meanwhile.
     const wrong = await findWrong(session, description, sharedSecret);
     if (wrong === null) return;
-    const secrets = nodeSecrets(session);
+    const secrets = secretsOf(session).nodes;
     await secrets.replace(sharedSecret.name, wrong.members);
     const was = wrong.stored === 'gone' ? 'was gone' : 'was not the one that members use';
     session.say(
@@ -42,10 +41,10 @@ async function findWrong(
   sharedSecret: SharedSecret,
 ): Promise<{ readonly stored: 'gone' | 'another'; readonly members: string } | null> {
   const { name } = sharedSecret;
-  const secrets = nodeSecrets(session);
+  const secrets = secretsOf(session).nodes;
   const isStored = (await secrets.list()).includes(name);
   // While it is renewed, the next one is stored before members use it.
-  if (isStored && !isSettled(await readSecretsNote(session))) return null;
+  if (isStored && !isSettled(await readSecretsNote(recordsOf(session)))) return null;
   await using opened = await openObservedCluster(session, description);
   const answer = await sharedSecret.ask(opened.reach);
   if (answer.kind === 'not-told') {

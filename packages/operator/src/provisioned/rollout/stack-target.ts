@@ -10,7 +10,7 @@ import { finishCreation, finishUpgrade } from './finish-creation.js';
 import type { ClusterSummary } from './summary.js';
 import { nodesOf, releaseOf } from '../engine/release-of.js';
 import type { ChosenImage } from '../session/choose-image.js';
-import { clusterId, type ClusterSession } from '../session/cluster-session.js';
+import { clusterId, type ClusterSession, storesOf, runnerOf } from '../session/cluster-session.js';
 import { holdServiceAddresses } from '../stack/hold-addresses.js';
 import type { PlannedChange } from '../terraform/messages.js';
 import { toolVersions } from '../terraform/tool-versions.js';
@@ -98,11 +98,12 @@ export function stackDeployment(session: ClusterSession, stack: RunStack): Deplo
   return {
     execute: async (run, plan, work) => {
       // While the run was stopped, the address of a node without an instance may have been released.
-      if (stack.isResumed === true) await holdServiceAddresses(session, description);
+      if (stack.isResumed === true)
+        await holdServiceAddresses(session.clients.ec2Reads, description, session.typed);
       const { service } = release;
       await using opened = await openRun(session, { description, rules: rulesForRun(service, plan), run });
       const end = await work({ ports: opened.ports, writer: service.keyValue?.bind(service, opened.reach) });
-      if (end.kind === 'finished') await reportKeptSnapshots(session, plan.hash);
+      if (end.kind === 'finished') await reportKeptSnapshots(storesOf(session), plan.hash, runnerOf(session));
       return end;
     },
     recheck: async () => {

@@ -2,7 +2,8 @@ import type { LookPorts } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
 import type { ObservedCluster } from '../engine/open-cluster.js';
 import { account, testSession, description, instances } from '../../testing/test-session.js';
-import { observeForSummary, summarise, summaryLines } from './summary.js';
+import { summaryLines } from './summary.js';
+import { describeCluster } from './finish-creation.js';
 
 const minute = 60_000;
 const now = Date.now();
@@ -56,8 +57,7 @@ test('a status warns of what the next roll will meet: credentials that end, prot
     () => new Date(now + 30 * minute),
   );
   const { session } = testSession(ec2);
-  const seen = await observeForSummary(session, description, opened());
-  const summary = await summarise(session, description, seen);
+  const summary = await describeCluster(session, description, opened());
   const isProtected = (id: string, node: string): unknown =>
     expect.stringMatching(`^warning: ${id} of ${node} .*protected.* stopped or terminated: `);
   expect(summaryLines(summary).filter((line) => line.startsWith('warning'))).toEqual([

@@ -1,18 +1,13 @@
-import { type ClusterInstance, clusterInstances, tagKeys, tagOf } from '@moult/aws';
+import { type ClusterInstance, tagKeys, tagOf } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { type MemberSeen, type Observation, warningsOf } from '@moult/rolling-upgrade';
-import { type ClusterSession, clusterId } from '../session/cluster-session.js';
+import type { Provisioning } from '@moult/service';
 import { leadershipLine, leadershipOf } from '../../render/leadership.js';
-import { sshRoute } from '../../account/ssh-route.js';
-import { openObservedCluster } from './open-run.js';
-import { observeCluster } from './observe-cluster.js';
-import { clusterCautions } from '../stack/cluster-cautions.js';
 import { hostOf } from '../../account/host-of.js';
-import type { ObservedCluster } from '../engine/open-cluster.js';
-import { nodesOf } from '../engine/release-of.js';
 import { columnLines } from '../../render/column-lines.js';
 import { sshCommand } from '../../render/ssh-command.js';
-import { provisioningOf } from '../release/cluster-release.js';
+import type { Config } from '../../config/config.js';
+import type { SshRoute } from '../../account/ssh-route.js';
 
 /** One node as an operator looks for it. */
 interface NodeLine {
@@ -46,38 +41,22 @@ export interface ClusterSummary {
   readonly connect?: string;
 }
 
-/** Looks at a cluster that is open, every member asked itself. */
-export async function observeForSummary(
-  session: ClusterSession,
-  description: ClusterDescription,
-  { eyes: observer }: Pick<ObservedCluster, 'eyes'>,
-): Promise<Observation> {
-  const { network, launchTemplate: template } = description;
-  const seen = await observeCluster(session.clients, observer, {
-    cluster: clusterId(session).cluster,
-    nodes: nodesOf(description),
-    template,
-    ...(network === undefined ? {} : { network }),
-  });
-  session.onSeen?.({ kind: 'nodes', seen });
-  return seen;
+/** The readings that a summary is made of. */
+interface Readings {
+  readonly seen: Observation;
+  readonly instances: readonly ClusterInstance[];
+  readonly cautions: readonly string[];
 }
 
-/** Sums up what a look has just shown. */
-export async function summarise(
-  session: ClusterSession,
+/** Summarises a cluster. The route and `config` determine the printed SSH command. Pure. */
+export function summarise(
   description: ClusterDescription,
-  seen: Observation,
-): Promise<ClusterSummary> {
-  const { clients, cloud, config } = session;
-  const { environment, cluster } = clusterId(session);
-  const [instances, cautions] = await Promise.all([
-    clusterInstances(clients.ec2Reads, { environment, cluster }),
-    clusterCautions(session),
-  ]);
+  { seen, instances, cautions }: Readings,
+  { reachedAt, login }: SshRoute,
+  config: Config,
+): ClusterSummary {
+  const { environment, cluster } = description;
   const leadership = leadershipOf(seen.service);
-  const user = provisioningOf(session.release).loginUser;
-  const { reachedAt, login } = sshRoute({ ...config, cloud, user, auth: await session.login() });
   const dial = hostOf(reachedAt);
   const lines = description.nodes.map((node) =>
     nodeLine(node, { seen, instances, dial, leader: leadership.leader }),
@@ -96,7 +75,7 @@ export async function summarise(
   };
 }
 
-/** Nobody tells who leads: silence, and the want of rights, are not the same. */
+/** No member reports a leader: tells unreachable members from missing credentials. */
 function noLeadership({ service }: Observation): string {
   const isShutOut = service.members.some(
     ({ answer }) => answer.kind === 'silent' && answer.heard === 'no-rights',
@@ -171,26 +150,15 @@ function roleOf(
   return answer.healthy && answer.voters.includes(node) ? 'voter' : 'not a voter';
 }
 
-/** Looks at the cluster, and says how it is and how to connect. */
-export async function sayCluster(
-  session: ClusterSession,
-  description: ClusterDescription,
-): Promise<ClusterSummary> {
-  await using opened = await openObservedCluster(session, description);
-  const seen = await observeForSummary(session, description, opened);
-  const summary = await summarise(session, description, seen);
-  saySummary(session, summary);
-  return summary;
-}
-
 /** Prints a summary as a table, and how to connect. */
 export function saySummary(
-  { say, release }: Pick<ClusterSession, 'say' | 'release'>,
   summary: ClusterSummary,
+  { inspectCommand }: Provisioning,
+  say: (line: string) => void,
 ): void {
   for (const line of summaryLines(summary)) say(line);
   if (summary.connect === undefined) return;
-  const { anonymous, authenticated = anonymous } = provisioningOf(release).inspectCommand;
+  const { anonymous, authenticated = anonymous } = inspectCommand;
   say(`to connect: ${summary.connect}   then: ${summary.login === undefined ? anonymous : authenticated}`);
 }
 
@@ -213,8 +181,15 @@ export function summaryLines(summary: ClusterSummary): readonly string[] {
     'role',
   ];
   const rows = summary.nodes.map((one) => [
-    ...[one.node, one.zone, one.instance, one.image, one.address, one.serviceAddress, one.volume],
-    ...[one.version ?? '-', one.role],
+    one.node,
+    one.zone,
+    one.instance,
+    one.image,
+    one.address,
+    one.serviceAddress,
+    one.volume,
+    one.version ?? '-',
+    one.role,
   ]);
   return [
     `${summary.environment}/${summary.cluster}, ${summary.release}: ${summary.leadership}`,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { awsClients } from '../../testing/aws-clients.js';
-import { account, testSession, description } from '../../testing/test-session.js';
+import { description } from '../../testing/test-session.js';
 import { checkAwsRoute } from './aws-route.js';
 
 const network = {
@@ -28,8 +28,8 @@ function look(
     DescribeRouteTablesCommand: { RouteTables: [table] },
     DescribeVpcEndpointsCommand: {},
   });
-  const { session } = testSession(account({}));
-  return checkAwsRoute({ ...session, clients, account: '1' }, { ...network, ...more }, has);
+
+  return checkAwsRoute(clients.ec2Reads, { ...network, ...more }, has, { account: '1' });
 }
 
 // Safety rule: without it a new cluster halts at its first machine, which cannot read its secrets.

@@ -1,11 +1,16 @@
 import { type CalledService, readVpcRoutes, subnetRoute } from '@moult/aws';
 import type { ClusterDescription, ExistingNetwork } from '@moult/cluster-stack';
 import { CommandFailed } from '@moult/service';
-import type { ClusterSession } from './cluster-session.js';
-import { provisioningOf } from '../release/cluster-release.js';
+import type { EC2Client } from '@aws-sdk/client-ec2';
 
 /** What machines of any service may call, where the service does not say. */
 const called: readonly CalledService[] = ['ec2', 'ssm'];
+
+/** The account of the instances, and the AWS APIs that they call when they boot. */
+export interface RouteNeeds {
+  readonly account: string | undefined;
+  readonly calls?: readonly CalledService[] | undefined;
+}
 
 /**
  * Looks for a way from subnets of others to AWS, where machines read their secrets and find their peers. Gives a caution where none is
@@ -13,12 +18,13 @@ const called: readonly CalledService[] = ['ec2', 'ssm'];
  * @throws {CommandFailed} (4) when machines of a new cluster could not start.
  */
 export async function checkAwsRoute(
-  { clients, release, account }: Pick<ClusterSession, 'clients' | 'release' | 'account'>,
+  ec2: EC2Client,
   { vpcId, subnets, publicAddresses }: ExistingNetwork,
   has: ClusterDescription | null,
+  { account, calls: call = called }: RouteNeeds,
 ): Promise<readonly string[]> {
-  const ways = await readVpcRoutes(clients.ec2Reads, vpcId);
-  const call = provisioningOf(release).awsCalls ?? called;
+  const ways = await readVpcRoutes(ec2, vpcId);
+
   const apart = Object.values(subnets).flatMap((subnet) => {
     const way = subnetRoute(ways, subnet, { call, publicAddress: publicAddresses });
     return way.kind === 'way' ? [] : [{ ...way, subnet }];

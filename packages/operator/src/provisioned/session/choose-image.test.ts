@@ -1,5 +1,4 @@
 import { EC2Client } from '@aws-sdk/client-ec2';
-import type { Clients } from '@moult/aws';
 import { expect, test } from 'vitest';
 import type { ClusterRelease } from '../release/cluster-release.js';
 import { commandHints } from '../../render/command-hints.js';
@@ -20,8 +19,8 @@ function emptyEc2(): EC2Client {
 test('outside a checkout the next step for a missing image is no target of Nx', async () => {
   const release = { image: { name: 'consul', version: 'v2' } } as ClusterRelease;
   const typed = commandHints('infra-v2', 'create', 'bin');
-  const clients = { ec2Reads: emptyEc2() } as Clients;
-  await expect(chooseImage({ clients, release, typed }, null)).rejects.toMatchObject({
+
+  await expect(chooseImage(emptyEc2(), release, null, typed)).rejects.toMatchObject({
     exitCode: 4,
     next: 'npx @moult/image-builder build FOLDER',
   });

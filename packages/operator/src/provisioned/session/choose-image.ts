@@ -2,8 +2,10 @@ import { findImage } from '@moult/aws';
 import type { ExistingNetwork } from '@moult/cluster-stack';
 import type { Image } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
-import type { ClusterSession } from './cluster-session.js';
+import type { EC2Client } from '@aws-sdk/client-ec2';
 import { overlap } from './free-block.js';
+import type { CommandHints } from '../../render/command-hints.js';
+import type { ClusterRelease } from '../release/cluster-release.js';
 
 /** The image to roll out, and the version of the service in it. */
 export interface ChosenImage {
@@ -24,12 +26,14 @@ export interface ChosenImage {
  * @throws {CommandFailed} (4) when there is none that passed its tests.
  */
 export async function chooseImage(
-  { clients, release, typed }: Pick<ClusterSession, 'clients' | 'release' | 'typed'>,
+  ec2: EC2Client,
+  release: ClusterRelease,
   id: string | null,
+  hints: CommandHints,
 ): Promise<ChosenImage> {
-  const found = await findImage(clients.ec2Reads, release.image, id ?? undefined);
+  const found = await findImage(ec2, release.image, id ?? undefined);
   if (found.kind === 'none') {
-    throw CommandFailed.of('image-not-found', 4, found.because, typed.build?.(release.image));
+    throw CommandFailed.of('image-not-found', 4, found.because, hints.build?.(release.image));
   }
   const serviceVersion = found.versions[release.service.name];
   const convertsFrom = found.versions[`${release.service.name}-before`];

@@ -1,13 +1,13 @@
 import { listVpcs } from '@moult/aws';
 import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
-import { sources } from '../../config/sources.js';
 import { CommandFailed } from '@moult/service';
+import { sources } from '../../config/sources.js';
 import type { NodePlacements } from './choose-addresses.js';
-import { findNetwork } from './find-network.js';
+import { findNetwork, type PlacementContext } from './find-network.js';
 import { freeBlock, overlap } from './free-block.js';
-import { type ClusterSession, clusterId } from './cluster-session.js';
 import { movedBlock } from './resolve-settings.js';
-import { checkAwsRoute } from './aws-route.js';
+import { checkAwsRoute, type RouteNeeds } from './aws-route.js';
+import type { CloudAccess } from '../../account/cloud-access.js';
 
 /** What volumes of before know of where their nodes lived. */
 export interface KnownPlacement {
@@ -27,37 +27,40 @@ interface Place extends Pick<ClusterSpec, 'cidr' | 'network'> {
  * @throws {CommandFailed} (4) when it cannot live there.
  */
 export async function choosePlacement(
-  session: ClusterSession,
+  context: PlacementContext,
   {
     has,
     kept,
     nodes,
   }: { readonly has: ClusterDescription | null; readonly kept: KnownPlacement; readonly nodes: 3 | 5 },
+  { cloud, ...needs }: RouteNeeds & { readonly cloud: CloudAccess['kind'] },
 ): Promise<Place> {
-  const { config, typed } = session;
-  const network = await findNetwork(session, { has, kept: kept.places ?? null, nodes });
-  if (network === undefined) return { cidr: await chooseBlock(session, has, kept.block), cautions: [] };
+  const { config, hints } = context;
+  const network = await findNetwork(context, { has, kept: kept.places ?? null, nodes });
+  if (network === undefined)
+    return { cidr: await chooseBlock(context, has, kept.block, cloud), cautions: [] };
   if (kept.places === undefined && kept.block !== null) {
     throw CommandFailed.of(
       'data-in-other-network',
       4,
       `The data of ${config.environment} has the addresses of its members in ${kept.block}, a VPC of its own: leave out ${sources.subnets.flag}, or remove the data.`,
-      typed.other('destroy', '--delete-data'),
+      hints.other('destroy', '--delete-data'),
     );
   }
-  const cautions = await checkAwsRoute(session, network, has);
+  const cautions = await checkAwsRoute(context.ec2, network, has, needs);
   return { cidr: has?.cidr ?? network.blocks[0] ?? '', network, cautions };
 }
 
 /** The block that the environment has, else the one asked for, else a free one. */
 async function chooseBlock(
-  session: ClusterSession,
+  context: PlacementContext,
   existing: ClusterDescription | null,
   known: string | null,
+  cloud: CloudAccess['kind'],
 ): Promise<string> {
-  const { config, clients } = session;
-  const { environment, cluster } = clusterId(session);
-  const vpcs = await listVpcs(clients.ec2Reads);
+  const { config, ec2 } = context;
+  const { environment, cluster } = context.id;
+  const vpcs = await listVpcs(ec2);
   const own = vpcs.filter((vpc) => vpc.environment === environment && vpc.cluster === cluster);
   const has = existing?.cidr ?? known ?? own[0]?.blocks[0];
   if (has !== undefined) {
@@ -67,7 +70,7 @@ async function chooseBlock(
   const used = vpcs.flatMap(({ id, blocks }) => blocks.map((block) => ({ id, block })));
   if (config.cidr === undefined) {
     // Machines of a local cloud have their addresses on this one, beside its VPN and other clouds.
-    const here = session.cloud.kind === 'local' ? await machineBlocks() : [];
+    const here = cloud === 'local' ? await machineBlocks() : [];
     const free = freeBlock([...used.map(({ block }) => block), ...here], Math.floor(Math.random() * 256));
     if (free !== null) return free;
     throw CommandFailed.of('no-free-cidr', 1, 'No /16 of 10.0.0.0/8 is free in this region: give --cidr.');

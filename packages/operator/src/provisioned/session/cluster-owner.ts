@@ -1,29 +1,22 @@
-import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
-import { type Clients, ClusterSecrets, listResources, objectText, removeObject } from '@moult/aws';
+import { PutObjectCommand } from '@aws-sdk/client-s3';
+import { listResources, removeObject } from '@moult/aws';
 import { CommandFailed } from '@moult/service';
-import { clusterPrefix } from '../engine/open-cluster.js';
-
-interface Account {
-  readonly clients: Pick<Clients, 'ec2Reads' | 's3' | 'ssm'>;
-  readonly stateBucket: string;
-}
-
-interface ClusterId {
-  readonly environment: string;
-  readonly cluster: string;
-}
+import type { ClusterStores } from './cluster-stores.js';
+import type { RunRecords } from '../../rollout/current-run.js';
+import { readObject } from './read-object.js';
 
 /**
  * Refuses a cluster that was created for another service, as long as any of its resources or secrets exist. Returns the recorded service.
  * @throws {CommandFailed} (4)
  */
-export async function refuseOtherService(account: Account, id: ClusterId, service: string): Promise<string> {
-  const recorded = await recordedService(account, id);
+export async function refuseOtherService(stores: ClusterStores, service: string): Promise<string> {
+  const { id, records } = stores;
+  const recorded = (await readObject(records.s3, records.place.bucket, keyOf(records)))?.trim() ?? null;
   // Without a record, a cluster is named after its service.
   const owner = recorded ?? id.cluster;
-  if (owner === service || !(await exists(account, id))) return owner;
+  if (owner === service || !(await exists(stores))) return owner;
   const cluster = `${id.environment}/${id.cluster}`;
-  const record = `s3://${account.stateBucket}/${keyOf(id)}`;
+  const record = `s3://${records.place.bucket}/${keyOf(records)}`;
   throw CommandFailed.of(
     'other-service',
     4,
@@ -34,35 +27,23 @@ export async function refuseOtherService(account: Account, id: ClusterId, servic
 }
 
 /** Records the cluster's service before anything is created. Call it under the lease, so that two services cannot both claim a name. */
-export async function claimCluster(account: Account, id: ClusterId, service: string): Promise<void> {
-  if ((await refuseOtherService(account, id, service)) === service) return;
-  const record = { Bucket: account.stateBucket, Key: keyOf(id), Body: `${service}\n` };
-  await account.clients.s3.send(new PutObjectCommand(record));
+export async function claimCluster(stores: ClusterStores, service: string): Promise<void> {
+  if ((await refuseOtherService(stores, service)) === service) return;
+  const { records } = stores;
+  const record = { Bucket: records.place.bucket, Key: keyOf(records), Body: `${service}\n` };
+  await records.s3.send(new PutObjectCommand(record));
 }
 
 /** Removes the record. Call it last: an interrupted `destroy` needs the record to continue. */
-export async function unclaimCluster({ clients, stateBucket }: Account, id: ClusterId): Promise<void> {
-  await removeObject(clients.s3, { bucket: stateBucket, key: keyOf(id) });
+export async function unclaimCluster(records: RunRecords): Promise<void> {
+  await removeObject(records.s3, { bucket: records.place.bucket, key: keyOf(records) });
 }
 
-async function recordedService({ clients, stateBucket }: Account, id: ClusterId): Promise<string | null> {
-  try {
-    const answer = await clients.s3.send(new GetObjectCommand({ Bucket: stateBucket, Key: keyOf(id) }));
-    return (await objectText(answer, `s3://${stateBucket}/${keyOf(id)}`))?.trim() ?? null;
-  } catch (error) {
-    if (error instanceof Error && error.name === 'NoSuchKey') return null;
-    throw error;
-  }
-}
-
-async function exists({ clients }: Account, id: ClusterId): Promise<boolean> {
-  const [resources, secrets] = await Promise.all([
-    listResources(clients.ec2Reads, id.environment),
-    new ClusterSecrets(clients.ssm, id).list(),
-  ]);
+async function exists({ id, ec2, secrets: { nodes } }: ClusterStores): Promise<boolean> {
+  const [resources, secrets] = await Promise.all([listResources(ec2, id.environment), nodes.list()]);
   return secrets.length > 0 || resources.some(({ cluster }) => cluster === id.cluster);
 }
 
-function keyOf(id: ClusterId): string {
-  return `${clusterPrefix(id)}service`;
+function keyOf({ place }: RunRecords): string {
+  return `${place.prefix}service`;
 }

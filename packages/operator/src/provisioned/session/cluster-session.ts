@@ -1,4 +1,4 @@
-import type { Clients, SshAuth } from '@moult/aws';
+import type { Clients, SshAuth, ClusterSecrets } from '@moult/aws';
 import type { Lifetime } from '@moult/cluster-stack';
 import type { Entry, Observation, RunEvent } from '@moult/rolling-upgrade';
 import type { Config } from '../../config/config.js';
@@ -11,6 +11,8 @@ import type { PlannedChange } from '../terraform/messages.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
 import { readStackState, type StackState } from './stack-state.js';
 import type { TypeSeen } from './instance-type.js';
+import { type ClusterId, type ClusterStores, type SecretStores, secretStores } from './cluster-stores.js';
+import type { Runner } from '../../rollout/managed-cluster.js';
 
 /** What a command saw of its cluster, at the moment at which it is told. */
 export type Sight =
@@ -61,11 +63,8 @@ export interface ClusterSession {
   readonly now: () => Date;
 }
 
-/** Environment and cluster. */
-export function clusterId({ config, release }: Pick<ClusterSession, 'config' | 'release'>): {
-  readonly environment: string;
-  readonly cluster: string;
-} {
+/** The cluster that a command works on. */
+export function clusterId({ config, release }: Pick<ClusterSession, 'config' | 'release'>): ClusterId {
   return { environment: config.environment, cluster: config.cluster ?? release.service.name };
 }
 
@@ -103,4 +102,31 @@ export function recordsLocation(session: Pick<ClusterSession, 'config' | 'releas
 /** The location of the cluster's runs. */
 export function recordsOf(session: ClusterSession): RunRecords {
   return { s3: session.clients.s3, place: recordsLocation(session), entries: session.entries };
+}
+
+type SecretsAccess = Pick<ClusterSession, 'clients' | 'config' | 'lifetime' | 'release'>;
+
+/** The cluster's SSM folders. */
+export function secretsOf(session: SecretsAccess): SecretStores {
+  const { clients, lifetime } = session;
+  const expires = lifetime.kind === 'throwaway' ? lifetime.expires : null;
+  return secretStores(clients.ssm, clusterId(session), expires);
+}
+
+/** The secrets that only operators may read: signing keys, passwords, and the credentials issued to applications. */
+export function operatorSecrets(session: SecretsAccess): ClusterSecrets {
+  return secretsOf(session).operators;
+}
+
+/** The cluster's stores, with the session's clients. */
+export function storesOf(session: ClusterSession): ClusterStores {
+  const ec2 = session.clients.ec2Reads;
+  return { id: clusterId(session), ec2, records: recordsOf(session), secrets: secretsOf(session) };
+}
+
+/** The runner of a session's command. */
+export function runnerOf(session: ClusterSession): Runner {
+  const { holder, say, typed: hints, interrupts, now, writes, report = 'off', onEvent } = session;
+  const writeProbe = writes === 'tried' ? 'on' : 'off';
+  return { holder, say, hints, interrupts, now, writeProbe, report, onEvent };
 }

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { type AwsAnswers, awsClients } from '../../testing/aws-clients.js';
 import { account, testSession } from '../../testing/test-session.js';
 import type { NodePlacements } from './choose-addresses.js';
-import { findNetwork } from './find-network.js';
-import type { ClusterSession } from './cluster-session.js';
+import { findNetwork, type PlacementContext } from './find-network.js';
+import { type ClusterSession, clusterId } from './cluster-session.js';
 
 const ids = ['subnet-0000000a', 'subnet-0000000b', 'subnet-0000000c'];
 const subnet = (id: string, at: number, more: object = {}) => ({
@@ -16,7 +16,7 @@ const subnet = (id: string, at: number, more: object = {}) => ({
 function inAccount(
   more: AwsAnswers = {},
   config: Partial<ClusterSession['config']> = { subnets: ids },
-): ClusterSession {
+): PlacementContext {
   const { session } = testSession(account({}));
   const clients = awsClients({
     DescribeSubnetsCommand: { Subnets: ids.map((id, at) => subnet(id, at)) },
@@ -25,7 +25,12 @@ function inAccount(
     GetSubnetCidrReservationsCommand: {},
     ...more,
   });
-  return { ...session, clients, config: { ...session.config, ...config } };
+  return {
+    id: clusterId(session),
+    ec2: clients.ec2Reads,
+    config: { ...session.config, ...config },
+    hints: session.typed,
+  };
 }
 
 const anew = { has: null, kept: null, nodes: 3 } as const;

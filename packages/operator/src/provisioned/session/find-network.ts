@@ -7,11 +7,22 @@ import {
   type SubnetFound,
 } from '@moult/aws';
 import { type ClusterDescription, type ExistingNetwork, planAddresses } from '@moult/cluster-stack';
-import { sources } from '../../config/sources.js';
 import { CommandFailed } from '@moult/service';
+import type { EC2Client } from '@aws-sdk/client-ec2';
+import { sources } from '../../config/sources.js';
 import { chooseAddresses, chooseHolderAddresses, type NodePlacements } from './choose-addresses.js';
-import { type ClusterSession, clusterId } from './cluster-session.js';
 import { networkOf } from './resolve-network.js';
+import type { ClusterId } from './cluster-stores.js';
+import type { CommandHints } from '../../render/command-hints.js';
+import type { Config } from '../../config/config.js';
+
+/** The cluster to place, and its settings. */
+export interface PlacementContext {
+  readonly id: ClusterId;
+  readonly ec2: EC2Client;
+  readonly config: Config;
+  readonly hints: CommandHints;
+}
 
 /** What is known of a cluster before its network is found. */
 export interface NetworkRequest {
@@ -26,11 +37,11 @@ export interface NetworkRequest {
  * @throws {CommandFailed} (4) when it cannot live there.
  */
 export async function findNetwork(
-  session: ClusterSession,
+  context: PlacementContext,
   wish: NetworkRequest,
 ): Promise<ExistingNetwork | undefined> {
-  const { publicAddresses, reserveAddresses } = session.config;
-  const found = wish.has === null ? await newNetwork(session, wish) : networkOf(wish.has);
+  const { publicAddresses, reserveAddresses } = context.config;
+  const found = wish.has === null ? await newNetwork(context, wish) : networkOf(wish.has);
   if (found === undefined) return undefined;
   return {
     ...found,
@@ -40,31 +51,29 @@ export async function findNetwork(
 }
 
 async function newNetwork(
-  session: ClusterSession,
+  context: PlacementContext,
   { kept, nodes }: NetworkRequest,
 ): Promise<ExistingNetwork | undefined> {
-  const { clients, config, typed } = session;
-  const ids = subnetsFor(session, kept);
+  const { id: whose, ec2, config, hints } = context;
+  const ids = subnetsFor(context, kept);
   if (ids === null) return undefined;
-  const subnets = await subnetsHere(session, ids);
+  const subnets = await subnetsHere(ec2, ids);
   const [uses, vpcs, spaces] = await Promise.all([
-    addressesIn(clients.ec2Reads, ids),
-    listVpcs(clients.ec2Reads),
-    Promise.all(
-      subnets.map(async (one) => ({ ...one, reserved: await reservedBlocks(clients.ec2Reads, one.id) })),
-    ),
+    addressesIn(ec2, ids),
+    listVpcs(ec2),
+    Promise.all(subnets.map(async (one) => ({ ...one, reserved: await reservedBlocks(ec2, one.id) }))),
   ]);
   const [{ vpc }] = subnets;
   const blocks = vpcs.find(({ id }) => id === vpc)?.blocks ?? [];
   const zones = subnets.map(({ zone }) => zone);
-  const { cluster } = clusterId(session);
+  const { cluster } = whose;
   const subnetOf = (zone: string): string => subnets.find((one) => one.zone === zone)?.id ?? '';
   const planned = planAddresses({ cidr: blocks[0] ?? '10.0.0.0/16', zones, nodes, cluster }).nodes.map(
     ({ name, zone }) => ({ name, subnet: subnetOf(zone) }),
   );
-  const chosen = chooseAddresses({ nodes: planned, subnets: spaces, uses, kept, whose: clusterId(session) });
+  const chosen = chooseAddresses({ nodes: planned, subnets: spaces, uses, kept, whose });
   if (chosen.taken.length > 0)
-    throw CommandFailed.of('address-taken', 4, takenSentences(chosen.taken), typed.again);
+    throw CommandFailed.of('address-taken', 4, takenSentences(chosen.taken), hints.again);
   const full = planned.filter(({ name }) => chosen.addresses[name] === undefined);
   if (full.length > 0)
     throw CommandFailed.of(
@@ -96,7 +105,7 @@ export function takenSentences(taken: readonly AddressTaken[]): readonly string[
 
 /** Subnets in the order in which nodes go to them; null when the cluster gets a VPC of its own. */
 function subnetsFor(
-  { config, typed }: ClusterSession,
+  { config, hints }: PlacementContext,
   kept: NodePlacements | null,
 ): readonly string[] | null {
   const asked = config.subnets;
@@ -116,16 +125,16 @@ function subnetsFor(
     'data-in-other-network',
     4,
     `Volumes of this cluster exist, whose nodes live in ${where}: give ${sources.subnets.flag} with ${ids.length < 3 ? 'these and as many others as are missing' : 'these'}, or remove the volumes.`,
-    typed.other('destroy', '--delete-data'),
+    hints.other('destroy', '--delete-data'),
   );
 }
 
 /** The subnets, which are three in three zones of one VPC. */
 async function subnetsHere(
-  { clients }: ClusterSession,
+  ec2: EC2Client,
   ids: readonly string[],
 ): Promise<readonly [SubnetFound, ...SubnetFound[]]> {
-  const [first, ...others] = await findSubnets(clients.ec2Reads, ids);
+  const [first, ...others] = await findSubnets(ec2, ids);
   const found = first === undefined ? [] : [first, ...others];
   const { flag } = sources.subnets;
   const missing = ids.filter((id) => !found.some((one) => one.id === id));

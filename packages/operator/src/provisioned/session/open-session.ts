@@ -10,18 +10,18 @@ import {
   viaAddress,
 } from '@moult/aws';
 import type { Lifetime } from '@moult/cluster-stack';
-import { type RunEvent } from '@moult/rolling-upgrade';
+import type { RunEvent } from '@moult/rolling-upgrade';
+import { CommandFailed } from '@moult/service';
 import { credentialsFailed } from '../../account/credentials-failed.js';
 import { clusterNameSchema } from '../../config/cluster-name.js';
 import { type Config, settingsProblems } from '../../config/config.js';
 import { childEnvironment } from '../../program/child-environment.js';
-import { CommandFailed } from '@moult/service';
 import { holderName } from '../../account/stale-lease.js';
 import type { Interrupts } from '../../program/interrupts.js';
 import type { CommandHints } from '../../render/command-hints.js';
 import { type ClusterRelease, provisioningOf } from '../release/cluster-release.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
-import { type ClusterSession, clusterId } from './cluster-session.js';
+import { type ClusterSession, clusterId, storesOf } from './cluster-session.js';
 import { defaultStateBucket } from '../../account/default-state-bucket.js';
 import { instanceTypeLookup } from './instance-type.js';
 import { lifetimeOf } from './lifetime.js';
@@ -56,7 +56,7 @@ export interface SessionOptions {
 export async function openSession(parts: SessionOptions): Promise<ClusterSession & AsyncDisposable> {
   const session = await openAccountSession(parts);
   try {
-    await refuseOtherService(session, clusterId(session), parts.release.service.name);
+    await refuseOtherService(storesOf(session), parts.release.service.name);
     return session;
   } catch (error) {
     await session[Symbol.asyncDispose]();

@@ -1,9 +1,10 @@
+import { tryParseJson } from '@moult/service';
 import { createHash } from 'node:crypto';
-import { GetObjectCommand, type S3Client } from '@aws-sdk/client-s3';
-import { objectText } from '@moult/aws';
+import type { S3Client } from '@aws-sdk/client-s3';
 import { type ClusterDescription, clusterDescriptionSchema } from '@moult/cluster-stack';
 import { z } from 'zod';
 import { type TerraformState, terraformStateSchema } from './terraform-state-schema.js';
+import { readObject } from './read-object.js';
 
 /** What Terraform's state says of a cluster, read from its object without starting terraform. */
 export interface StackState {
@@ -41,21 +42,13 @@ export async function readStackState(
   s3: S3Client,
   at: { readonly bucket: string; readonly key: string },
 ): Promise<StackState | null> {
-  const text = await stateText(s3, at);
+  const text = await readObject(s3, at.bucket, at.key);
   if (text === null) return null;
   const where = `s3://${at.bucket}/${at.key}`;
-  const parsed = terraformStateSchema.safeParse(jsonOf(text));
+  const parsed = terraformStateSchema.safeParse(tryParseJson(text));
   if (!parsed.success)
     throw new Error(`${where} is not a state of Terraform: ${z.prettifyError(parsed.error)}`);
   return { ...stateSeen(parsed.data), revision: createHash('sha256').update(text).digest('hex') };
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 function stateSeen({ outputs, resources }: TerraformState): Omit<StackState, 'revision'> {
@@ -121,14 +114,4 @@ function isWhole(
       : Object.values(network.holders);
   const needed = [launchTemplate.id, ...around, ...nodes.map(({ volumeId }) => volumeId)];
   return needed.every((id) => addresses.has(id));
-}
-
-async function stateText(s3: S3Client, at: { bucket: string; key: string }): Promise<string | null> {
-  try {
-    const answer = await s3.send(new GetObjectCommand({ Bucket: at.bucket, Key: at.key }));
-    return (await objectText(answer, `s3://${at.bucket}/${at.key}`)) ?? null;
-  } catch (error) {
-    if (error instanceof Error && error.name === 'NoSuchKey') return null;
-    throw error;
-  }
 }

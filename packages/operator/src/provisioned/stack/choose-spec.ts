@@ -1,13 +1,13 @@
 import { availableZones } from '@moult/aws';
 import { type ClusterDescription, type ClusterSpec, clusterSpecSchema } from '@moult/cluster-stack';
 import type { StrategyName } from '@moult/rolling-upgrade';
+import { CommandFailed } from '@moult/service';
 import type { Config } from '../../config/config.js';
 import { sources, typedIn } from '../../config/sources.js';
-import { CommandFailed } from '@moult/service';
 import { readSecretsNote, userDataOf } from './secrets-note.js';
 import { chooseImage, type ChosenImage, secondaryBlockCautions } from '../session/choose-image.js';
 import { choosePlacement, type KnownPlacement } from '../session/choose-placement.js';
-import { type ClusterSession, clusterId } from '../session/cluster-session.js';
+import { type ClusterSession, clusterId, recordsOf } from '../session/cluster-session.js';
 import { type InstanceTypeRequest, zonesForType } from '../session/instance-type.js';
 import { operatorBlock } from '../session/operator-block.js';
 import {
@@ -51,16 +51,21 @@ export async function chooseSpec(
     expires: lifetime.kind === 'throwaway' ? lifetime.expires : null,
   });
   if (refusals.length > 0) throw CommandFailed.of('setting-refused', 4, refusals);
-  const image = await chooseImage(session, settled.imageId);
+  const context = { id: clusterId(session), ec2: session.clients.ec2Reads, config, hints: session.typed };
+  const image = await chooseImage(context.ec2, release, settled.imageId, context.hints);
   const { instanceType, keyPair, nodes, dataVolumeGiB, strategy, operator } = settled;
-  const { cautions, ...place } = await choosePlacement(session, { has: existing, kept, nodes });
+  const { cautions, ...place } = await choosePlacement(
+    context,
+    { has: existing, kept, nodes },
+    { cloud: session.cloud.kind, account: session.account, calls: provisioningOf(release).awsCalls },
+  );
   const living = zonesIn(place, settled);
   const { architecture = null } = image;
   const fitting = { name: instanceType, zones: living, architecture };
   const isNew = existing?.choices?.instanceType !== instanceType;
   const zones = isNew || living === null ? await chooseZones(session, fitting) : living;
   const spec: ClusterSpec = {
-    ...clusterId(session),
+    ...context.id,
     release: release.name,
     region: config.region,
     zones,
@@ -75,7 +80,7 @@ export async function chooseSpec(
     peerPorts: provisioningOf(release).peerPorts,
     ...clientsIn(settled),
     ...namesIn(session, existing),
-    userData: userDataOf(release.userData, await readSecretsNote(session)),
+    userData: userDataOf(release.userData, await readSecretsNote(recordsOf(session))),
     lifetime,
     ...boundaryOf(config),
     stateBucket,

@@ -2,8 +2,10 @@ import { expect, test } from 'vitest';
 import { consul } from '@moult/consul-probe/service';
 import { newKeptAuthority } from '@moult/member-probe/certificates';
 import { account, testSession } from '../../testing/test-session.js';
-import { clusterCautions, endingLines, membersLines } from './cluster-cautions.js';
+import { endingLines, membersLines } from './cluster-cautions.js';
 import { writeSecretsNote } from './secrets-note.js';
+import { recordsOf } from '../session/cluster-session.js';
+import { cautionsOf } from '../rollout/finish-creation.js';
 
 const day = 86_400_000;
 const certificateMs = 3_650 * day;
@@ -23,12 +25,13 @@ test("Consul's certificates that end soon are said, beside a renewal that is not
     release,
     now: () => new Date(made + certificateMs - days * day),
   });
-  expect(await clusterCautions(leftDays(61))).toEqual([]);
+  expect(await cautionsOf(leftDays(61))).toEqual([]);
   const ends = expect.stringContaining('The certificates of the cluster end on 2035-12-30') as string;
-  expect(await clusterCautions(leftDays(59))).toEqual([ends]);
-  await writeSecretsNote(from, { edition: 1, stage: 'reread', writing: null });
+  expect(await cautionsOf(leftDays(59))).toEqual([ends]);
+  await writeSecretsNote(recordsOf(from), { edition: 1, stage: 'reread', writing: null });
   const unfinished = expect.stringContaining('is not finished') as string;
-  expect(await clusterCautions(leftDays(59))).toEqual([unfinished, ends]);
+  expect(await cautionsOf(leftDays(59))).toEqual([unfinished, ends]);
+  expect(await cautionsOf({ ...leftDays(59), renewal: 'here' })).toEqual([ends]);
 });
 
 const now = Date.parse('2027-01-10T12:00:00Z');

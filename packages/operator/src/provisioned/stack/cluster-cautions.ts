@@ -1,34 +1,47 @@
-import type { AccessGrant } from '@moult/service';
-import type { ClusterSession } from '../session/cluster-session.js';
+import type { AccessGrant, ServiceDefinition } from '@moult/service';
 import { allowedOperatorSecrets } from './cluster-secrets.js';
-import { renewalCautions } from './secrets-note.js';
+import { renewalCautions, readSecretsNote } from './secrets-note.js';
+import type { ClusterStores, SecretStores } from '../session/cluster-stores.js';
+import type { CommandHints } from '../../render/command-hints.js';
 
-/** From so many days before its end on, access is mentioned: enough to bring an application a new certificate. */
+/** Days of warning before an application's access expires: enough to deploy a new certificate. */
 const mentionedDays = 14;
 
-/** The same of the members' own certificates: enough to plan for a renewal, and for new files of applications. */
+/** Days of warning before the members' certificates expire: enough to rotate them and to update applications. */
 const renewalDays = 60;
 
-/** What `plan` and `status` say of certificates, keys and access, a sentence each: a renewal that is not finished, and what ends soon. */
-export async function clusterCautions(
-  session: Parameters<typeof accessCautions>[0] & Parameters<typeof renewalCautions>[0],
-): Promise<readonly string[]> {
-  return (await Promise.all([renewalCautions(session), accessCautions(session)])).flat();
+interface CautionContext {
+  readonly service: ServiceDefinition;
+  readonly hints: CommandHints;
+  /** Milliseconds since the epoch. */
+  readonly now: number;
+  /** Set if this command is the rotation, which needs no warning that it is unfinished. */
+  readonly isRotating: boolean;
 }
 
-/** What to say of certificates of members and of applications' access that end soon; nothing to those who may not read what was issued. */
-async function accessCautions(
-  session: Pick<ClusterSession, 'clients' | 'config' | 'lifetime' | 'now' | 'release' | 'typed'>,
+/** Warnings about an unfinished rotation, and about certificates and credentials that expire soon. */
+export async function clusterCautions(
+  { records, secrets }: ClusterStores,
+  context: CautionContext,
 ): Promise<readonly string[]> {
-  const { access } = session.release.service;
-  const operators = access === undefined ? undefined : await allowedOperatorSecrets(session);
+  const { service, hints, isRotating } = context;
+  const [note, expiring] = await Promise.all([
+    isRotating ? null : readSecretsNote(records),
+    expiryCautions(secrets, context),
+  ]);
+  return [...(note === null ? [] : renewalCautions(note, service, hints)), ...expiring];
+}
+
+async function expiryCautions(
+  secrets: SecretStores,
+  { service: { access }, hints, now }: CautionContext,
+): Promise<readonly string[]> {
+  const operators = access === undefined ? undefined : await allowedOperatorSecrets(secrets);
   if (access === undefined || operators === undefined) return [];
-  const anew = (name: string): string => session.typed.other('access', `issue ${name}`);
-  const now = session.now().getTime();
   const end = (await access.membersEnd?.(operators)) ?? null;
   return [
-    ...membersLines(end, now, session.typed.other('renew-certificates')),
-    ...endingLines(await access.list(operators), now, anew),
+    ...membersLines(end, now, hints.other('renew-certificates')),
+    ...endingLines(await access.list(operators), now, (name) => hints.other('access', `issue ${name}`)),
   ];
 }
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { ClusterSession } from '../session/cluster-session.js';
 import type { OperatorSecretsInput, Provisioning } from '@moult/service';
-import { account, testSession, description, instances } from '../../testing/test-session.js';
 import { etcd as etcdDefinition } from '@moult/etcd-probe/service';
+import { type ClusterSession, recordsOf } from '../session/cluster-session.js';
+import { account, testSession, description, instances } from '../../testing/test-session.js';
 import { provisioningOf } from '../release/cluster-release.js';
 import { ensureSecrets, restoreSecrets } from './ensure-secrets.js';
 import { writeSecretsNote } from './secrets-note.js';
@@ -39,7 +39,7 @@ function groundWith({
 test('nothing is added beside the secrets of nodes while a renewal changes them', async () => {
   const { session, parts } = groundWith({ isDenied: false });
   await ensureSecrets(session, description);
-  await writeSecretsNote(session, { edition: 1, stage: 'both-trusted', writing: null });
+  await writeSecretsNote(recordsOf(session), { edition: 1, stage: 'both-trusted', writing: null });
   await ensureSecrets(session, description);
   expect(parts).toMatchObject([{ access: 'tokens' }, undefined]);
 });

@@ -1,11 +1,12 @@
 import { clusterInstances } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 import { CommandFailed } from '@moult/service';
-import { allowedOperatorSecrets, nodeSecrets } from './cluster-secrets.js';
+import { type ClusterSession, storesOf, secretsOf } from '../session/cluster-session.js';
+import { allowedOperatorSecrets } from './cluster-secrets.js';
 import { isSettled, readSecretsNote } from './secrets-note.js';
 import { withClusterLease } from './with-cluster-lease.js';
 import { provisioningOf } from '../release/cluster-release.js';
+import type { ClusterStores } from '../session/cluster-stores.js';
 
 /**
  * Makes sure that the cluster has the secrets that the release needs, before machines start that read them. Under the lease, because nothing
@@ -16,17 +17,18 @@ export async function ensureSecrets(from: ClusterSession, description: ClusterDe
     const { access } = session.release;
     const provisioning = provisioningOf(session.release);
     const now = session.now().getTime();
-    const secrets = nodeSecrets(session);
-    await refuseForgotten(session, secrets);
-    const operators = await allowedOperatorSecrets(session);
-    if (operators !== undefined && isSettled(await readSecretsNote(session))) {
-      const existing = await clusterInstances(session.clients.ec2Reads, clusterId(session));
+    const stores = storesOf(session);
+    const secrets = stores.secrets.nodes;
+    if (provisioning.operatorSecrets.length > 0) await refuseForgotten(stores);
+    const operators = await allowedOperatorSecrets(stores.secrets);
+    if (operators !== undefined && isSettled(await readSecretsNote(stores.records))) {
+      const existing = await clusterInstances(stores.ec2, stores.id);
       const machines = existing.length === 0 ? 'none' : 'running';
       const part = { operators, access: access ?? 'open', machines } as const;
       await provisioning.ensureSecrets(secrets, description, now, part);
       return;
     }
-    // A cluster that exists goes on without; a new one would be open to everybody who gets in.
+    // An existing cluster works without them, but a new one would allow anonymous access.
     if (operators === undefined && access === 'tokens' && (await secrets.list()).length === 0) {
       const because = `You may not write below ${secrets.path}-access, where the keys and passwords of a new cluster are kept.`;
       throw CommandFailed.of('secrets-access-denied', 1, because, session.typed.other('policy'));
@@ -45,18 +47,14 @@ export async function restoreSecrets(
 ): Promise<void> {
   const { operatorSecrets } = provisioningOf(session.release);
   if (operatorSecrets.length === 0) return;
-  const present = await nodeSecrets(session).list();
+  const present = await secretsOf(session).nodes.list();
   if (operatorSecrets.some((name) => !present.includes(name))) await ensureSecrets(session, description);
 }
 
-/** Safety rule: machines that run would refuse whoever comes with secrets of another making, and take these when they start again. */
-async function refuseForgotten(
-  session: ClusterSession,
-  secrets: ReturnType<typeof nodeSecrets>,
-): Promise<void> {
-  if (provisioningOf(session.release).operatorSecrets.length === 0 || (await secrets.list()).length > 0)
-    return;
-  const machines = await clusterInstances(session.clients.ec2Reads, clusterId(session));
+/** Safety rule: running nodes would reject regenerated secrets, and load them at their next start. */
+async function refuseForgotten({ id, ec2, secrets: { nodes: secrets } }: ClusterStores): Promise<void> {
+  if ((await secrets.list()).length > 0) return;
+  const machines = await clusterInstances(ec2, id);
   if (machines.length === 0) return;
   throw CommandFailed.of(
     'secret-missing',

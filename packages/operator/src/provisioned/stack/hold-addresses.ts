@@ -1,18 +1,20 @@
 import { holdAddresses } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import { takenSentences } from '../session/find-network.js';
-import type { ClusterSession } from '../session/cluster-session.js';
 import { CommandFailed } from '@moult/service';
+import type { EC2Client } from '@aws-sdk/client-ec2';
+import { takenSentences } from '../session/find-network.js';
+import type { CommandHints } from '../../render/command-hints.js';
 
 /**
- * Holds the service addresses of nodes that have no machine, in a VPC of others; in one of its own they are reserved.
- * @throws {CommandFailed} (4) with whoever has one of them.
+ * In an existing VPC, holds the service addresses of nodes without an instance. The cluster's own VPC reserves them.
+ * @throws {CommandFailed} (4) naming the interface that has taken one.
  */
 export async function holdServiceAddresses(
-  { clients, typed }: Pick<ClusterSession, 'clients' | 'typed'>,
+  ec2: EC2Client,
   description: ClusterDescription,
+  hints: CommandHints,
 ): Promise<void> {
   if (description.network === undefined) return;
-  const taken = await holdAddresses(clients.ec2Reads, description);
-  if (taken.length > 0) throw CommandFailed.of('address-taken', 4, takenSentences(taken), typed.again);
+  const taken = await holdAddresses(ec2, description);
+  if (taken.length > 0) throw CommandFailed.of('address-taken', 4, takenSentences(taken), hints.again);
 }

@@ -1,8 +1,10 @@
+import { tryParseJson } from '@moult/service';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { GetObjectCommand, type S3Client } from '@aws-sdk/client-s3';
-import { objectText, type Owner, ownerOf, type OwnerState, ownerState, thisProcess } from '@moult/aws';
+import type { S3Client } from '@aws-sdk/client-s3';
+import { type Owner, ownerOf, type OwnerState, ownerState, thisProcess } from '@moult/aws';
 import { z } from 'zod';
 import { type HeldLock, isStaleLock, noteOwner, readOwner } from './terraform-owner.js';
+import { readObject } from '../session/read-object.js';
 
 /** Where notes are kept, and of whose state. */
 export interface LockRecordOptions {
@@ -159,14 +161,7 @@ async function readLock(
   s3: S3Client,
   state: { readonly bucket: string; readonly key: string },
 ): Promise<StateLock | null> {
-  try {
-    const Key = `${state.key}.tflock`;
-    const answer = await s3.send(new GetObjectCommand({ Bucket: state.bucket, Key }));
-    const text = await objectText(answer, `s3://${state.bucket}/${Key}`);
-    const parsed = lockSchema.safeParse(JSON.parse(text ?? 'null'));
-    return parsed.success ? { id: parsed.data.ID, takenAt: Date.parse(parsed.data.Created) } : null;
-  } catch (error) {
-    if (error instanceof SyntaxError || (error instanceof Error && error.name === 'NoSuchKey')) return null;
-    throw error;
-  }
+  const text = await readObject(s3, state.bucket, `${state.key}.tflock`);
+  const parsed = lockSchema.safeParse(tryParseJson(text ?? ''));
+  return parsed.success ? { id: parsed.data.ID, takenAt: Date.parse(parsed.data.Created) } : null;
 }

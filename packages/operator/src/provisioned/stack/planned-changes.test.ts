@@ -6,6 +6,7 @@ import { beforeEach, expect, test, vi } from 'vitest';
 import { type ClusterSession, currentStackState, stateLocation } from '../session/cluster-session.js';
 import { account, type Answers, testSession } from '../../testing/test-session.js';
 import { type LastPlan, plannedChanges } from './planned-changes.js';
+import { workspaceOf } from './with-cluster-lease.js';
 
 /** What AWS answers; a test changes it as somebody would by hand. */
 let answers: Record<string, object>;
@@ -52,7 +53,8 @@ async function changed(last: LastPlan = 'counts'): Promise<readonly string[]> {
   const { signal } = new AbortController();
   const leased = { session, signals: { leave: signal, stop: signal }, still: () => Promise.resolve() };
   const state = await currentStackState(session);
-  const changes = await plannedChanges(leased, { spec, state, last });
+
+  const changes = await plannedChanges(workspaceOf(leased), session.clients, { spec, state, last });
   return changes.map(({ action, address }) => `${action} ${address}`);
 }
 

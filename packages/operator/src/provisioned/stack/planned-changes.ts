@@ -1,17 +1,15 @@
 import { createHash } from 'node:crypto';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { listObjects } from '@moult/aws';
+import { listObjects, type Clients } from '@moult/aws';
 import type { ClusterSpec } from '@moult/cluster-stack';
 import { z } from 'zod';
-import { type ClusterSession, stateLocation } from '../session/cluster-session.js';
 import type { StackState } from '../session/stack-state.js';
 import { findTerraform } from '../terraform/find-terraform.js';
 import type { PlannedChange } from '../terraform/messages.js';
 import { planFile } from '../terraform/terraform.js';
 import { resourceDigest } from './resource-digest.js';
-import { Stack, writeConfiguration } from './stack.js';
-import type { LeasedSession } from './with-cluster-lease.js';
+import { Stack, type Workspace, writeConfiguration } from './stack.js';
 
 /** `counts`: Terraform is not started while everything is as it was when it planned last; `ignored`: it plans in any case. */
 export type LastPlan = 'counts' | 'ignored';
@@ -51,54 +49,52 @@ const schema: z.ZodType<KeptPlan> = z.object({
   ),
 });
 
-/** What Terraform would change. Changes nothing. */
+/** The changes that Terraform plans for a spec. Changes nothing. */
 export async function plannedChanges(
-  leased: LeasedSession,
+  workspace: Workspace,
+  clients: Clients,
   {
     spec,
     state,
     last,
   }: { readonly spec: ClusterSpec; readonly state: StackState | null; readonly last: LastPlan },
 ): Promise<readonly PlannedChange[]> {
-  const { session } = leased;
-  const folder = await writeConfiguration(session, spec);
+  const folder = await writeConfiguration(workspace, spec);
   // What a stack lacks that is not whole may exist all the same, and Terraform looks for it.
   const whole = state?.description == null ? null : state;
-  const inputs = (): Promise<string> => inputsDigest(session, folder, whole);
+  const inputs = (): Promise<string> => inputsDigest(workspace, folder, whole);
   const resources = async (): Promise<string | null> =>
-    whole === null ? null : resourceDigest(session.clients, whole.resources);
-  const kept = last === 'counts' && whole !== null ? await readKept(session) : null;
+    whole === null ? null : resourceDigest(clients, whole.resources);
+  const kept = last === 'counts' && whole !== null ? await readKept(workspace.folder) : null;
   const isSameInput = kept !== null && kept.inputs === (await inputs());
   const asking = resources();
   // What a lock means, Terraform says.
-  if (isSameInput && kept.resources === (await asking) && !(await isLocked(session))) {
-    session.say('terraform: not started, because nothing has changed since its last plan');
+  if (isSameInput && kept.resources === (await asking) && !(await isLocked(workspace))) {
+    workspace.runner.say('terraform: not started, because nothing has changed since its last plan');
     return kept.changes;
   }
-  await using stack = await Stack.open(leased, folder);
+  await using stack = await Stack.open(workspace, folder);
   // Safety rule: asked before Terraform reads and again after it. What changed in between it may have seen or not.
   const before = await asking;
   const plan = await stack.plan();
   const [{ changes }, after] = await Promise.all([stack.explained(plan), resources()]);
   if (after !== null && after === before)
-    await keep(session, { inputs: await inputs(), resources: after, changes });
+    await keep(workspace.folder, { inputs: await inputs(), resources: after, changes });
   return changes;
 }
 
 /** A digest of everything on this machine and in the state that decides what Terraform plans. */
 async function inputsDigest(
-  session: ClusterSession,
+  { account, cloud }: Workspace,
   folder: string,
   state: Pick<StackState, 'revision'> | null,
 ): Promise<string> {
-  const { account, cloud, config } = session;
   const entries = await readdir(folder, { withFileTypes: true });
   const names = entries.flatMap((one) => (one.isFile() && one.name !== planFile ? [one.name] : [])).sort();
   const files = await Promise.all(
     names.map(async (name) => [name, digestOf(await readFile(join(folder, name)))]),
   );
-  const { region } = config;
-  const { endpoint } = cloud.client;
+  const { region, endpoint } = cloud.client;
   const where = { account, region, endpoint, backend: cloud.backend };
   return digestOf(
     JSON.stringify({ files, state: state?.revision, where, terraform: findTerraform(process.env) }),
@@ -110,25 +106,24 @@ function digestOf(bytes: string | Buffer): string {
 }
 
 /** Whether somebody holds the lock of the state, dead or alive. */
-async function isLocked(session: ClusterSession): Promise<boolean> {
-  const { bucket, key } = stateLocation(session);
-  return (await listObjects(session.clients.s3, { bucket, prefix: `${key}.tflock` })).length > 0;
+async function isLocked({ records, state: { bucket, key } }: Workspace): Promise<boolean> {
+  return (await listObjects(records.s3, { bucket, prefix: `${key}.tflock` })).length > 0;
 }
 
 /** It is of use on this machine alone: what it is compared with is here too. */
-function keptAt({ folder }: Pick<ClusterSession, 'folder'>): string {
+function keptAt(folder: string): string {
   return join(folder, 'last-plan.json');
 }
 
-async function readKept(session: Pick<ClusterSession, 'folder'>): Promise<KeptPlan | null> {
+async function readKept(folder: string): Promise<KeptPlan | null> {
   try {
-    return schema.safeParse(JSON.parse(await readFile(keptAt(session), 'utf8'))).data ?? null;
+    return schema.safeParse(JSON.parse(await readFile(keptAt(folder), 'utf8'))).data ?? null;
   } catch {
     // Without one that can be read, Terraform plans.
     return null;
   }
 }
 
-async function keep(session: Pick<ClusterSession, 'folder'>, plan: KeptPlan): Promise<void> {
-  await writeFile(keptAt(session), JSON.stringify(plan), { mode: 0o600 });
+async function keep(folder: string, plan: KeptPlan): Promise<void> {
+  await writeFile(keptAt(folder), JSON.stringify(plan), { mode: 0o600 });
 }

@@ -1,19 +1,20 @@
-import { type ClusterSession, recordsLocation } from '../session/cluster-session.js';
 import { CommandFailed } from '@moult/service';
 import { stateOfOwner, readOwner } from './terraform-owner.js';
+import type { RunRecords } from '../../rollout/current-run.js';
+import type { CommandHints } from '../../render/command-hints.js';
 
 /**
- * Refuses to work beside a terraform that still does, whatever became of its runner and its lease.
+ * Refuses while another Terraform process is running, even if its runner has exited and its lease has expired.
  * @throws {CommandFailed} (3) naming its runner.
  */
-export async function refuseRunningTerraform(session: ClusterSession): Promise<void> {
-  const owner = await readOwner(session.clients.s3, recordsLocation(session));
+export async function refuseRunningTerraform({ s3, place }: RunRecords, hints: CommandHints): Promise<void> {
+  const owner = await readOwner(s3, place);
   const others = owner?.processes.filter(({ pid }) => pid !== process.pid) ?? [];
   if (owner === null || stateOfOwner({ processes: others }) !== 'alive') return;
   throw CommandFailed.of(
     'terraform-running',
     3,
     `Terraform of ${owner.holder} still works on this cluster: wait until it has ended.`,
-    session.typed.again,
+    hints.again,
   );
 }

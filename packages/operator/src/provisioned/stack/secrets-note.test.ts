@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { chooseSpec } from './choose-spec.js';
 import { etcd as etcdDefinition } from '@moult/etcd-probe/service';
+import { chooseSpec } from './choose-spec.js';
 import { account, testSession, description } from '../../testing/test-session.js';
 import {
   isSettled,
@@ -10,14 +10,17 @@ import {
   userDataOf,
   writeSecretsNote,
 } from './secrets-note.js';
+import { recordsOf } from '../session/cluster-session.js';
 
 const stage = { edition: 2, stage: 'both-trusted', writing: null };
 
 test('a cluster without a note was never renewed, and its machines are launched as ever', async () => {
   const { session } = testSession(account({}));
-  expect(await readSecretsNote(session)).toEqual(neverRenewed);
+  expect(await readSecretsNote(recordsOf(session))).toEqual(neverRenewed);
   expect(isSettled(neverRenewed)).toBe(true);
-  expect(await renewalCautions(session)).toEqual([]);
+  expect(
+    renewalCautions(await readSecretsNote(recordsOf(session)), session.release.service, session.typed),
+  ).toEqual([]);
   for (const text of ['', '#!/bin/sh\n']) expect(userDataOf(text, neverRenewed)).toBe(text);
 });
 
@@ -30,7 +33,7 @@ test('every edition of the secrets has launch data of its own, in a line that no
 test('the stack of a cluster launches machines for the edition that is noted', async () => {
   const { session } = testSession(account({}));
   expect((await chooseSpec(session, description)).spec.userData).toBe('');
-  await writeSecretsNote(session, stage);
+  await writeSecretsNote(recordsOf(session), stage);
   expect((await chooseSpec(session, description)).spec.userData).toBe('# moult secrets-edition=2\n');
 });
 
@@ -40,22 +43,25 @@ test('a renewal that is not finished is said with the command that goes on', asy
     ...session,
     release: { ...session.release, service: { ...etcdDefinition, name: 'consul' } },
   };
-  await writeSecretsNote(there, stage);
-  expect(await readSecretsNote(there)).toEqual(stage);
-  expect(await renewalCautions(there)).toEqual([
+  await writeSecretsNote(recordsOf(there), stage);
+  expect(await readSecretsNote(recordsOf(there))).toEqual(stage);
+  expect(renewalCautions(stage, there.release.service, there.typed)).toEqual([
     'The renewal of certificates and keys is not finished: the old and the new authorities are trusted. To continue: npx infra-v1 renew-certificates',
   ]);
-  expect(await renewalCautions({ ...there, renewal: 'here' })).toEqual([]);
 });
 
 test('nodes that are replaced to read what somebody has stored are said with their own command', async () => {
   const { session } = testSession(account({}));
-  await writeSecretsNote(session, { ...stage, stage: 'reread' });
-  expect(await renewalCautions(session)).toEqual([expect.stringMatching(/renew-certificates --reread$/)]);
+  await writeSecretsNote(recordsOf(session), { ...stage, stage: 'reread' });
+  expect(
+    renewalCautions(await readSecretsNote(recordsOf(session)), session.release.service, session.typed),
+  ).toEqual([expect.stringMatching(/renew-certificates --reread$/)]);
 });
 
 test('a damaged note is an error that names the object, and no cluster that was never renewed', async () => {
   const { session } = testSession(account({}));
-  await writeSecretsNote(session, { ...stage, edition: -1 });
-  await expect(readSecretsNote(session)).rejects.toThrow('s3://moult-state/moult/prod/consul/secrets.json');
+  await writeSecretsNote(recordsOf(session), { ...stage, edition: -1 });
+  await expect(readSecretsNote(recordsOf(session))).rejects.toThrow(
+    's3://moult-state/moult/prod/consul/secrets.json',
+  );
 });

@@ -1,8 +1,10 @@
-import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
-import { objectText } from '@moult/aws';
+import { tryParseJson, type ServiceDefinition } from '@moult/service';
+import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { z } from 'zod';
-import { type ClusterSession, recordsLocation } from '../session/cluster-session.js';
 import { optionOf, renewalUnderWay } from './reread.js';
+import type { RunRecords } from '../../rollout/current-run.js';
+import type { CommandHints } from '../../render/command-hints.js';
+import { readObject } from '../session/read-object.js';
 
 /** What is noted of a cluster's secrets beside the secrets themselves: how often they changed, and where a renewal stands. */
 export interface SecretsNote {
@@ -23,27 +25,20 @@ const schema: z.ZodType<SecretsNote> = z.object({
   writing: z.object({ to: z.string().nullable() }).nullable(),
 });
 
-type At = Pick<ClusterSession, 'clients' | 'config' | 'release' | 'stateBucket'>;
-
 /** Reads the note. Throws an Error that names the object when it is damaged: to guess would be to replace machines. */
-export async function readSecretsNote(session: At): Promise<SecretsNote> {
-  const { Bucket, Key } = objectOf(session);
+export async function readSecretsNote(records: RunRecords): Promise<SecretsNote> {
+  const { Bucket, Key } = objectOf(records);
   const name = `s3://${Bucket}/${Key}`;
-  let text: string | undefined;
-  try {
-    text = await objectText(await session.clients.s3.send(new GetObjectCommand({ Bucket, Key })), name);
-  } catch (error) {
-    if (error instanceof Error && error.name === 'NoSuchKey') return neverRenewed;
-    throw error;
-  }
-  const parsed = schema.safeParse(jsonOf(text ?? ''));
+  const text = await readObject(records.s3, Bucket, Key);
+  if (text === null) return neverRenewed;
+  const parsed = schema.safeParse(tryParseJson(text));
   if (parsed.success) return parsed.data;
   throw new Error(`${name} does not say how far the renewal is: ${z.prettifyError(parsed.error)}`);
 }
 
-/** Writes the note; for who holds the cluster's lease. */
-export async function writeSecretsNote(session: At, note: SecretsNote): Promise<void> {
-  await session.clients.s3.send(new PutObjectCommand({ ...objectOf(session), Body: JSON.stringify(note) }));
+/** Writes the note. Call it under the lease. */
+export async function writeSecretsNote(records: RunRecords, note: SecretsNote): Promise<void> {
+  await records.s3.send(new PutObjectCommand({ ...objectOf(records), Body: JSON.stringify(note) }));
 }
 
 /** Whether no renewal is under way. */
@@ -51,17 +46,17 @@ export function isSettled({ stage, writing }: SecretsNote): boolean {
   return stage === null && writing === null;
 }
 
-/** What to say of a renewal that is not finished, and the command that goes on with it; nothing otherwise. */
-export async function renewalCautions(
-  session: At & Pick<ClusterSession, 'renewal' | 'typed'>,
-): Promise<readonly string[]> {
-  if (session.renewal === 'here') return [];
-  const note = await readSecretsNote(session);
+/** A warning about an unfinished rotation, with the command that continues it. Pure. */
+export function renewalCautions(
+  note: SecretsNote,
+  service: ServiceDefinition,
+  hints: CommandHints,
+): readonly string[] {
   if (isSettled(note)) return [];
   const { stage } = note;
-  const renewal = renewalUnderWay(session.release.service, note);
+  const renewal = renewalUnderWay(service, note);
   const says = stage === null ? 'nothing is changed yet' : (renewal?.says(stage) ?? stage);
-  const next = session.typed.other('renew-certificates', optionOf(session.release.service, renewal));
+  const next = hints.other('renew-certificates', optionOf(service, renewal));
   return [`The renewal of certificates and keys is not finished: ${says}. To continue: ${next}`];
 }
 
@@ -75,15 +70,9 @@ export function userDataOf(userData: string, { edition }: Pick<SecretsNote, 'edi
   return `${text}# moult secrets-edition=${String(edition)}\n`;
 }
 
-function objectOf(session: At): { readonly Bucket: string; readonly Key: string } {
-  const { bucket, prefix } = recordsLocation(session);
+function objectOf({ place: { bucket, prefix } }: RunRecords): {
+  readonly Bucket: string;
+  readonly Key: string;
+} {
   return { Bucket: bucket, Key: `${prefix}secrets.json` };
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

@@ -3,9 +3,10 @@ import { expect, test } from 'vitest';
 import { recordsLocation } from '../session/cluster-session.js';
 import { fakeTerraform } from '../../testing/fake-terraform.js';
 import { recordedSession } from '../../testing/recorded-session.js';
+import { applyStack } from '../rollout/apply-stack.js';
 import { Stack } from './stack.js';
 import { type HeldLock, noteOwner } from './terraform-owner.js';
-import { withClusterLease } from './with-cluster-lease.js';
+import { withClusterLease, workspaceOf } from './with-cluster-lease.js';
 
 const running = thisProcess();
 /** An earlier process with the same PID. */
@@ -16,7 +17,7 @@ async function planWhileLocked(lock: HeldLock | null) {
   const { session, folder, commands } = fakeTerraform(recordedSession().session, { lockId: 'lock-1' });
   await noteOwner(session.clients.s3, recordsLocation(session), { holder: 'grace', processes: [], lock });
   const planned = withClusterLease(session, async (leased) => {
-    await using stack = await Stack.open(leased, folder);
+    await using stack = await Stack.open(workspaceOf(leased), folder);
     return await stack.plan();
   });
   const error = await planned.then(
@@ -46,20 +47,17 @@ test('Terraform is not started after the lease was lost', async () => {
   const { session, folder, commands } = fakeTerraform(recordedSession().session);
   const lost = new Error('the lease was lost');
   const signals = { leave: session.interrupts.first, stop: session.interrupts.second };
-  await expect(Stack.open({ session, signals, still: () => Promise.reject(lost) }, folder)).rejects.toBe(
-    lost,
-  );
+  await expect(
+    Stack.open(workspaceOf({ session, signals, still: () => Promise.reject(lost) }), folder),
+  ).rejects.toBe(lost);
   expect(commands()).toEqual([]);
 });
 
 test('the session is told the changes of a plan after it is applied', async () => {
   const change = { type: 'aws_launch_template', action: 'update' } as const;
-  const { session, folder, commands } = fakeTerraform(recordedSession().session, { changes: [change] });
+  const { session, commands } = fakeTerraform(recordedSession().session, { changes: [change] });
   const told: unknown[] = [];
   const onApplied = (changes: unknown): void => void told.push({ changes, after: commands().at(-1) });
-  await withClusterLease({ ...session, onApplied }, async (leased) => {
-    await using stack = await Stack.open(leased, folder);
-    return await stack.apply(await stack.plan());
-  });
+  await applyStack({ ...session, onApplied });
   expect(told).toMatchObject([{ changes: [change], after: 'apply' }]);
 });

@@ -1,12 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
-import {
-  type ClusterSession,
-  recordsLocation,
-  stateLocation,
-  currentStackState,
-} from '../session/cluster-session.js';
+import type { ClusterSpec } from '@moult/cluster-stack';
 import { CommandFailed } from '@moult/service';
 import { lockedBy, type LockHolder } from '../terraform/explain.js';
 import { findTerraform } from '../terraform/find-terraform.js';
@@ -14,46 +8,56 @@ import { lockedSentence, lockHolderIn } from '../terraform/state-locked.js';
 import { type SavedPlan, Terraform } from '../terraform/terraform.js';
 import { LockRecord } from './lock-record.js';
 import { Progress } from './progress.js';
-import type { LeasedSession } from './with-cluster-lease.js';
+import type { RunRecords } from '../../rollout/current-run.js';
+import type { Runner } from '../../rollout/managed-cluster.js';
+import type { CloudAccess } from '../../account/cloud-access.js';
+import type { ClusterRelease } from '../release/cluster-release.js';
+import type { TerraformSignals } from '../terraform/settings.js';
 
-/** A stack on disk, initialised: what terraform is run on. Disposing it notes that nobody works on it any more. */
+/** Where Terraform runs, under the cluster's lease. */
+export interface Workspace {
+  readonly records: RunRecords;
+  readonly state: { readonly bucket: string; readonly key: string };
+  /** The cluster's local folder. */
+  readonly folder: string;
+  readonly synthesise: ClusterRelease['synthesise'];
+  readonly cloud: CloudAccess;
+  readonly account: string | undefined;
+  readonly runner: Runner;
+  readonly signals: TerraformSignals;
+  /** Rejects if the lease was lost. */
+  readonly still: () => Promise<void>;
+}
+
+/** An initialised Terraform configuration. Disposing it records that this process no longer works on it. */
 export class Stack implements AsyncDisposable {
-  readonly #session: ClusterSession;
+  readonly #runner: Runner;
   readonly #terraform: Terraform;
   readonly #notes: LockRecord;
   readonly #progress: Progress;
 
-  private constructor(
-    session: ClusterSession,
-    parts: { readonly terraform: Terraform; readonly notes: LockRecord; readonly progress: Progress },
-  ) {
-    const { terraform, notes, progress } = parts;
-    this.#session = session;
+  private constructor(runner: Runner, terraform: Terraform, notes: LockRecord, progress: Progress) {
+    this.#runner = runner;
     this.#progress = progress;
     this.#terraform = terraform;
     this.#notes = notes;
   }
 
   /** Initialises terraform in the folder of a configuration, and notes who works here. Called under the lease. */
-  static async open(leased: LeasedSession, folder: string): Promise<Stack> {
-    const { session } = leased;
-    const notes = await LockRecord.begin({
-      s3: session.clients.s3,
-      records: recordsLocation(session),
-      state: stateLocation(session),
-      holder: session.holder,
-      now: session.now,
-    });
-    const progress = new Progress(session.say, () => performance.now());
+  static async open(workspace: Workspace, folder: string): Promise<Stack> {
+    const { records, state, runner } = workspace;
+    const { holder, now, say } = runner;
+    const notes = await LockRecord.begin({ s3: records.s3, records: records.place, state, holder, now });
+    const progress = new Progress(say, () => performance.now());
     // Its provider starts for some ten seconds, in which nothing else is said.
-    session.say('terraform: planning');
-    const terraform = terraformOn(leased, folder, { notes, progress });
-    const stack = new Stack(session, { terraform, notes, progress });
+    say('terraform: planning');
+    const terraform = terraformOn(workspace, folder, { notes, progress });
+    const stack = new Stack(runner, terraform, notes, progress);
     try {
       await terraform.init();
       return stack;
     } catch (error) {
-      // Whoever opens it never gets it, and so cannot dispose it.
+      // The caller never receives the stack, so it cannot dispose it.
       await stack[Symbol.asyncDispose]();
       throw error;
     }
@@ -97,18 +101,10 @@ export class Stack implements AsyncDisposable {
     }
   }
 
-  /** Applies a plan that was guarded, and reads back what the stack says of the cluster. */
-  async apply(plan: SavedPlan): Promise<ClusterDescription> {
+  /** Applies a plan that has passed the guard. */
+  async apply(plan: SavedPlan): Promise<void> {
     // A choice that is told in an output alone is read back by the next command, so it has to be written too.
     if (plan.changes.length > 0 || plan.outputs.length > 0) await this.#carryOut(plan);
-    this.#session.onApplied?.(plan.changes);
-    const at = stateLocation(this.#session);
-    const state = await currentStackState(this.#session);
-    if (state?.description == null)
-      throw new Error(
-        `Terraform has applied its plan, and s3://${at.bucket}/${at.key} does not describe a complete cluster`,
-      );
-    return state.description;
   }
 
   /** Carries a plan out that leaves nothing behind to describe. */
@@ -118,7 +114,7 @@ export class Stack implements AsyncDisposable {
 
   async #carryOut(plan: SavedPlan): Promise<void> {
     this.#progress.begin(plan.changes.length);
-    await this.#session.interrupts.until('when Terraform has applied its plan', () =>
+    await this.#runner.interrupts.until('when Terraform has applied its plan', () =>
       this.#terraform.apply(plan),
     );
   }
@@ -134,28 +130,28 @@ export class Stack implements AsyncDisposable {
   }
 
   async #takeLock(holder: LockHolder): Promise<void> {
-    const { say, now, typed } = this.#session;
+    const { say, now, hints } = this.#runner;
     if (this.#notes.isStale(holder.id)) {
       say(`The state is locked by ${lockedBy(holder, now())}, a run that has ended: the lock is removed`);
       await this.#terraform.unlock(holder.id);
       return;
     }
     const sentence = lockedSentence(holder, { folder: this.#terraform.folder, now: now() });
-    throw CommandFailed.of('state-locked', 3, sentence, typed.again);
+    throw CommandFailed.of('state-locked', 3, sentence, hints.again);
   }
 }
 
 /** Writes the Terraform configuration of a cluster, and gives its folder. */
 export async function writeConfiguration(
-  { folder, release }: Pick<ClusterSession, 'folder' | 'release'>,
+  { folder, synthesise }: Workspace,
   spec: ClusterSpec,
 ): Promise<string> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  return release.synthesise(spec, join(folder, 'terraform'));
+  return synthesise(spec, join(folder, 'terraform'));
 }
 
 function terraformOn(
-  { session, signals, still }: LeasedSession,
+  { cloud, account, folder: home, signals, still }: Workspace,
   folder: string,
   { notes, progress }: { readonly notes: LockRecord; readonly progress: Progress },
 ): Terraform {
@@ -164,10 +160,10 @@ function terraformOn(
   return new Terraform({
     binary,
     folder,
-    log: join(session.folder, 'terraform.log'),
-    env: { ...env, ...session.cloud.env },
-    backend: session.cloud.backend,
-    ...(session.cloud.kind === 'aws' && session.account !== undefined ? { account: session.account } : {}),
+    log: join(home, 'terraform.log'),
+    env: { ...env, ...cloud.env },
+    backend: cloud.backend,
+    ...(cloud.kind === 'aws' && account !== undefined ? { account } : {}),
     onMessage: (message) => progress.hear(message),
     // Terraform takes seconds to reach the state; one that nobody could prove dead later is stopped before.
     onProcess: (pid, does) => void notes.add(pid, does).catch((error: unknown) => unnoted.abort(error)),

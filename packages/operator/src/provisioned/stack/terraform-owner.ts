@@ -1,6 +1,8 @@
-import { GetObjectCommand, PutObjectCommand, type S3Client } from '@aws-sdk/client-s3';
-import { objectText, type Owner, type OwnerState, ownerState, ownerText, parseOwner } from '@moult/aws';
+import { tryParseJson } from '@moult/service';
+import { PutObjectCommand, type S3Client } from '@aws-sdk/client-s3';
+import { type Owner, type OwnerState, ownerState, ownerText, parseOwner } from '@moult/aws';
 import { z } from 'zod';
+import { readObject } from '../session/read-object.js';
 
 /** Who ran terraform on a stack last: the runner, and terraform itself once it was started. */
 export interface TerraformOwner {
@@ -41,23 +43,16 @@ export async function readOwner(
   s3: S3Client,
   at: { readonly bucket: string; readonly prefix: string },
 ): Promise<TerraformOwner | null> {
-  try {
-    const Key = `${at.prefix}terraform.json`;
-    const answer = await s3.send(new GetObjectCommand({ Bucket: at.bucket, Key }));
-    const text = await objectText(answer, `s3://${at.bucket}/${Key}`);
-    const parsed = schema.safeParse(JSON.parse(text ?? 'null'));
-    if (!parsed.success) return null;
-    const { holder, processes, lock } = parsed.data;
-    const by = parseOwner(lock?.by ?? '');
-    return {
-      holder,
-      processes: processes.flatMap((text) => parseOwner(text) ?? []),
-      lock: lock == null || by === undefined ? null : { id: lock.id, by },
-    };
-  } catch (error) {
-    if (error instanceof SyntaxError || (error instanceof Error && error.name === 'NoSuchKey')) return null;
-    throw error;
-  }
+  const text = await readObject(s3, at.bucket, `${at.prefix}terraform.json`);
+  const parsed = schema.safeParse(tryParseJson(text ?? ''));
+  if (!parsed.success) return null;
+  const { holder, processes, lock } = parsed.data;
+  const by = parseOwner(lock?.by ?? '');
+  return {
+    holder,
+    processes: processes.flatMap((text) => parseOwner(text) ?? []),
+    lock: lock == null || by === undefined ? null : { id: lock.id, by },
+  };
 }
 
 /**

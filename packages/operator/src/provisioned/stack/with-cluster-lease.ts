@@ -1,11 +1,18 @@
 import { gated } from '@moult/aws';
-import { type ClusterSession, recordsLocation } from '../session/cluster-session.js';
+import {
+  type ClusterSession,
+  recordsLocation,
+  runnerOf,
+  recordsOf,
+  stateLocation,
+} from '../session/cluster-session.js';
 import type { TerraformSignals } from '../terraform/settings.js';
 import { clusterLease } from '../engine/open-cluster.js';
 import { runnerClock } from '../../program/runner-clock.js';
 import { withLease } from '../../account/held-lease.js';
+import type { Workspace } from './stack.js';
 
-/** Where and how work is done that nobody else may do to this cluster at the same time. */
+/** A session that holds the cluster's lease. */
 export interface LeasedSession {
   /** Its clients send nothing once the lease was lost. */
   readonly session: ClusterSession;
@@ -14,7 +21,7 @@ export interface LeasedSession {
   readonly still: () => Promise<void>;
 }
 
-/** Does such work, under the cluster's lease. */
+/** Runs `work` under the cluster's lease. */
 export async function withClusterLease<Value>(
   session: ClusterSession,
   work: (leased: LeasedSession) => Promise<Value>,
@@ -41,4 +48,11 @@ export async function withClusterLease<Value>(
       still,
     }),
   );
+}
+
+/** The Terraform workspace of a leased session. */
+export function workspaceOf({ session, signals, still }: LeasedSession): Workspace {
+  const { folder, cloud, account, release } = session;
+  const [records, state, runner] = [recordsOf(session), stateLocation(session), runnerOf(session)];
+  return { records, state, runner, folder, synthesise: release.synthesise, cloud, account, signals, still };
 }

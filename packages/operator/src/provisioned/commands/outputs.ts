@@ -1,0 +1,28 @@
+import { CommandFailed, type ExitCode } from '@moult/service';
+import {
+  clusterLabel,
+  secretsOf,
+  currentStackState,
+  type ClusterSession,
+} from '../session/cluster-session.js';
+import { type Outputs, outputLines, readOutputs } from '../rollout/outputs.js';
+
+/** Says what other stacks and applications need to know. Changes nothing. */
+export async function outputs(
+  session: ClusterSession,
+  answer: (outputs: Outputs) => void,
+): Promise<ExitCode> {
+  const description = (await currentStackState(session))?.description ?? null;
+  if (description === null) {
+    throw CommandFailed.of(
+      'no-cluster',
+      1,
+      `There is no cluster in ${clusterLabel(session.config)}.`,
+      session.typed.other('create'),
+    );
+  }
+  const found = await readOutputs(secretsOf(session).nodes, description, session.release.service);
+  for (const line of outputLines(found)) session.say(line);
+  answer(found);
+  return 0;
+}

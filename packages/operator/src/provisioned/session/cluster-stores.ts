@@ -1,0 +1,27 @@
+import type { EC2Client } from '@aws-sdk/client-ec2';
+import { type Clients, ClusterSecrets, parameterFolders, type ParameterFolders } from '@moult/aws';
+import type { RunRecords } from '../../rollout/current-run.js';
+
+/** Identifies a cluster within a region. */
+export interface ClusterId {
+  readonly environment: string;
+  readonly cluster: string;
+}
+
+/** A cluster's SSM folders. */
+export type SecretStores = Readonly<Record<keyof ParameterFolders, ClusterSecrets>>;
+
+/** Where a cluster's resources, records and secrets are read. Under the lease, build it from the leased session. */
+export interface ClusterStores {
+  readonly id: ClusterId;
+  readonly ec2: EC2Client;
+  readonly records: RunRecords;
+  readonly secrets: SecretStores;
+}
+
+/** `expires` is the expiry time of a throwaway environment, which new secrets are tagged with. */
+export function secretStores(ssm: Clients['ssm'], id: ClusterId, expires: string | null): SecretStores {
+  const store = (cluster: string): ClusterSecrets => new ClusterSecrets(ssm, { ...id, cluster }, expires);
+  const { nodes, operators, outputs } = parameterFolders(id.cluster);
+  return { nodes: store(nodes), operators: store(operators), outputs: store(outputs) };
+}

@@ -6,36 +6,33 @@ import {
   variablesFor,
 } from '@moult/aws';
 
-/** The cloud a command works on: AWS, or an endpoint that speaks like it. */
+/** The cloud that a command works on: AWS, or an AWS-compatible endpoint. */
 export interface CloudAccess {
   readonly kind: 'aws' | 'local';
   readonly client: ClientOptions;
-  /** What terraform needs in addition to the process's environment. */
+  /** Variables that Terraform needs in addition to the process's environment. */
   readonly env: Readonly<Record<string, string>>;
   /** Settings of terraform's S3 backend that this cloud needs. */
   readonly backend: readonly string[];
-  /** For the operator, who named two sources of credentials: which one counts. */
+  /** Tells the operator which credentials are used if two sources are set. */
   readonly notice?: string;
 }
 
-/** Keys and endpoint of a local cloud, as one that was started or found gives them. */
+/** The endpoint and credentials of a running local cloud. */
 export interface LocalEndpoint {
   readonly endpoint: string;
   readonly region: string;
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string };
 }
 
-/** Terraform's own checks that only AWS's endpoints pass; none of them is about safety. */
+/** Backend settings for endpoints other than AWS. The skipped checks pass only on AWS, and none concerns safety. */
 const elsewhere = [
   'use_path_style=true',
   'skip_credentials_validation=true',
   'skip_requesting_account_id=true',
 ];
 
-/**
- * AWS itself, or the endpoint that `AWS_ENDPOINT_URL` names, with the credentials that the environment means: the same for us and
- * for terraform.
- */
+/** Access to AWS, or to the endpoint in `AWS_ENDPOINT_URL`. Moult and Terraform use the same credentials from the environment. */
 export function accessFrom(
   environment: Readonly<Record<string, string | undefined>>,
   region: string,
@@ -51,7 +48,7 @@ export function accessFrom(
   return { kind: 'local', client: { ...client, endpoint }, env, backend: elsewhere };
 }
 
-/** A local cloud of whose keys the environment knows nothing. */
+/** Access to a local cloud whose credentials are not in the environment. */
 export function accessTo({ endpoint, region, credentials }: LocalEndpoint): CloudAccess {
   return {
     kind: 'local',
@@ -61,7 +58,7 @@ export function accessTo({ endpoint, region, credentials }: LocalEndpoint): Clou
       AWS_ACCESS_KEY_ID: credentials.accessKeyId,
       AWS_SECRET_ACCESS_KEY: credentials.secretAccessKey,
       AWS_REGION: region,
-      // What the shell has of other credentials must not stand beside these.
+      // Clear any other credentials that the shell has set.
       AWS_SESSION_TOKEN: '',
       AWS_PROFILE: '',
       AWS_DEFAULT_PROFILE: '',

@@ -4,9 +4,8 @@ import { CommandFailed } from '@moult/service';
 import { accessFrom, accessTo, type CloudAccess, type LocalEndpoint } from './cloud-access.js';
 
 /**
- * The cloud a command is to work on. An endpoint that the environment names comes first; else `local` means the one local cloud
- * that runs here.
- * @throws {CommandFailed} when none runs, or nobody can tell which one is meant.
+ * Selects the cloud for a command. `AWS_ENDPOINT_URL` takes precedence; otherwise `local` means the only local cloud running in the region.
+ * @throws {CommandFailed} if none or several are running.
  */
 export async function cloudFor(
   { cloud, region }: Pick<Config, 'cloud' | 'region'>,
@@ -32,7 +31,7 @@ export async function cloudFor(
   );
 }
 
-/** Half of a command's start would be this package, and only here it is needed. */
+/** Imported lazily: the package is needed only here and would take half of a command's startup time. */
 async function runningHere(): Promise<readonly LocalEndpoint[]> {
   const { runningClouds } = await import('@moult/local-cloud');
   return runningClouds();

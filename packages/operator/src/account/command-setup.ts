@@ -25,7 +25,7 @@ export async function configOf({
   throw CommandFailed.of('invalid-input', 1, merged.problems);
 }
 
-/** Credentials that outlast a run, or whose expiry is known. */
+/** Tries to establish the expiry of temporary credentials, prompting on the terminal if there is one. */
 export function lastingCredentials(cloud: CloudAccess, { first }: Interrupts): Promise<CloudAccess> {
   const terminal = terminalOf(first);
   const question = terminal.answers ? (text: string) => lineFrom(terminal, `${text} `) : null;

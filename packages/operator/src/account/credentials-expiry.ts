@@ -1,10 +1,10 @@
 import { closeClients, newClients } from '@moult/aws';
 import type { CloudAccess } from './cloud-access.js';
 
-/** Who is asked, and told. */
+/** The input and output for the expiry prompt. */
 export interface ExpiryPrompt {
   readonly say: (line: string) => void;
-  /** Asks on the terminal; null where nobody sits at one. */
+  /** Prompts on the terminal; null if there is none. */
   readonly question: ((text: string) => Promise<string>) | null;
   readonly now: () => Date;
 }
@@ -12,19 +12,19 @@ export interface ExpiryPrompt {
 const notKnown =
   'the AWS credentials are temporary, and their end is unknown: a run that outlives them stops half-way';
 
-/** Whoever mistypes twice is asked once more, and not for ever. */
+/** Maximum number of prompts after invalid input. */
 const questions = 3;
 
 /**
- * The same cloud with credentials whose end is known, so that no step is begun that they might not outlive. Keys that were pasted
- * together with a session token last for hours and do not say so: the end is asked for, and without a terminal it is a warning.
+ * Adds the expiry to temporary credentials, so that no step starts that could outlast them. Pasted keys with a session token last for hours but carry no
+ * expiry: this prompts for it, or warns if there is no terminal.
  */
 export async function withKnownExpiry(
   cloud: CloudAccess,
   { say, question, now }: ExpiryPrompt,
 ): Promise<CloudAccess> {
   const clients = newClients(cloud.client);
-  // Whoever has no credentials at all is told so by the first call.
+  // Missing credentials are reported by the first AWS request.
   const credentials = await clients.sts.config.credentials().catch(() => null);
   closeClients(clients);
   if (credentials?.sessionToken === undefined || credentials.expiration !== undefined) return cloud;
@@ -43,7 +43,7 @@ export async function withKnownExpiry(
   return cloud;
 }
 
-/** The next `14:30` by this machine's clock, a duration from now, or a time in full; null for anything else. Pure. */
+/** Parses `14:30` (its next occurrence in local time), a duration from now, or an ISO 8601 time. Null for anything else. Pure. */
 export function parseExpiry(text: string, now: Date): Date | null {
   const [, hours, minutes] = /^([01]?\d|2[0-3]):([0-5]\d)$/.exec(text) ?? [];
   if (hours !== undefined && minutes !== undefined) {

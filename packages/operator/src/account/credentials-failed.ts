@@ -20,7 +20,7 @@ export function credentialsFailed(error: unknown, cloud: CloudAccess): CommandFa
   );
 }
 
-/** Whether AWS responded or no credentials were found. Any other error is one of the network. */
+/** Whether AWS responded or no credentials were found. Any other error is a network error. */
 function isAboutCredentials(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   const { $metadata } = error as { readonly $metadata?: { readonly httpStatusCode?: number } };

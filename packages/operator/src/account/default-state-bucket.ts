@@ -1,4 +1,4 @@
-/** Name of the account's state bucket where the configuration names none; `infra/setup` makes it under this name. */
+/** The name of the state bucket if none is configured. `infra/setup` creates it under this name. */
 export function defaultStateBucket(account: string, region: string): string {
   return `moult-state-${account}-${region}`;
 }

@@ -3,42 +3,39 @@ import { clockText, dateTimeText, type Held, type Lease } from '@moult/rolling-u
 import { CommandFailed } from '@moult/service';
 import { heldSince, waitForStaleLease } from './stale-lease.js';
 
-/** As long as the engine's own: a runner that dies is followed by another after a minute. */
+/** Matches the engine's lease: another runner can take over a minute after one dies. */
 const leaseMs = 60_000;
 
-/** A third of the lease: two lost heartbeats are no reason to stop. */
+/** A third of the lease, which tolerates two lost heartbeats. */
 const heartbeatMs = leaseMs / 3;
 
-/** Who wants a lease, and what is said of it. */
+/** The process that acquires a lease, and the commands for its messages. */
 export interface LeaseHolder {
   readonly holder: string;
-  /** Ends the wait for a dead one's lease. */
+  /** Aborts the wait for a dead holder's lease. */
   readonly signal: AbortSignal;
   readonly say: (line: string) => void;
-  /** The command that is to be typed again once it is free. */
+  /** The command to run again once the lease is free. */
   readonly again: string;
-  /** The command that says what became of the cluster once the lease was lost. */
+  /** The command that shows the cluster's state after the lease was lost. */
   readonly look: string;
   /** Milliseconds; must count the time a computer sleeps. */
   readonly now: () => number;
-  /** How often the lease is renewed (ms); a third of its life unless given. */
+  /** The renewal interval (ms). Default: a third of the lease's duration. */
   readonly heartbeatMs?: number;
 }
 
-/** What work under a lease is given. */
+/** The lease, as seen by the work that runs under it. */
 export interface HeldLease {
   /** Aborts when the lease is lost. */
   readonly lost: AbortSignal;
-  /**
-   * Rejects when the lease was lost. Asked right before everything that changes something: who was stopped for a while, or
-   * slept with a laptop, has to learn that somebody else went on before it does anything more.
-   */
+  /** Rejects if the lease was lost. Call it right before every change: another runner may have taken over while this process was suspended. */
   readonly still: () => Promise<void>;
 }
 
 /**
- * Does work that the engine knows nothing of, such as Terraform's, under the cluster's lease. Throws {@link CommandFailed}
- * (3) when somebody else holds it, or took it meanwhile.
+ * Runs work outside the engine, such as Terraform, under the cluster's lease.
+ * @throws {CommandFailed} (3) if another runner holds the lease or takes it over.
  */
 export async function withLease<Value>(
   lease: Lease,
@@ -55,7 +52,7 @@ export async function withLease<Value>(
   try {
     return await work({ lost: holding.lost, still: () => holding.still() });
   } catch (error) {
-    // What the work says of being interrupted is not why.
+    // The lost lease is the cause, not the work's abort error.
     throw holding.lost.aborted ? holding.lost.reason : error;
   } finally {
     holding.end();
@@ -64,14 +61,14 @@ export async function withLease<Value>(
   }
 }
 
-/** Who is at work, since when, and how long nobody else can be. A run of two days is another matter than one of two minutes. */
+/** Names the holder, its start time and the lease's expiry. The start time helps to tell a stuck run from a recent one. */
 function takenLine({ by, until }: { readonly by: string; readonly until: number }): string {
   const started = heldSince(by);
   const since = started === null ? '' : ` since ${dateTimeText(started.getTime())}`;
   return `${by} holds the lease of this cluster${since}, until ${clockText(until)} at least.`;
 }
 
-/** A lease in hand that is kept alive. */
+/** Keeps an acquired lease alive. */
 class Holding {
   held: Held;
   readonly #lease: Lease;
@@ -104,7 +101,7 @@ class Holding {
     }
   }
 
-  /** Before its end by our own clock nobody else can have it: the store's is judged later than ours. */
+  /** No other runner can hold the lease before it expires by the local clock: the store considers it expired later than this process does. */
   async still(): Promise<void> {
     this.lost.throwIfAborted();
     if (this.#hasRunOut()) await this.#renew();
@@ -115,7 +112,7 @@ class Holding {
     return this.#who.now() >= this.held.until;
   }
 
-  /** One at a time: many calls may come to the same end of a lease. */
+  /** Concurrent callers share one renewal. */
   #renew(): Promise<void> {
     this.#renewing ??= this.#renewOnce().finally(() => (this.#renewing = undefined));
     return this.#renewing;

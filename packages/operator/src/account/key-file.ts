@@ -1,21 +1,21 @@
 import { parseHostKey, publicKeysOf, SshFailed } from '@moult/aws';
 import { readSaved } from '../program/read-saved.js';
 
-/** A key has some kilobytes; a file that is longer than this (MiB) is something else. */
+/** Size limit of a key file (MiB). A key has a few kilobytes. */
 const longestKey = 1;
 
-/** A file with a key: one to log in with as it is, or one whose private half only an agent can use. */
+/** The content of a key file: a usable private key, or a key that requires an agent. */
 export type KeyFile =
   | { readonly kind: 'private'; readonly privateKey: string; readonly publicHalf: string }
   | {
-      /** `locked`: a private key that cannot be read, mostly for want of its passphrase. */
+      /** `locked`: a private key that cannot be read, usually because it has a passphrase. */
       readonly kind: 'public' | 'locked' | 'no-key';
       readonly because: string;
-      /** As far as the file, or the `.pub` beside it, tells. */
+      /** The public key, if the file or its `.pub` file contains it. */
       readonly publicHalf: string | null;
     };
 
-/** Reads a key file of an operator. Rejects when there is none at the path. */
+/** Reads an operator's key file. Rejects if the file does not exist. */
 export async function readKeyFile(path: string): Promise<KeyFile> {
   const text = await readSaved(path, longestKey);
   try {

@@ -11,8 +11,8 @@ import { sshKeyPaths } from './ssh-config.js';
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * The key to log in with: the identity file, else the pair's own among the keys that this machine has for SSH. Refused when
- * it is not the one that EC2 knows under the key pair's name, because a machine launched with that pair would not let us in.
+ * Selects the SSH key: the identity file, or else the local key that matches the EC2 key pair. Refuses a key that does not match, because instances
+ * launched with that pair would reject it.
  */
 export async function loginFor(
   config: Pick<Config, 'keyPair' | 'identityFile'>,
@@ -32,10 +32,7 @@ export async function loginFor(
   return loginWith({ keyPair: config.keyPair, publicKey: pair.publicKey }, file, environment);
 }
 
-/**
- * The key to log in with to machines that exist. EC2 may have forgotten their key pair, or never known one: then the identity file counts,
- * else the agent, else the first key that this machine has for SSH.
- */
+/** Selects the SSH key for existing instances. If EC2 does not know their key pair, uses the identity file, else the agent, else the first local SSH key. */
 export async function loginToExisting(
   config: { readonly keyPair: string | null; readonly identityFile?: string },
   clients: Pick<Clients, 'ec2Reads'>,
@@ -75,10 +72,10 @@ function loginWith(
   return file === null ? searched(at, home) : given(at, file, home);
 }
 
-/** What is looked for, and the agent of this shell. */
+/** The key to search for, and this shell's agent socket. */
 interface Wanted {
   readonly keyPair: string;
-  /** `type base64`; null where EC2 does not tell it. */
+  /** `type base64`; null if EC2 does not return the public key. */
   readonly wanted: string | null;
   readonly own: string | undefined;
 }
@@ -90,7 +87,7 @@ async function identityIn(path: string): Promise<KeyFile> {
   });
 }
 
-/** The identity file that was named: by itself, or by an agent that holds its private half. */
+/** Uses the configured identity file, directly or through an agent that holds its private key. */
 async function given(
   { keyPair, wanted, own }: Wanted,
   { path, key }: { readonly path: string; readonly key: KeyFile },
@@ -106,7 +103,7 @@ async function given(
   }
   if (key.kind === 'private') {
     const { privateKey } = key;
-    // Machines that were launched with another key pair may know a key of the agent.
+    // Instances launched with another key pair may accept one of the agent's keys.
     const auth = { kind: 'key', privateKey, file: path } as const;
     return own === undefined ? auth : { ...auth, agent: own };
   }
@@ -116,7 +113,7 @@ async function given(
   throw CommandFailed.of('ssh-key-unusable', 1, `${path}: ${key.because}.`, wayIn(path, key));
 }
 
-/** The key of the pair, in an agent or a file that SSH itself would use. */
+/** Searches the agents and files that OpenSSH would use for the key pair's key. */
 async function searched({ keyPair, wanted, own }: Wanted, home: string): Promise<SshAuth> {
   const { agents, files } = await sshKeyPaths(home);
   const sockets = [own ?? [], agents].flat();
@@ -143,7 +140,7 @@ async function keyIn(
   for (const path of files) {
     const key = await readKeyFile(path).catch(() => null);
     if (key === null || (wanted !== null && key.publicHalf !== wanted)) continue;
-    // Which one is meant nobody knows: one that cannot be used is passed over.
+    // The wanted key is unknown, so skip unusable ones.
     if (wanted === null && key.kind !== 'private') continue;
     if (key.kind === 'private') return { kind: 'key', privateKey: key.privateKey, file: path };
     const where = `The key of key pair ${keyPair} is in ${path}`;
@@ -152,7 +149,7 @@ async function keyIn(
   return null;
 }
 
-/** Whether an agent has a key; `because` where one could not be asked. */
+/** Whether an agent holds a key. `because` is set if an agent could not be queried. */
 type Held =
   | { readonly kind: 'held'; readonly auth: SshAuth }
   | { readonly kind: 'nowhere'; readonly because?: string };
@@ -175,7 +172,7 @@ function doesNotHold(keyPair: string): string {
   return `does not hold the key of key pair ${keyPair}, so no machine would accept the login`;
 }
 
-/** A key with a passphrase is for an agent. */
+/** Suggests `ssh-add` for a key with a passphrase. */
 function wayIn(path: string, { kind }: KeyFile): string | undefined {
   return kind === 'locked' ? `ssh-add ${shellWord(path)}` : undefined;
 }

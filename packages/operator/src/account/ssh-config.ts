@@ -3,25 +3,25 @@ import { userInfo } from 'node:os';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { readSaved } from '../program/read-saved.js';
 
-/** Where somebody's SSH keys are, by their own configuration: `IdentityFile` and `IdentityAgent` of all hosts. */
+/** The user's SSH key locations: `IdentityFile` and `IdentityAgent` of all hosts. */
 export interface SshKeyPaths {
   readonly files: readonly string[];
-  /** Sockets. */
+  /** Socket paths. */
   readonly agents: readonly string[];
 }
 
-/** A configuration that names ten thousands of hosts is shorter (MiB). */
+/** Size limit of a configuration file (MiB); enough for tens of thousands of hosts. */
 const longestConfig = 16;
 
-/** OpenSSH's own limit for files that include each other. */
+/** OpenSSH's limit on nested includes. */
 const deepest = 16;
 
-/** What OpenSSH looks for where no `IdentityFile` is set (ssh_config(5)). */
+/** OpenSSH's default identity files (ssh_config(5)). */
 const usual = ['id_ed25519', 'id_ecdsa', 'id_rsa'];
 
 /**
- * Reads `~/.ssh/config` and what it includes. For which host a key is meant does not matter: only the key that EC2 names is ever
- * offered. `User` and `Port` are not taken over, because the image says them. A file that cannot be read has no keys.
+ * Reads `~/.ssh/config` and its includes. Host patterns are ignored, because only the key that EC2 names is offered. `User` and `Port` are ignored,
+ * because the image determines them. Unreadable files count as empty.
  */
 export async function sshKeyPaths(home: string): Promise<SshKeyPaths> {
   const folder = join(home, '.ssh');
@@ -35,9 +35,9 @@ export async function sshKeyPaths(home: string): Promise<SshKeyPaths> {
   };
 }
 
-/** `~/x` and `%d/x` as a path; nothing for a value that is none, or that depends on the host. */
+/** Expands `~/x` and `%d/x`. Empty if the value is not a path or depends on the host. */
 function pathOf(value: string, home: string): readonly string[] {
-  // `none`, `SSH_AUTH_SOCK` and `$VARIABLE` are no paths.
+  // `none`, `SSH_AUTH_SOCK` and `$VARIABLE` are not paths.
   const path = value
     .replace(/^~(?=\/|$)/, home)
     .replaceAll('%d', home)
@@ -77,7 +77,7 @@ function words(value: string): readonly string[] {
   return [...value.matchAll(/"([^"]*)"|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain ?? '');
 }
 
-/** The files that an `Include` means: beside the configuration unless absolute, with `*` and `?` in the last part. */
+/** Expands an `Include` pattern. Relative paths start at `~/.ssh`; the last segment may contain `*` and `?`. */
 async function includedBy(
   pattern: string,
   { home, folder }: { readonly home: string; readonly folder: string },

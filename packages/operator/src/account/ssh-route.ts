@@ -3,26 +3,25 @@ import type { Config } from '../config/config.js';
 import { childEnvironment } from '../program/child-environment.js';
 import type { CloudAccess } from './cloud-access.js';
 
-/** How this machine's SSH gets to the machines of a cluster. */
+/** How SSH reaches a cluster's instances from this machine. */
 export interface SshRoute {
-  /** Which of their addresses is dialled; a machine without a public one is always dialled at its private address. */
+  /** The address to connect to. An instance without a public address is always reached at its private one. */
   readonly reachedAt: 'private' | 'public';
   readonly login: SshLogin;
 }
 
-/** What decides it. */
+/** The input of {@link sshRoute}. */
 export interface SshRouteRequest extends Pick<Config, 'region' | 'via'> {
   readonly cloud: Pick<CloudAccess, 'kind'>;
   readonly user: string;
   readonly auth: SshAuth;
-  /** Where the machines of AWS are dialled unless `via` is given; their public address by default. */
+  /** The address to use on AWS unless `via` is given. Default: public. */
   readonly reachedAt?: SshRoute['reachedAt'];
 }
 
 /**
- * The one place that decides how machines are reached: by `--via`, else as this machine's own `ssh` would reach them. A local cloud's
- * machines are on this one: their addresses may be those of a company's network too, and a connection to them must never leave by its
- * bastion.
+ * Decides how instances are reached: through `--via`, or else as the user's `ssh` would. Instances of a local cloud never use the user's SSH
+ * configuration: their addresses may also exist in a corporate network, and the connection must not leave through its bastion.
  */
 export function sshRoute({
   cloud,

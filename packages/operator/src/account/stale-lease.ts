@@ -1,29 +1,27 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { processHost, processLives } from '@moult/aws';
 
-/** Names a process of this host so that another one here can tell whether it lives. */
+/** Builds a lease holder's name from which another process on this host can tell whether the holder is alive. */
 export function holderName(user: string, now: Date): string {
   return `${user}@${processHost()}-${String(process.pid)}-${now.getTime().toString(36)}`;
 }
 
-/**
- * Since when a holder has been at work, by its own clock; null for a name that does not tell. Pure.
- */
+/** The holder's start time by its own clock; null if its name does not contain one. Pure. */
 export function heldSince(holder: string): Date | null {
   const [, started] = /@.+-\d+-([0-9a-z]+)$/.exec(holder) ?? [];
   const at = new Date(parseInt(started ?? '', 36));
   return Number.isNaN(at.getTime()) ? null : at;
 }
 
-/** Whether a holder was a process of this host that lives no more. Of other hosts nobody here knows. Pure but for `lives`. */
+/** Whether the holder was a process on this host that has exited. Always false for other hosts. Pure except for `lives`. */
 export function hasDiedHere(holder: string, host: string, lives: (pid: number) => boolean): boolean {
   const [, where, pid] = /@(.+)-(\d+)-[0-9a-z]+$/.exec(holder) ?? [];
   return where === host && pid !== undefined && !lives(Number(pid));
 }
 
 /**
- * Waits for the lease of a runner that died on this host: killed and typed again, a command goes on by itself. False when
- * the holder may live: then it is a person's turn.
+ * Waits for the lease of a runner that died on this host to expire, so that a killed command resumes when it is run again. Returns false if the holder
+ * may be alive; the operator must then decide.
  */
 export async function waitForStaleLease(
   taken: { readonly by: string; readonly until: number },

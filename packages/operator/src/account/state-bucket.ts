@@ -3,19 +3,18 @@ import { shellWord } from '../render/shell-word.js';
 import { CommandFailed } from '@moult/service';
 import type { CloudAccess } from './cloud-access.js';
 
-/** Which bucket a command is to work with, and how it came by its name. */
+/** A command's state bucket, and the source of its name. */
 export interface StateBucket {
   readonly name: string;
-  /** `given` by a flag, a variable or the configuration, or the account's own. */
+  /** `given`: from a flag, a variable or the configuration file. `account`: the account's default. */
   readonly from: 'given' | 'account';
   readonly region: string;
   readonly cloud: CloudAccess['kind'];
 }
 
 /**
- * Sees to it that the state bucket is there before anything is read from it: a local cloud begins without one, and an
- * account has none before its setup.
- * @throws {CommandFailed} that names the setup when AWS has no such bucket.
+ * Checks that the state bucket exists before it is read, and creates it on a local cloud.
+ * @throws {CommandFailed} that names the setup command if the bucket does not exist on AWS.
  */
 export async function requireBucket(
   { s3 }: Pick<Clients, 's3'>,
@@ -35,7 +34,7 @@ export async function requireBucket(
   );
 }
 
-/** Who may not ask whether a bucket is there may still be allowed to read what is in it: the first read says so. */
+/** A caller that may not check for the bucket may still read its objects, so a 403 is left to the first read. */
 async function isThere(s3: Clients['s3'], name: string): Promise<boolean> {
   try {
     return await bucketExists(s3, name);
@@ -45,7 +44,7 @@ async function isThere(s3: Clients['s3'], name: string): Promise<boolean> {
   }
 }
 
-/** An answer to HEAD has no body, so the SDK knows nothing but its status. */
+/** A HEAD response has no body, so the SDK reports only its status. */
 function isForbidden(error: unknown): boolean {
   const { $metadata: { httpStatusCode = 0 } = {} } = error as {
     readonly $metadata?: { readonly httpStatusCode?: number };

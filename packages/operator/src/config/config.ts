@@ -11,51 +11,51 @@ import {
 import { z } from 'zod';
 import { clusterNameSchema } from './cluster-name.js';
 
-/** Everything an operator chooses. What depends on the machine (credentials, operator's address) is not in here. */
+/** The operator's settings. Excludes machine-dependent values such as credentials and the operator's detected address. */
 export interface Config {
   readonly environment: string;
   /** The cluster's name within the environment. Default: the name of its service. */
   readonly cluster?: string;
   readonly cloud: 'aws' | 'local';
   readonly region: string;
-  /** Absent: the first three zones of the region. */
+  /** Default: the first three zones of the region. */
   readonly zones?: readonly string[];
-  /** Absent, as with everything that a cluster has: what it has, and a default for a new one. */
+  /** Like every property of a cluster, defaults to its current value, or to the default for a new cluster. */
   readonly nodes?: 3 | 5;
   readonly instanceType?: string;
-  /** Absent: a free block is allocated when the environment is created. */
+  /** Default: a free block, allocated when the environment is created. */
   readonly cidr?: string;
-  /** Three subnets of a VPC that exists. Absent: a new cluster gets a VPC of its own. */
+  /** Three subnets of an existing VPC. By default a new cluster gets its own VPC. */
   readonly subnets?: readonly string[];
-  /** Whether machines in such subnets get public addresses; `no` unless given. */
+  /** Whether instances in `subnets` get public addresses. Default: `no`. */
   readonly publicAddresses?: 'yes' | 'no';
-  /** Whether service addresses are reserved in such subnets; `no` unless given. */
+  /** Whether service addresses are reserved in `subnets`. Default: `no`. */
   readonly reserveAddresses?: 'yes' | 'no';
-  /** Id of the Route 53 zone whose records lead to the cluster; `none`: no records. */
+  /** Id of the Route 53 zone for the cluster's records; `none` for no records. */
   readonly hostedZone?: string;
   /** Name of the cluster in that zone. */
   readonly domain?: string;
   /** Name of the EC2 key pair. */
   readonly keyPair: string;
-  /** File with the private key of that pair; absent: the SSH agent is asked. */
+  /** The private key file of that pair. Default: search the SSH agent and `~/.ssh`. */
   readonly identityFile?: string;
-  /** A bastion, or the id of an EC2 Instance Connect Endpoint; absent: as this machine's own `ssh` goes. */
+  /** A bastion, or the id of an EC2 Instance Connect Endpoint. Default: follow the user's SSH configuration. */
   readonly via?: string;
-  /** Absent: the address this machine is seen with, as a /32. */
+  /** Default: this machine's address as seen from outside, as a /32. */
   readonly operatorCidr?: string;
-  /** Who may connect to the members: security groups, prefix lists, blocks; `group`: the clients' group alone; `none`. */
+  /** Allowed clients: security groups, prefix lists or CIDR blocks; `group` for the clients' security group only; or `none`. */
   readonly clients?: readonly string[];
-  /** Absent: the account's own, which `infra/setup` makes. */
+  /** Default: the account's bucket, which `infra/setup` creates. */
   readonly stateBucket?: string;
   readonly strategy?: 'swap' | 'replace';
   readonly dataVolumeGiB?: number;
-  /** Overrides the search by name, version and status; `by-name` goes back to it. */
+  /** Overrides the search by name, version and status; `by-name` restores the search. */
   readonly imageId?: string;
-  /** ARN of the policy that bounds the role of a new cluster's instances. */
+  /** ARN of the permissions boundary for a new cluster's instance role. */
   readonly permissionsBoundary?: string;
-  /** ISO 8601: makes a new environment a throwaway one, which a sweep may remove after it. */
+  /** ISO 8601. Marks a new environment as temporary: `sweep` may remove it after this time. */
   readonly expires?: string;
-  /** What differs from the engine's settings: bake times, deadlines. */
+  /** Overrides of the engine's settings, such as bake times and deadlines. */
   readonly settings?: Readonly<Record<string, unknown>>;
 }
 
@@ -63,7 +63,7 @@ const zones = z
   .union([z.string().transform((text) => text.split(',').map((zone) => zone.trim())), z.array(z.string())])
   .pipe(z.array(z.string().min(1)).length(3, 'must be three zones'));
 
-/** Several values as a list, or in one text with commas in between; letter case and spaces mean nothing. */
+/** A list or a comma-separated string. Case and surrounding spaces are ignored. */
 const words = z
   .union([z.string().transform((text) => text.split(',')), z.array(z.string())])
   .transform((all) => all.map((one) => one.trim().toLowerCase()).filter((one) => one !== ''));
@@ -77,7 +77,7 @@ const subnets = words.pipe(
     .refine((all) => new Set(all).size === all.length, { error: 'must be three different subnets' }),
 );
 
-/** As people say it in a flag, a variable or a file. */
+/** Accepts yes, no, true and false. */
 const choice = z
   .union([z.boolean(), z.string()])
   .transform((said) => String(said).trim().toLowerCase())
@@ -120,7 +120,7 @@ const settings = z
     for (const problem of settingsProblems(given)) context.addIssue(problem);
   });
 
-/** What is wrong with settings of the engine: one sentence each that names the setting. Pure. */
+/** Validates engine settings. Returns one sentence per problem, which names the setting. Pure. */
 export function settingsProblems(given: Readonly<Record<string, unknown>>): readonly string[] {
   const { error } = settingsSchema.safeParse(given);
   return (error?.issues ?? []).map(({ path, message }) =>
@@ -128,7 +128,7 @@ export function settingsProblems(given: Readonly<Record<string, unknown>>): read
   );
 }
 
-/** Reads merged values; numbers may be text, because flags and variables are. */
+/** Validates the merged values. Numbers may be strings, because flags and variables are. */
 export const configSchema: z.ZodType<Config> = z.strictObject({
   environment: z
     .string()

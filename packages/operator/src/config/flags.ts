@@ -2,7 +2,7 @@ import { Command, Option } from 'commander';
 import type { Config } from './config.js';
 import { sources } from './sources.js';
 
-/** What each setting means, for the help text and the reference. */
+/** The description of each setting, for the help text and the reference. */
 export const meanings: Readonly<Record<keyof Config, string>> = {
   environment: 'name of the environment',
   cluster: "name of the cluster in the environment; default: the service's name",
@@ -34,7 +34,7 @@ export const meanings: Readonly<Record<keyof Config, string>> = {
   settings: 'engine settings that differ from their defaults, as JSON',
 };
 
-/** What may be asked for without saying yes. */
+/** Flags whose value is optional and defaults to `yes`. */
 const choices: ReadonlySet<keyof Config> = new Set(['publicAddresses', 'reserveAddresses']);
 
 /** Adds one option for every setting, or for those that are named. */
@@ -58,7 +58,7 @@ export function withConfigFlags(
 export function configFlags(options: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
     (Object.keys(sources) as (keyof Config)[]).flatMap((key) => {
-      // Commander's own rule for names: `--data-volume-gib` is `dataVolumeGib`.
+      // Commander derives the name: `--data-volume-gib` is `dataVolumeGib`.
       const name = new Option(`${sources[key].flag} <value>`).attributeName();
       const value = options[name];
       return value === undefined ? [] : [[key, value] as const];

@@ -12,8 +12,8 @@ export class ConfigUnreadable extends Error {
 }
 
 /**
- * Reads `moult.config.ts` of a folder; no file is an empty one.
- * @throws {ConfigUnreadable} when it does not compile, throws, or exports no object.
+ * Reads a folder's `moult.config.ts`. A missing file counts as empty.
+ * @throws {ConfigUnreadable} if it does not compile, throws, or exports no object.
  */
 export async function loadConfigFile(folder: string): Promise<Layers['file']> {
   const path = join(folder, fileName);
@@ -23,12 +23,12 @@ export async function loadConfigFile(folder: string): Promise<Layers['file']> {
   });
   if (start === null) return { name: fileName, values: {} };
   const [first = 0, second = 0] = start;
-  // TypeScript's loader knows UTF-8 alone, and would complain of a character that nobody sees.
+  // The TypeScript loader reads only UTF-8, and would report an invisible character.
   if (first + second === 0xff + 0xfe)
     throw new ConfigUnreadable(`${fileName} is saved in UTF-16; save it in UTF-8.`);
   let exported: unknown;
   try {
-    // Most folders have no such file.
+    // Imported lazily: most folders have no configuration file.
     const { createJiti } = await import('jiti');
     exported = await createJiti(import.meta.url).import(path, { default: true });
   } catch (cause) {
@@ -39,7 +39,7 @@ export async function loadConfigFile(folder: string): Promise<Layers['file']> {
   return { name: fileName, values: values.data };
 }
 
-/** It is written by hand. */
+/** Far more than a hand-written file needs. */
 const longestMiB = 16;
 
 async function startOf(path: string): Promise<Buffer> {

@@ -2,21 +2,21 @@ import { savedValue } from '@moult/rolling-upgrade';
 import { type Config, configSchema } from './config.js';
 import { sources } from './sources.js';
 
-/** Values by key, each layer as it came; a missing key and `undefined` are the same. */
+/** The raw values of each configuration layer. `undefined` counts as a missing key. */
 export interface Layers {
   readonly flags: Readonly<Record<string, unknown>>;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly file: { readonly name: string; readonly values: Readonly<Record<string, unknown>> };
 }
 
-/** A configuration, or every problem with it, one sentence each that names the place the value came from. */
+/** A configuration, or one sentence per problem that names the value's source. */
 export type Merged =
   | { readonly kind: 'config'; readonly config: Config }
   | { readonly kind: 'wrong'; readonly problems: readonly string[] };
 
 const keys = Object.keys(sources) as (keyof Config)[];
 
-/** Flags win over environment variables, those over the file. Pure. */
+/** Flags override environment variables, which override the file. Pure. */
 export function mergeConfig(layers: Layers): Merged {
   const chosen = new Map<string, { value: unknown; from: string }>();
   for (const [key, value] of Object.entries(layers.file.values)) {
@@ -44,7 +44,7 @@ export function mergeConfig(layers: Layers): Merged {
   return { kind: 'wrong', problems };
 }
 
-/** A value as it was meant. A path may end in a space. */
+/** Cleans up a string value. A path keeps its trailing spaces. */
 function meant<T>(key: keyof Config, value: T): T | string {
   if (typeof value !== 'string') return value;
   return savedValue(value, () => key === 'identityFile');

@@ -29,7 +29,7 @@ export const sources: Readonly<Record<keyof Config, { readonly flag: string; rea
   settings: { flag: '--settings', variable: 'MOULT_SETTINGS' },
 };
 
-/** Where a value may have been typed: `--cidr or MOULT_CIDR`. */
+/** The flag and variable of a setting, for messages: `--cidr or MOULT_CIDR`. */
 export function typedIn(key: keyof Config): string {
   return `${sources[key].flag} or ${sources[key].variable}`;
 }

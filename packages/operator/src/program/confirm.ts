@@ -1,19 +1,19 @@
 import { createInterface } from 'node:readline/promises';
 import { CommandFailed } from '@moult/service';
 
-/** Where a person is asked. */
+/** The terminal for prompts. */
 export interface Terminal {
   readonly input: NodeJS.ReadableStream;
   readonly output: NodeJS.WritableStream;
-  /** Whether a person sits there. */
+  /** Whether input is interactive. */
   readonly answers: boolean;
-  /** A terminal that is read key by key hands Ctrl-C to whoever reads, and no signal comes of it. */
+  /** In raw mode Ctrl-C arrives as input and raises no signal. */
   readonly onCtrlC: () => void;
-  /** Aborted, the question is taken back. */
+  /** Cancels the prompt. */
   readonly signal: AbortSignal;
 }
 
-/** The terminal of this process; Ctrl-C at a question means what it means everywhere. */
+/** This process's terminal. Ctrl-C at a prompt is handled as SIGINT. */
 export function terminalOf(signal: AbortSignal): Terminal {
   return {
     input: process.stdin,
@@ -24,10 +24,7 @@ export function terminalOf(signal: AbortSignal): Terminal {
   };
 }
 
-/**
- * Asks on the terminal; `yes` answers at once, and without a terminal nobody can be asked: then `next` is what to type.
- * Interrupted, the question is rejected with an AbortError.
- */
+/** Creates a confirmation prompt, which `yes` skips. Without a terminal it fails and suggests `next`. Rejects with an AbortError if interrupted. */
 export function confirmer(
   { yes, next }: { readonly yes: boolean; readonly next: string },
   terminal: Terminal,
@@ -46,7 +43,7 @@ export function confirmer(
   };
 }
 
-/** What is typed after a question. Interrupted, it is rejected with an AbortError. */
+/** Prompts for one line. Rejects with an AbortError if interrupted. */
 export async function lineFrom(
   { input, output, onCtrlC, signal }: Terminal,
   question: string,

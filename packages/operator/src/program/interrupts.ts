@@ -1,18 +1,18 @@
 import { oncePerWish, onStopSignals } from '@moult/aws';
 import type { StopSignal } from '@moult/rolling-upgrade';
 
-/** How a person stops a command: once for the next safe point, twice for now. */
+/** The operator's stop requests: the first stops at the next safe point, the second immediately. */
 export interface Interrupts extends Disposable {
   wish(): ReturnType<StopSignal['wish']>;
-  /** Aborts with the first wish: for what may be left at any moment, such as a plan. */
+  /** Aborts on the first request. For work that is safe to stop at any time, such as planning. */
   readonly first: AbortSignal;
-  /** Aborts with the second wish. */
+  /** Aborts on the second request. */
   readonly second: AbortSignal;
-  /** Does work, during which the next safe point is this one: `when no node is out`. */
+  /** Runs work, during which messages describe the next safe point as `safePoint`: `when no node is out`. */
   until<Value>(safePoint: string, work: () => Promise<Value>): Promise<Value>;
 }
 
-/** Never asks to stop. */
+/** Interrupts that never request a stop. */
 export function neverInterrupted(): Interrupts {
   const { signal } = new AbortController();
   return {
@@ -24,14 +24,14 @@ export function neverInterrupted(): Interrupts {
   };
 }
 
-/** Listens to what asks to stop until it is disposed, and says what each time means. */
+/** Handles stop signals until disposed, and prints the effect of each. */
 export function onSignals(say: (line: string) => void): Interrupts {
   const interrupts = interruptible(say);
   const listening = onStopSignals(interrupts.heard);
   return { ...interrupts, [Symbol.dispose]: () => listening[Symbol.dispose]() };
 }
 
-/** The same without a process: `heard` is called for every signal. `now` is in milliseconds, from wherever. */
+/** Interrupts without signal handlers: call `heard` for every signal. `now` returns milliseconds from any origin. */
 export function interruptible(
   say: (line: string) => void,
   now?: () => number,

@@ -1,8 +1,8 @@
 import { DeadlinePassed, poll, type PollOptions } from '@moult/aws';
 
 /**
- * Asks again until an answer is enough. When the deadline has passed, the last answer counts: it is returned as it is, and an error is thrown.
- * `isFatal`: an error after which it is not asked again; unless given, every error is.
+ * Polls until a result is sufficient. At the deadline, returns the last result or throws the last error. An error for which `isFatal` is true ends the
+ * polling; by default every error does.
  */
 export async function lastAnswer<Value>(
   ask: () => Promise<Value>,

@@ -1,4 +1,4 @@
-/** Rows as lines with columns; the first one is the head. Pure. */
+/** Formats rows as aligned columns. The first row is the header. Pure. */
 export function columnLines(rows: readonly (readonly string[])[]): readonly string[] {
   const widths = (rows[0] ?? []).map((_, at) => Math.max(...rows.map((row) => (row[at] ?? '').length)));
   return rows.map((row) =>

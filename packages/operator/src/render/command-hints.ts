@@ -1,7 +1,7 @@
 import { packageCommand } from '@moult/aws';
 import { shellWord } from './shell-word.js';
 
-/** What may be typed after the name of a release. */
+/** The subcommands of a release. */
 export type ReleaseCommandName =
   | 'preflight'
   | 'create'
@@ -23,46 +23,46 @@ export type ReleaseCommandName =
   | 'sweep'
   | 'policy';
 
-/** How commands are written down in a "next:", so that they can be pasted as they stand. */
+/** Formats the commands in `next:` hints so that they can be pasted unchanged. */
 export interface CommandHints {
-  /** The command that was typed, to the letter: again, it goes on. */
+  /** The exact command that was run. Running it again resumes. */
   readonly again: string;
-  /** Another command of the same release in the same environment, and what follows it. */
+  /** Another command of the same release in the same environment, with its arguments. */
   other(command: string, args?: string): string;
   /** A command of another release in the same environment. */
   by(release: string, command: string, args?: string): string;
   /**
-   * What builds an image where these clusters are, with another version of its service if one is given. Outside a checkout the folder of its
-   * definition is the user's own.
+   * The command that builds an image for these clusters, optionally with another service version. Outside a checkout, the user supplies the folder of a
+   * custom definition.
    */
   build?(image: { readonly name: string; readonly version: string }, serviceVersion?: string): string;
-  /** The same in another environment, with what leads there. */
+  /** Hints for another environment, with the flags that it needs. */
   within(environment: string, flags?: Readonly<Record<string, string>>): CommandHints;
 }
 
-/** How the user said where, and what else was typed. */
+/** The variables, flags and arguments that the user gave. */
 export interface HintOptions {
-  /** In front of the command: `ENV=prod`. */
+  /** Precede the command: `ENV=prod`. */
   readonly variables: Readonly<Record<string, string>>;
-  /** What every command there needs again: `--region` and `eu-central-1`. */
+  /** Flags that every command in this environment needs: `--region eu-central-1`. */
   readonly flags: Readonly<Record<string, string>>;
   /** Everything after the command's name. */
   readonly args: readonly string[];
   /**
-   * In front of a release's name, where its package is published: `@moult/`. Outside a checkout `npx` asks the registry for the
-   * package that it is given, and one called `infra-v2` alone would be somebody else's.
+   * The npm scope of a published release: `@moult/`. Outside a checkout `npx` fetches the package from the registry, where an unscoped `infra-v2` would
+   * belong to a third party.
    */
   readonly scope?: string | undefined;
-  /** `npx moult` or `infra/run`: what the command was started by, and starts every release. */
+  /** The launcher that started this command and can start every release: `npx moult` or `infra/run`. */
   readonly starter?: string | undefined;
 }
 
 const nothingSaid: HintOptions = { variables: {}, flags: {}, args: [] };
 
-/** `resume`, `pause` and `abort` want a reason, which goes into the journal. */
+/** `resume`, `pause` and `abort` require a reason, which is recorded in the journal. */
 export const reasonPlaceholder = '--because "…"';
 
-/** Commands of a release as a person types them: alone, or through Nx, which passes on only what follows `--`. */
+/** Formats a release's commands for direct use or for Nx, which forwards only the arguments after `--`. */
 export function commandHints(
   release: string,
   command: string,
@@ -90,7 +90,7 @@ export function commandHints(
     other: (name, args = '') => line(release, name, [...flags, args]),
     by: (other, name, args = '') => line(other, name, [...flags, args]),
     build: ({ name, version }, serviceVersion) => {
-      // The builder knows the region by the environment alone.
+      // The builder reads the region only from the environment.
       const region = said.flags['--region'];
       const there = region === undefined ? [] : [`AWS_REGION=${shellWord(region)}`];
       const asked = serviceVersion === undefined ? [] : ['--service-version', shellWord(serviceVersion)];
@@ -111,10 +111,7 @@ export function commandHints(
   };
 }
 
-/**
- * Definitions of this project's own images come with `moult`, and with the container image of a release; those of others are in a folder
- * that only they know.
- */
+/** Built-in image definitions ship with `moult` and with a release's container image. The folder of any other definition is unknown. */
 function builder(
   { name, version }: { readonly name: string; readonly version: string },
   typed: { readonly release: string; readonly through: 'nx' | 'bin'; readonly said: HintOptions },

@@ -2,14 +2,14 @@ import { clockText, type Halt, haltCause, type RunEnd } from '@moult/rolling-upg
 import { reasonPlaceholder, type CommandHints } from './command-hints.js';
 import { type Reason, reasonLines } from '@moult/service';
 
-/** How the process ends: what is printed last, and its exit code. */
+/** The final lines and the exit code of a run. */
 export interface RunEnding {
   readonly lines: readonly string[];
   /** 0 done, 1 bug, 3 operator needed, 130 interrupted and safe. */
   readonly exitCode: 0 | 1 | 3 | 130;
 }
 
-/** Prints how a run ended, and gives the exit code that says it. `wayOut`: the command that brings back what an abort left out. */
+/** Prints how a run ended and returns its exit code. `wayOut` is the command that recovers nodes that an abort left out of service. */
 export function reportRunEnd(
   { say, hints }: { readonly say: (line: string) => void; readonly hints: CommandHints },
   end: RunEnd,
@@ -25,10 +25,7 @@ export function isDone(end: RunEnd): boolean {
   return end.kind === 'finished' && end.outcome === 'done';
 }
 
-/**
- * What an operator reads when a run has ended. `typed` writes the next command down; `wayOut` is the one that brings back what
- * an abort has left out. Pure.
- */
+/** Describes how a run ended. `typed` formats the next command; `wayOut` is the command that recovers nodes that an abort left out of service. Pure. */
 export function describeRunEnd(end: RunEnd, typed: CommandHints, wayOut: string): RunEnding {
   const { lines, exitCode } = describeInWords(end, typed, wayOut);
   const next = lines.findIndex((line) => line.startsWith('next: '));
@@ -102,7 +99,7 @@ function describeInWords(end: RunEnd, typed: CommandHints, wayOut: string): RunE
   }
 }
 
-/** A lease that was given back since names nobody: another runner may have begun and finished in the meantime. */
+/** A released lease has no holder, but another runner may have started and finished in the meantime. */
 function overtaker(by: string): string {
   return by === 'nobody' ? 'the lease ended here, and another run may have taken over' : `${by} took over`;
 }

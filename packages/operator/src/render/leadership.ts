@@ -1,6 +1,6 @@
 import type { ServiceSeen } from '@moult/rolling-upgrade';
 
-/** What a person watches during a roll: who leads, in which term, and how many voters answer. */
+/** The leader, term and number of healthy voters, as shown during a rollout. */
 export interface Leadership {
   readonly leader: string | null;
   readonly term: number;
@@ -10,7 +10,7 @@ export interface Leadership {
   readonly isElecting?: true;
 }
 
-/** Sums up what the members said of themselves. Pure. */
+/** Summarizes the members' own reports. Pure. */
 export function leadershipOf({ members }: ServiceSeen): Leadership {
   const answers = members.flatMap(({ node, answer }) =>
     answer.kind === 'answered' ? [{ node, answer }] : [],
@@ -30,7 +30,7 @@ export function leadershipOf({ members }: ServiceSeen): Leadership {
   };
 }
 
-/** One line, or null when nothing that a person would notice has changed. */
+/** Describes a change in leadership; null if there is nothing new to show. */
 export function leadershipLine(before: Leadership | null, now: Leadership): string | null {
   if (JSON.stringify(before) === JSON.stringify(now) || (now.term === 0 && before === null)) return null;
   const leader = now.leader === null ? 'no leader' : `leader ${now.leader}`;

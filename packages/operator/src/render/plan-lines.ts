@@ -1,15 +1,12 @@
 import { terminalLine } from '@moult/image-builder';
 import { type Observation, type Plan, printPlan, spanText } from '@moult/rolling-upgrade';
 
-/**
- * A plan as an operator approves it: the order with its reasons, what changes from what to what, which gates hold a node
- * back or prove it, and for how long it is watched. Pure.
- */
+/** Formats a plan for approval: the order with its reasons, the changes, the gates before and after each node, and the bake times. Pure. */
 export function planLines(plan: Plan, seen: Observation): readonly string[] {
   return [...printedPlan(plan), ...changeLines(plan, seen), ...gateLines(plan)];
 }
 
-/** The same where no node would be replaced: why, and what the next roll will meet all the same. Pure. */
+/** Explains why no node would be replaced, and lists the cautions for the next rollout. Pure. */
 export function idleLines({
   because,
   cautions,
@@ -20,19 +17,19 @@ export function idleLines({
   return ['no node would be replaced:', ...because.map((one) => `  ${one}`), ...cautions.map(cautionLine)];
 }
 
-/** The lines of a plan. Names and cautions in it may quote others, whose line breaks would make lines that look like ours. Pure. */
+/** Formats a plan. Names and cautions may quote external text, whose line breaks could otherwise forge output lines. Pure. */
 export function printedPlan(plan: Plan): readonly string[] {
   const asText = (_key: string, value: unknown): unknown =>
     typeof value === 'string' ? terminalLine(value) : value;
   return printPlan(JSON.parse(JSON.stringify(plan), asText) as Plan).split('\n');
 }
 
-/** A caution as a plan shows it. */
+/** Formats a caution of a plan. */
 export function cautionLine(caution: string): string {
   return `  !  ${caution}`;
 }
 
-/** One line for all nodes that change alike. What runs is said by the machines and the members, not by records. */
+/** One line per group of nodes with the same change. The current image and version come from the observation, not from records. */
 function changeLines({ moves, image, serviceVersion, service }: Plan, seen: Observation): readonly string[] {
   const nodes = new Map<string, string[]>();
   for (const { node, from } of moves) {
@@ -45,7 +42,7 @@ function changeLines({ moves, image, serviceVersion, service }: Plan, seen: Obse
   return [...nodes].map(([change, named]) => `${named.join(', ')}: ${change}`);
 }
 
-/** Nothing is guarded or watched where there is no cluster yet. */
+/** Gates do not apply while a cluster is being created. */
 function gateLines({ forms, moves, settings }: Plan): readonly string[] {
   if (forms === 'yes' || moves.length === 0) return [];
   const { passes, pollMs, bakeMs, canaryBakeMs, maxLag, deadlinesMs } = settings;

@@ -9,25 +9,25 @@ import {
 } from '@moult/rolling-upgrade';
 import { type Leadership, leadershipLine, leadershipOf } from './leadership.js';
 
-/** What has been shown so far, so that a line is printed once and a step's time is known when it ends. */
+/** The renderer's state, used to print each line once and to time the steps. */
 export interface Shown {
   /** When the first event came, milliseconds since the epoch; `null` before it. */
   readonly since: number | null;
-  /** The latest time shown: a look is older than the facts recorded after it, and time goes one way on paper. */
+  /** The latest time shown. An observation is older than the facts recorded after it, but timestamps must not go backwards. */
   readonly latest: number;
   /** When each step under way started, by `subject step`. */
   readonly started: Readonly<Record<string, number>>;
-  /** The last thing said about each step that waits. */
+  /** The last message of each waiting step. */
   readonly waiting: Readonly<Record<string, string>>;
   /** The steps, by `subject step`, that have made a call. Absent while a resumed run may be in a step that made its call earlier. */
   readonly acted?: readonly string[];
-  /** Whether a cluster is formed: then half of the steps have nothing to do, and are shown only when they have. */
+  /** Whether the run creates a cluster. Half of the steps are then idle, and are shown only if they waited. */
   readonly forms: Plan['forms'];
-  /** Leader, term and voters as they were said last; null before the first look. */
+  /** The leadership last shown; null before the first observation. */
   readonly leadership: Leadership | null;
 }
 
-/** Before the first event. */
+/** The state before the first event. */
 export const nothingShown: Shown = {
   since: null,
   latest: 0,
@@ -37,7 +37,7 @@ export const nothingShown: Shown = {
   leadership: null,
 };
 
-/** What takes a node or an instance away, or guards the others meanwhile: where there is none yet, each passes at once. */
+/** Steps that remove a node or protect the others meanwhile. They pass immediately in a new cluster. */
 const idleInFormation: ReadonlySet<StepName> = new Set<StepName>([
   'set-guard',
   'save-snapshot',
@@ -52,7 +52,7 @@ const idleInFormation: ReadonlySet<StepName> = new Set<StepName>([
 /** Steps that some services or nodes do not need. One that passes without a call is shown as skipped. */
 const optionalSteps: ReadonlySet<StepName> = new Set<StepName>(['set-guard', 'hand-over', 'restore-guard']);
 
-/** Lines for one event, and what has been shown by then. Pure: the same events give the same lines. */
+/** Returns the lines for one event, and the new state. Pure. */
 export function linesFor(
   shown: Shown,
   event: RunEvent,
@@ -97,7 +97,7 @@ function recorded(shown: Shown, stamp: string, { at, fact }: { at: number; fact:
     const { subject, step, because } = fact.halt;
     return { lines: [line(stamp, subject, step, `✗ halted: ${because}`)], shown };
   }
-  // An operator's wish carries its reason; everything else is bookkeeping.
+  // Operator requests carry a reason; all other facts are bookkeeping.
   return { lines: 'because' in fact ? [line(stamp, '', fact.kind, fact.because)] : [], shown };
 }
 

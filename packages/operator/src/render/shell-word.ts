@@ -1,12 +1,12 @@
 import { quoted } from '@moult/aws';
 
-/** A word of a command that is printed, as a shell reads it back. Every command that people are to paste is written with it. */
+/** Quotes one word for a shell. Use it in every printed command that users may paste. */
 export function shellWord(text: string): string {
   if (/^[\w@%+:,./-][\w@%+=:,./-]*$/.test(text)) return text;
   return /\p{Cc}/u.test(text) ? withControls(text) : quoted(text);
 }
 
-/** Control characters as bash, zsh and ksh read them: the command stays on its line, and pasting it presses no key. */
+/** Escapes control characters for bash, zsh and ksh, so that the command stays on one line and is safe to paste. */
 function withControls(text: string): string {
   const inside = text.replaceAll(/[\\'\p{Cc}]/gu, (one) =>
     one === '\n' ? '\\n' : /[\\']/.test(one) ? `\\${one}` : octal(one),
@@ -14,7 +14,7 @@ function withControls(text: string): string {
   return `$'${inside}'`;
 }
 
-/** Each of its bytes with three digits, so that a digit behind it stays text. */
+/** Uses three digits per byte, so that a following digit is not part of the escape. */
 function octal(character: string): string {
   return [...Buffer.from(character)].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
 }

@@ -3,8 +3,8 @@ import type { Config } from '../config/config.js';
 import { shellWord } from './shell-word.js';
 
 /**
- * The command by which a person logs in as Moult does. A key of a file is named, and no other offered: a server ends the connection
- * after a few wrong ones. Null where the key is in no file and no agent: nobody could type it. Pure.
+ * The `ssh` command that logs in as Moult does. With a key file it offers only that key, because a server disconnects after a few wrong ones. Null if
+ * the key is in neither a file nor an agent. Pure.
  */
 export function sshCommand(
   address: string,

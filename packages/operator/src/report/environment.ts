@@ -15,7 +15,7 @@ export function runEnvironment(
   };
 }
 
-/** The machine that a run is made from, in a few words. */
+/** Briefly describes the machine that executes the run. */
 export function machineDescription(): string {
   return `${type()} ${release()}, ${String(cpus().length)} processors, ${String(Math.round(totalmem() / 2 ** 30))} GiB`;
 }

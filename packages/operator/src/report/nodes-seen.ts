@@ -1,13 +1,12 @@
 import type { NodeSeen } from '@moult/report';
 import type { NodeSpec, Observation, Plan } from '@moult/rolling-upgrade';
 
-/** Nodes by name, as they were found; a node that is not there was not looked at. */
+/** Observed nodes by name. A missing node was not observed. */
 export type NodesSeen = ReadonlyMap<string, NodeSeen>;
 
 /**
- * What a look shows of every node: which instance runs as it, which data volume that one has, which of the cluster's addresses it
- * sees, and the version that its member says. A node with something of another node's is seen with that. A member's own id is
- * not part of a look, so nothing is said of it. Pure.
+ * Extracts each node's instance, data volume, service address and version from an observation. A volume or address of another node is reported as found.
+ * Observations lack member ids, so `nodeId` is null. Pure.
  */
 export function nodesSeen(nodes: readonly NodeSpec[], seen: Observation): NodesSeen {
   return new Map(nodes.map((node) => [node.name, nodeSeen(node, nodes, seen)]));
@@ -41,7 +40,7 @@ function ownFirst(own: string, there: readonly string[]): string | null {
   return there.includes(own) ? own : (there[0] ?? null);
 }
 
-/** What a plan says that its nodes were: for a run that somebody else began, and nobody looked before. Pure. */
+/** The nodes' previous state according to the plan, for a run that another process began and that has no earlier observation. Pure. */
 export function nodesPlanned({ nodes, moves }: Plan): NodesSeen {
   return new Map(
     nodes.map(({ name, volume, address }) => {

@@ -15,7 +15,7 @@ import { CommandFailed, type ExitCode } from '@moult/service';
 import { openInBrowser } from '../program/open-in-browser.js';
 import { reportText } from './report-text.js';
 
-/** Writes a report as a page beside it, and opens the page in a browser unless only the page is wanted. */
+/** Writes a report as an HTML page next to it, and opens the page if `browser` is set. */
 export async function openReport(
   path: string,
   { browser }: { readonly browser: boolean },
@@ -28,7 +28,7 @@ export async function openReport(
   return 0;
 }
 
-/** Compares two reports, also as a page where one is named. 2 when they differ. */
+/** Compares two reports, and writes an HTML page if `html` names one. Returns 2 if they differ. */
 export async function compareReports(
   [a, b]: readonly [a: string, b: string],
   { html }: { readonly html?: string },

@@ -2,23 +2,23 @@ import { type ImageFacts, parseReport, type RunReport, type TerraformChange } fr
 import type { NodesSeen } from './nodes-seen.js';
 import { reportText } from './report-text.js';
 
-/** What is known of the time before a run, for its report. */
+/** The state before a run, for its report. */
 export interface RunBefore {
   readonly release: string | null;
   readonly image: ImageFacts | null;
-  /** Null: nobody looked. */
+  /** Null if the nodes were not observed. */
   readonly nodes: NodesSeen | null;
   /** The changes that earlier commands of this run applied; null if they were not recorded. */
   readonly terraform: readonly TerraformChange[] | null;
 }
 
-/** What an earlier part of the same run has written down; null when there is no such report, or none that can be read. */
+/** Reads the initial state from the report of an earlier part of the run; null if that report is missing or unreadable. */
 export async function writtenBefore(file: string): Promise<RunBefore | null> {
   const parsed = parseReport(await reportText(file).catch(() => ''));
   return parsed.kind === 'report' ? beforeIn(parsed.report) : null;
 }
 
-/** What a report says of the time before its run. Pure. */
+/** Extracts the state before the run from a report. Pure. */
 export function beforeIn({ changed, nodes }: RunReport): RunBefore {
   const { release, terraform, image } = changed;
   const rows = nodes.map(({ node, instance, volume, address, nodeId, version }) => {

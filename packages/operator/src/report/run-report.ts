@@ -2,27 +2,27 @@ import { type ReportParts, reportOf, type RunReport, type TerraformChange } from
 import type { Entry, Plan } from '@moult/rolling-upgrade';
 import { nodesPlanned, type NodesSeen } from './nodes-seen.js';
 
-/** How the command ended that carried a run out: with an exit code, or with what it said instead of one. */
+/** How the command of a run ended: with an exit code or an error message. */
 export type CommandEnd =
   | { readonly kind: 'code'; readonly code: number }
   | { readonly kind: 'failed'; readonly says: string };
 
-/** Everything that was gathered of a run. */
+/** The data collected about a run. */
 export interface RunReportInput extends Pick<ReportParts, 'images' | 'environment'> {
   readonly run: string;
   readonly plan: Plan;
   readonly entries: readonly Entry[];
   readonly releaseBefore: string | null;
-  /** Null: another process began the run, and nobody knows what was there before. */
+  /** Null if another process began the run and the initial state is unknown. */
   readonly nodesBefore: NodesSeen | null;
-  /** Null: the cluster could not be looked at. */
+  /** Null if the cluster could not be observed. */
   readonly nodesAfter: NodesSeen | null;
   /** The changes of the applied Terraform plans; null if they were not recorded. */
   readonly terraform: readonly TerraformChange[] | null;
   readonly ended: CommandEnd;
 }
 
-/** The report of a run on a cluster that people use: without traffic and samples, for nobody makes any there. Pure. */
+/** Builds the report of a run on a live cluster, where Moult generates no traffic and takes no samples. Pure. */
 export function runReport(seen: RunReportInput): RunReport {
   const { plan, nodesAfter, entries } = seen;
   const before = seen.nodesBefore ?? nodesPlanned(plan);

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { shellWord } from '../render/shell-word.js';
 import type { ClientSettings } from '@moult/service';
 
-/** Settings as lines that a POSIX shell reads. A secret is in none of them, only the path of its file. Pure. */
+/** Formats client settings as POSIX shell lines. Secrets appear only as file paths. Pure. */
 export function shellLines(
   { variables }: Pick<ClientSettings, 'variables'>,
   folder: string,
@@ -17,7 +17,7 @@ export function shellLines(
   return [...lines, ...(unset.length === 0 ? [] : [`unset ${unset.join(' ')}`])];
 }
 
-/** The same as the variables of a program that is started; undefined are those that it must not have. Pure. */
+/** Converts client settings to a child process's variables. Undefined ones must be unset. Pure. */
 export function programVariables(
   { variables, files }: ClientSettings,
   folder: string,

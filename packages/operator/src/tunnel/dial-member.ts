@@ -3,12 +3,12 @@ import { withTimeout } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import type { Dial } from '@moult/service';
 
-/** A member takes a connection at once; a machine that froze or is gone never does (ms). */
+/** Connection timeout (ms). A live member accepts immediately; a frozen or terminated instance never does. */
 const takenMs = 5_000;
 
 /**
- * Connections to the member of one node, whichever machine that is. `find` looks for the way there, and is asked again only when a
- * connection fails: a tunnel that is open for days outlives the credentials that it was opened with.
+ * Connects to a node's member on its current instance. `find` resolves the route and is called again only after a connection fails, because a tunnel
+ * that stays open for days outlives its credentials.
  */
 export function dialMember(find: () => Promise<Dial>): Dial {
   let known: Dial | undefined;
@@ -22,7 +22,7 @@ export function dialMember(find: () => Promise<Dial>): Dial {
   };
 }
 
-/** Connections to whichever member takes them: the one that did so last, as long as it does. Rejects with what each of them said. */
+/** Connects to any member, starting with the last one that accepted. Rejects with the errors of all members. */
 export function dialAnyMember(ways: readonly Dial[]): Dial {
   let first = 0;
   return async () => {

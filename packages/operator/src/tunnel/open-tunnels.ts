@@ -4,13 +4,13 @@ import { errorMessage } from '@moult/rolling-upgrade';
 import type { ClientSupport, Dial } from '@moult/service';
 import { dialAnyMember } from './dial-member.js';
 
-/** The members of a cluster behind addresses of this machine. */
+/** Local ports that forward to a cluster's members. */
 export interface Tunnels extends AsyncDisposable {
-  /** One, or one for each member, as the service's clients know them. */
+  /** One address, or one per member, depending on the service's clients. */
   readonly addresses: readonly string[];
 }
 
-/** Opens what the service's clients connect to. `say` is told when no member takes a connection, once for the same reason. */
+/** Opens the local ports for the service's clients. Calls `say` if no member accepts a connection, without repeating the same reason. */
 export async function openTunnels(
   members: readonly Dial[],
   addresses: ClientSupport['addresses'],
@@ -19,7 +19,7 @@ export async function openTunnels(
   let said = '';
   const failed = (error: unknown): void => {
     const line = errorMessage(error);
-    // A client that knows all members goes to another one.
+    // A client that knows all members fails over by itself.
     if (addresses === 'each' || line === said) return;
     said = line;
     say(line);
@@ -35,16 +35,16 @@ export async function openTunnels(
   };
 }
 
-/** A port of this machine's loopback that leads elsewhere. */
+/** A forwarded loopback port. */
 interface Listener extends AsyncDisposable {
   /** `127.0.0.1:PORT`. */
   readonly address: string;
 }
 
-/** Listens on a free port, and joins each connection with one that `dial` gives. `failed` is told why one was closed at once. */
+/** Listens on a free port and pipes each connection to one from `dial`. Calls `failed` if dialling fails. */
 async function listen(dial: Dial, failed: (error: unknown) => void): Promise<Listener> {
   const open = new Set<Socket>();
-  // A client may end its half and still wait for the answer.
+  // A client may half-close and still wait for the response.
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
     open.add(socket);
     socket.on('error', () => undefined);
@@ -74,7 +74,7 @@ async function join(socket: Socket, dial: Dial): Promise<void> {
   }
   socket.pipe(member).pipe(socket);
   socket.once('close', () => member.destroy());
-  // One that ended in order has handed over everything, which may be on its way to the client still.
+  // After a clean close, data may still be on its way to the client.
   member.once('close', () => {
     if (!socket.writableEnded) socket.destroy();
   });

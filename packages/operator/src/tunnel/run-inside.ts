@@ -3,9 +3,8 @@ import { constants } from 'node:os';
 import { CommandFailed } from '@moult/service';
 
 /**
- * Runs a program at the terminal of this one, and gives its exit code as a shell does: 128 and the signal's number for one that a signal
- * has ended.
- * @throws {CommandFailed} (1) when there is no such program.
+ * Runs a program on this terminal and returns its exit code as a shell does: 128 plus the signal number if a signal killed it.
+ * @throws {CommandFailed} (1) if the program cannot be started.
  */
 export async function runInside(
   [program = '', ...args]: readonly string[],
@@ -13,7 +12,7 @@ export async function runInside(
 ): Promise<number> {
   const child = spawn(program, args, { stdio: 'inherit', env: environment });
   const pass = (signal: NodeJS.Signals): void => void child.kill(signal);
-  // Ctrl-C at a terminal reaches the program without us.
+  // The terminal sends Ctrl-C to the child directly.
   const passed = process.stdin.isTTY
     ? (['SIGTERM', 'SIGHUP'] as const)
     : (['SIGINT', 'SIGTERM', 'SIGHUP'] as const);

@@ -9,11 +9,11 @@ export interface SecretFiles extends AsyncDisposable {
 }
 
 /**
- * Writes secrets, by name, into a new folder that nobody else may open. It is removed when this is disposed, and also when the process
- * ends before that: by an error that nobody caught, say.
+ * Writes secrets, by name, to a new folder that only its owner can open. The folder is removed on disposal or on process exit, for example after an
+ * uncaught error.
  */
 export async function secretFiles(texts: Readonly<Record<string, string>>): Promise<SecretFiles> {
-  // Made with mode 0700 (mkdtemp(3)).
+  // Created with mode 0700 (mkdtemp(3)).
   const folder = await mkdtemp(join(tmpdir(), 'moult-connect-'));
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   process.once('exit', remove);

@@ -7,9 +7,9 @@ import { openTunnels } from './open-tunnels.js';
 import { runInside } from './run-inside.js';
 import { secretFiles } from './secret-files.js';
 
-/** A cluster that clients on this machine are to reach. */
+/** The cluster that local clients connect to. */
 export interface TunnelTarget {
-  /** As people call it: `prod/consul`. */
+  /** The display name: `prod/consul`. */
   readonly name: string;
   readonly client: ClientSupport;
   readonly members: readonly Dial[];
@@ -18,25 +18,25 @@ export interface TunnelTarget {
   readonly shell: string;
 }
 
-/** What is done with the tunnel. */
+/** The options of `connect`. */
 export interface ConnectRequest {
-  /** A program and its arguments; empty: the tunnel is open until somebody ends it. */
+  /** A program and its arguments. If empty, the tunnel stays open until `stop` aborts. */
   readonly command: readonly string[];
-  /** `shown`: the service's page is opened in the browser. */
+  /** `shown` opens the service's web UI in the browser. */
   readonly page: 'shown' | 'left';
-  /** Variables of the program, beside those of the cluster. */
+  /** The program's environment, in addition to the cluster's variables. */
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Ends the tunnel. */
+  /** Closes the tunnel. */
   readonly stop: AbortSignal;
-  /** One line for an operator. */
+  /** Prints a message for the operator. */
   readonly say: (line: string) => void;
-  /** One line for a shell. */
+  /** Prints a line for a shell to evaluate. */
   readonly print: (line: string) => void;
-  /** Shows a page to whoever typed the command. Absent: in the browser of the desktop. */
+  /** Opens a URL. Default: the desktop's browser. */
   readonly show?: (url: string) => Promise<void>;
 }
 
-/** Opens the tunnel, does what is asked for, and closes it. Gives the exit code of the program, or 0. */
+/** Opens the tunnel, serves the request and closes the tunnel. Returns the program's exit code, or 0. */
 export async function withTunnel(
   { name, client, members, secrets, shell }: TunnelTarget,
   { command, page, environment, stop, say, print, show = openInBrowser }: ConnectRequest,

@@ -13,7 +13,7 @@ export interface AccessContext {
   readonly now: number;
 }
 
-/** The access that an application is to get. */
+/** The access requested for an application. */
 export interface AccessWanted {
   /** Lower-case letters, digits and dashes. */
   readonly name: string;

@@ -17,17 +17,17 @@ export interface PollOptions {
   readonly signal?: AbortSignal | undefined;
   /** Called with the reason after every unsuccessful attempt. */
   readonly tell?: ((seen: string) => void) | undefined;
-  /** An error that no repetition cures. Default: none. */
+  /** Whether an error ends the polling immediately. Default: none does. */
   readonly isFatal?: (error: unknown) => boolean;
   /** 0 ≤ n < 1, for the jitter. Default: Math.random. */
   readonly random?: () => number;
-  /** Monotonic milliseconds: a laptop's sleep or a set clock must not end or stretch a wait. */
+  /** Monotonic milliseconds: system sleep or a clock change must not shorten or extend a wait. */
   readonly now?: () => number;
-  /** Waits for so many milliseconds, by the same clock. Default: a timer that `signal` ends. */
+  /** Sleeps by the same clock. Default: a timer that `signal` aborts. */
   readonly sleep?: (ms: number) => Promise<void>;
 }
 
-/** The deadline of a wait has passed; says what was awaited and what was seen last. */
+/** A wait timed out. The message says what was awaited and what was last seen. */
 export class DeadlinePassed extends Error {
   override readonly name = 'DeadlinePassed';
   readonly what: string;
@@ -42,9 +42,8 @@ export class DeadlinePassed extends Error {
 }
 
 /**
- * The one polling loop: looks until it is done, the deadline passes, the signal aborts or an error is fatal. Other errors
- * count as "not yet", because an API that answers with a passing fault must not end a wait. Several loops do not march
- * in step: every pause is between half of `everyMs` and all of it.
+ * Calls `look` until it is done, the deadline passes, the signal aborts or an error is fatal. Other errors count as "not yet", so that a transient API
+ * error does not end the wait. Each pause is jittered between half of `everyMs` and all of it.
  */
 export async function poll<T>(
   look: (signal: AbortSignal) => Promise<PollResult<T>>,
@@ -57,7 +56,7 @@ export async function poll<T>(
   for (;;) {
     patience.signal?.throwIfAborted();
     const left = deadline.at - now();
-    // A look that hangs must not outlive the deadline, so it is given what is left of it.
+    // An attempt that hangs must not outlast the deadline.
     const limit = AbortSignal.timeout(Math.max(1, Math.ceil(left)));
     const signal = patience.signal === undefined ? limit : AbortSignal.any([patience.signal, limit]);
     const seen = await look(signal).catch((error: unknown): Failed => {
@@ -83,7 +82,7 @@ async function pause(
   { sleep: given, signal }: Pick<PollOptions, 'signal' | 'sleep'>,
 ): Promise<void> {
   if (given !== undefined) return given(ms);
-  // Why it was aborted says more than that it was.
+  // Throw the signal's reason instead of a generic AbortError.
   return sleep(ms, undefined, { signal }).catch(() => signal?.throwIfAborted());
 }
 
@@ -97,7 +96,7 @@ function wordsOf(seen: Failed | { readonly kind: 'not-yet'; readonly because: st
   return errorMessage(seen.error);
 }
 
-/** When a wait ends: so long after its start, or after the last news where news count. */
+/** The end of a wait: `deadlineMs` after its start or, with `wholeMs`, after the reason last changed. */
 class Deadline {
   at: number;
   readonly #patience: Pick<PollOptions, 'deadlineMs' | 'wholeMs'>;

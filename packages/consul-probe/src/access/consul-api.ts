@@ -3,17 +3,17 @@ import type { ClusterConnection } from '@moult/service';
 import { consulClient, type ConsulClient } from '../client/client.js';
 import { consulAccess } from './consul-access.js';
 
-/** Where the API listens on the loopback of a server's machine. */
+/** The port of the HTTP API on a server's loopback interface. */
 export const apiPort = 8500;
 
 const api = { scheme: 'http', host: '127.0.0.1', port: apiPort } as const;
 
 const { moult, management, operator } = consulAccess.secretNames.operators;
 
-/** Names of the tokens that Moult asks with: its own, and until there is one that of the first leader. */
+/** Secret names of the tokens for Moult's requests: its own, and the initial management token until that exists. */
 const ownTokens: readonly string[] = [moult, management];
 
-/** The same with the token of people who look. */
+/** Secret names of Moult's tokens and of the token for human operators. */
 export const operatorTokens: readonly string[] = [...ownTokens, operator];
 
 /** A transport to the API of a node's member. */
@@ -31,7 +31,7 @@ export async function consulMember(reach: ClusterConnection, node: string): Prom
   return consulClient(await consulTransport(reach, node), await callerOf(reach));
 }
 
-/** The token of people who look; undefined where servers ask nobody for one. */
+/** The token for human operators; undefined if servers require no token. */
 export function tokenOfPeople(secrets: ReadonlyMap<string, string>): string | undefined {
   return secrets.get(operator) ?? secrets.get(management);
 }

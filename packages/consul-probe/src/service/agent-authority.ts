@@ -6,16 +6,16 @@ import { excludesDomain, newKeptAuthority } from '@moult/member-probe/certificat
 import { consulTransport } from '../access/consul-api.js';
 import { leewayMs } from './server-certificates.js';
 
-/** Nobody renews this authority, and its key never leaves Consul: it is to outlive the cluster (ms). */
+/** Validity (ms). This CA is never rotated and its key never leaves Consul, so it must outlive the cluster. */
 const validMs = 100 * 365 * 86_400_000;
 
-/** Consul has an authority some seconds after its first leader is there (ms). */
+/** Deadline (ms). Consul creates its CA a few seconds after the first leader election. */
 const readyMs = 60_000;
 
 /**
- * Sees to it that no agent is certified as a server. Servers sign whatever names an agent asks for, and take whoever has the name of a server for
- * one: it would get all data. So the authority that Consul makes by itself is replaced by one that may not name any host of the datacenter.
- * `foreign`: somebody has configured another one, and it is left. `server`: whom to tell.
+ * Prevents agents from obtaining a server certificate. Servers sign any name that an agent requests, and replicate all data to any peer with a server's
+ * name. Consul's generated CA is therefore replaced by one whose name constraints exclude the datacenter's hosts.
+ * Returns `foreign`, and changes nothing, if a custom CA is configured. `server` receives the requests.
  */
 export async function limitAgentAuthority(
   place: AccessContext,
@@ -39,13 +39,13 @@ export async function limitAgentAuthority(
       what: 'the authority for agents of Consul',
       everyMs: 1_000,
       deadlineMs: readyMs,
-      // Without a leader Consul says 500.
+      // Consul returns 500 while it has no leader.
       isFatal: (error) => error instanceof ConsulRefused && error.status < 500,
     },
   );
 }
 
-/** https://developer.hashicorp.com/consul/docs/secure-mesh/certificate/built-in says what it needs. */
+/** Requirements: https://developer.hashicorp.com/consul/docs/secure-mesh/certificate/built-in */
 async function newAgentAuthority(
   trustDomain: string,
   excludes: string,

@@ -3,14 +3,17 @@ import { consulAccess } from '../access/consul-access.js';
 import { CommandFailed, type Rotation } from '@moult/service';
 import { certificatesFrom, operatorsOf } from './server-certificates.js';
 
-/** SSM makes a parameter again only so long after it was deleted (ms). https://docs.aws.amazon.com/systems-manager/latest/APIReference/API_DeleteParameters.html */
+/**
+ * SSM can recreate a parameter only this long after its deletion (ms).
+ * https://docs.aws.amazon.com/systems-manager/latest/APIReference/API_DeleteParameters.html
+ */
 const deletedMs = 30_000;
 
 const { next, outdated, says, write } = consulAccess.replaceAuthority;
 
 /**
- * Another authority signs the certificates of Consul's servers and of applications. Everybody trusts both before anybody shows a certificate of
- * the new one, and shows one before the old one is trusted no more. In between every server starts anew.
+ * Rotates the CA of Consul's servers and applications: trust both CAs, switch to certificates of the new one, then stop trusting the old one. Every
+ * server is replaced at each stage.
  */
 export function replaceAuthority(afterDeletionMs: number = deletedMs): Rotation {
   return {

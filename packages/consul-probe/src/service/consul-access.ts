@@ -23,15 +23,15 @@ import { leewayMs } from './server-certificates.js';
 
 const { servers, operators: own } = consulAccess.secretNames;
 
-/** Where clients come to, on the service address. */
+/** The client port on the service address. */
 const httpsPort = 8501;
 
 const dayMs = 86_400_000;
 
-/** Access control is ready some seconds after the first leader is (ms). */
+/** Deadline (ms). ACLs are ready a few seconds after the first leader election. */
 const readyMs = 60_000;
 
-/** Access to Consul: by a token where servers ask for one, else by a certificate. */
+/** Application access to Consul: by token if servers require one, otherwise by client certificate. */
 export const accessToConsul: ApplicationAccess = {
   isAsked: (place) => isAsked(placeOf(place)),
   issue: async (place, wanted) => {
@@ -59,7 +59,7 @@ export const accessToConsul: ApplicationAccess = {
   membersEnd: async (operators) => {
     if (!(await operators.list()).includes(own.authority)) return null;
     const signing = (await operators.read([own.authority])).get(own.authority) ?? '';
-    // Certificates of servers are made with it or after it, and renewed with it.
+    // Server certificates are issued with the CA or later, and are rotated with it.
     return (await readAuthority(signing)).notAfter.toISOString();
   },
   end: async (place, name) => {
@@ -97,7 +97,7 @@ export const accessToConsul: ApplicationAccess = {
       );
     if (answer.kind !== 'not-read') {
       const [first = ''] = place.reach.nodes;
-      // Before anybody has a token with which an agent could be certified.
+      // Constrain the CA before any token exists with which an agent could request a certificate.
       if ((await serverOf(place, first)).certifies) await limitAgentAuthority(place, first);
       return when === 'now' ? { ...answer, steps: await rpcSteps(place) } : answer;
     }
@@ -119,7 +119,7 @@ function keySteps({ description: { clients } }: AccessContext): readonly AccessS
   ];
 }
 
-/** Safety rule: a token keeps nobody from joining as a server, whose machine may have the gossip key. TLS for RPC does. */
+/** Safety rule: ACLs do not stop a machine with the gossip key from joining as a server. TLS for RPC does. */
 async function rpcSteps({ secrets }: AccessContext): Promise<readonly AccessStep[]> {
   if ((await consulAccess.readRpcTls(secrets)) === 'require') return [];
   const says =
@@ -132,11 +132,11 @@ const withoutCertificates =
 
 const withoutEnd = 'A token of Consul does not end by itself: leave --days out, and end it with access end.';
 
-/** Safety rule: with its token an application would get a certificate by which servers take its machine for one of them. */
+/** Safety rule: an application could use its token to obtain a certificate that servers accept as a server's. */
 const signsForServers = (environment: string): string =>
   `Somebody has configured an authority for Consul's service mesh that may certify an application's agent as a server. Configure one whose certificate excludes names below ${environment}.consul (X.509 name constraints), then type this command again.`;
 
-/** Why servers must not certify an application's agent, in words; null: they may, as long as its token is good. */
+/** Why servers must not issue a certificate to the application's agent; null if they may while its token is valid. */
 async function whyNotCertified(
   place: AccessContext,
   { daysSaid }: AccessWanted,
@@ -147,7 +147,7 @@ async function whyNotCertified(
   return limits === 'foreign' ? signsForServers(place.description.environment) : null;
 }
 
-/** What an application will have. Where servers certify agents, a token is all that it needs, and that does not end by itself. Pure. */
+/** Builds the application's record. If servers issue agent certificates, it needs only a token, which does not expire. Pure. */
 function applicationOf(
   { now }: AccessContext,
   { name, prefix, days }: AccessWanted,
@@ -162,7 +162,7 @@ function applicationOf(
   };
 }
 
-/** Why an application cannot have this name, in words; null: it can. Consul's rules go by the beginning of names. Pure. */
+/** Why an application cannot have this name; null if it can. Consul's ACL rules match name prefixes. Pure. */
 function whyNot(
   { description }: AccessContext,
   { name: wanted }: AccessWanted,
@@ -182,7 +182,7 @@ function refused(because: string, next?: AccessRefused['next']): AccessRefused {
   return { kind: 'refused', because, ...(next === undefined ? {} : { next }) };
 }
 
-/** The cluster as access to Consul needs it. */
+/** Adapts an access context for Consul's access functions. */
 export function placeOf({ description, reach, secrets, operators }: AccessContext): ConsulAccessPlace {
   return {
     servers: description.nodes.map(({ name }) => name),
@@ -198,11 +198,11 @@ async function isAsked({ servers: [first = ''], acl }: ConsulAccessPlace): Promi
   return (await acl(first)).asks();
 }
 
-/** What of a server decides what an application needs. */
+/** The server properties that determine an application's files. */
 interface ServerSeen {
-  /** How agents are to call it. */
+  /** How agents connect to the server. */
   readonly called: Pick<Given, 'tls' | 'version'>;
-  /** It gives agents certificates for their tokens: then it also refuses whoever has none. */
+  /** Whether it issues agent certificates in exchange for tokens. It then also rejects requests without a token. */
   readonly certifies: boolean;
 }
 
@@ -215,8 +215,8 @@ async function serverOf({ reach }: AccessContext, name: string): Promise<ServerS
 }
 
 /**
- * It lets in whoever has no token where none is asked for. Where one is, it is for the agent alone. Consul knows no revocation, so it ends.
- * Null: servers certify the agent.
+ * Issues a client certificate and key. They grant access if no token is required; otherwise only the agent uses them. They expire, because Consul cannot
+ * revoke certificates. Null if servers issue the agent's certificate.
  */
 async function newPair(
   { now }: AccessContext,
@@ -231,14 +231,14 @@ async function newPair(
   );
 }
 
-/** What an application was given, and how its agent is to call servers. */
+/** An application's credentials, and how its agent connects to servers. */
 interface Given extends Pick<AgentTold, 'tls' | 'token' | 'version'> {
-  /** Null: servers certify its agent. */
+  /** Null if servers issue the agent's certificate. */
   readonly pair: string | null;
   readonly issuing: IssuingAuthority;
 }
 
-/** Everything that the application needs: for the API by TLS, and for an agent of its own. */
+/** Builds the application's files for the HTTPS API and for its own agent. */
 async function issued(
   { description, secrets }: AccessContext,
   application: ConsulApplication,

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 
-/** The name under which a cluster's gossip key is kept. */
+/** The secret name of a cluster's gossip key. */
 export const gossipKeyName = 'gossip-key';
 
 /** A new gossip key: 32 random bytes in base64, as `consul keygen` prints (AES-256). */

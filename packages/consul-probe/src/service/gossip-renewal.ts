@@ -4,45 +4,45 @@ import { gossipKeyName, newGossipKey } from './gossip-key.js';
 import type { ConsulKeyring } from '../client/keyring.js';
 import type { GossipMember } from '../client/agent.js';
 
-/** `both-keys`: every agent takes either key, and sends with the old one. `new-key`: it sends with the new one. */
+/** `both-keys`: every agent accepts both keys and encrypts with the old one. `new-key`: it encrypts with the new one. */
 type Stage = 'both-keys' | 'new-key';
 
 const forward: Readonly<Record<string, Stage | null>> = { none: 'both-keys', 'both-keys': 'new-key' };
 const back: Readonly<Record<string, Stage | null>> = { 'new-key': 'both-keys' };
 
-/** The stage after one; null before a renewal and after it. Pure and total. */
+/** The next stage; null is the state before and after a rotation. Pure and total. */
 export const nextGossipStage: Rotation['next'] = (stage, direction) =>
   (direction === 'forward' ? forward : back)[stage ?? 'none'] ?? null;
 
-/** What holds at a stage, in words. */
+/** Describes a stage. */
 export function gossipStageSays(stage: string): string {
   const sends = stage === 'new-key' ? 'new' : 'old';
   return `every agent takes the old and the new gossip key, and sends with the ${sends} one`;
 }
 
-/** Copies of both keys, kept until the end; no machine reads them. */
+/** Copies of both keys, kept until the rotation ends. Instances do not read them. */
 const copies = { old: `renewal-old-${gossipKeyName}`, new: `renewal-new-${gossipKeyName}` } as const;
 
 /**
- * An agent that has just read the key from SSM joins within this time (ms): the old key stays in use for so long after it was replaced
- * there, because who comes with it alone can join as long as others send with it. Who comes with the new one joins afterwards.
+ * An agent joins within this time of reading the key from SSM (ms). The old key stays primary this long after it is replaced there, because an agent
+ * with only that key can join only while others encrypt with it. An agent with the new key joins afterwards.
  */
 const joinsWithinMs = 30_000;
 
-/** What the renewal asks of the cluster. */
+/** The cluster operations that the rotation needs. */
 export interface Gossip {
-  /** The keyring through each server: one that sees no other server over the WAN has a ring of its own there. */
+  /** The keyring of each server. A server without WAN peers has its own WAN keyring. */
   readonly keyrings: readonly ConsulKeyring[];
   members(): Promise<readonly GossipMember[]>;
-  /** How long after a change in SSM the old key stays in use (ms); half a minute unless given. */
+  /** How long the old key stays primary after the change in SSM (ms). Default: 30 s. */
   readonly joinsWithinMs?: number;
 }
 
 type Secrets = Pick<SecretStore, 'list' | 'read' | 'replace' | 'delete'>;
 
 /**
- * Takes the renewal of a gossip key one stage further, with Consul's own steps: install, use, remove. Every agent has followed one before
- * the next begins. No machine has to be replaced.
+ * Advances a gossip key rotation by one stage, with Consul's steps install, use and remove. Every agent completes a step before the next begins. No
+ * instance is replaced.
  */
 export async function writeGossipStage(
   secrets: Secrets,
@@ -57,12 +57,12 @@ export async function writeGossipStage(
   await install(gossip, key);
   await secrets.replace(gossipKeyName, key);
   await sleep(gossip.joinsWithinMs ?? joinsWithinMs);
-  // Who has joined meanwhile has the key that it came with, and no other.
+  // Agents that joined meanwhile have only the key that they started with.
   await install(gossip, key);
   for (const keyring of gossip.keyrings) await keyring.use(key);
 }
 
-/** An agent that is away keeps its old key, and would not find the cluster when it comes back. */
+/** An unreachable agent would keep its old key and could not rejoin. */
 async function refuseAbsent(gossip: Gossip): Promise<void> {
   const away = (await gossip.members()).filter(({ status }) => status === 'failed').map(({ name }) => name);
   if (away.length === 0) return;
@@ -73,7 +73,7 @@ async function refuseAbsent(gossip: Gossip): Promise<void> {
   );
 }
 
-/** The new key, made once: a renewal that was killed goes on with the one that some agents have already. */
+/** Generates the new key once: a resumed rotation reuses it, because some agents may already have it. */
 async function newKey(secrets: Secrets): Promise<string> {
   const current = (await secrets.read([gossipKeyName])).get(gossipKeyName) ?? '';
   if ((await secrets.list()).includes(copies.new)) {
@@ -86,7 +86,7 @@ async function newKey(secrets: Secrets): Promise<string> {
   return key;
 }
 
-/** Gives every agent a key, until all that are alive have it. */
+/** Installs a key, retrying until every live agent has it. */
 async function install({ keyrings }: Gossip, key: string): Promise<void> {
   for (const keyring of keyrings) {
     await poll(
@@ -106,7 +106,7 @@ async function install({ keyrings }: Gossip, key: string): Promise<void> {
   }
 }
 
-/** Takes the key away that is not in use, and then the copies. */
+/** Removes the unused key from the keyrings, then deletes the copies. */
 async function removeOther(secrets: Secrets, { keyrings }: Gossip): Promise<void> {
   const names = (await secrets.list()).filter((name) => name === copies.old || name === copies.new);
   const current = (await secrets.read([gossipKeyName])).get(gossipKeyName);

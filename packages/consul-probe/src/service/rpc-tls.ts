@@ -6,7 +6,7 @@ import { operatorsOf, renewServerCertificates } from './server-certificates.js';
 
 type Stage = 'rpc-accept' | 'rpc-use' | 'rpc-require';
 
-/** What servers are told at a stage. */
+/** The servers' TLS mode at each stage. */
 const told: Readonly<Record<Stage, RpcTls>> = {
   'rpc-accept': 'accept',
   'rpc-use': 'use',
@@ -29,8 +29,8 @@ const back: Readonly<Record<string, Stage | null>> = { 'rpc-require': 'rpc-use',
 const { rpcTls: secretName } = consulAccess.secretNames.servers;
 
 /**
- * Has servers and agents of Consul use TLS for RPC, in an order in which nobody refuses anybody: a server answers with and without TLS as soon as
- * it has a certificate, then all of them call by TLS, then none answers without it. In between every server starts anew.
+ * Enables TLS for RPC without locking out a server or agent. A server with a certificate accepts both kinds of connection; then all servers use TLS for
+ * outgoing calls; then they require it. Every server is replaced at each stage.
  */
 export const rpcTls: Rotation = {
   plan: async (secrets) =>
@@ -45,12 +45,12 @@ export const rpcTls: Rotation = {
   check: async (secrets, { from, to }, place) => {
     if (to === null) return;
     await refuseUnread(from === null ? 'accept' : told[stageNamed(from)], place);
-    // On the way back they are let in again.
+    // Undoing the rotation admits such agents again.
     if (to !== 'rpc-accept' && from !== 'rpc-require') await refuseAgents(secrets, place);
   },
   write: async (secrets, { from, to }, place) => {
     if (to === null) return 'unchanged';
-    // Older certificates do not have the name by which agents know a server. Every server reads the new ones before anybody asks for it.
+    // Older certificates lack the name that agents verify. Every server loads the new ones before that name is checked.
     if (from === null) await renewServerCertificates(secrets, place);
     await secrets.replace(secretName, told[stageNamed(to)]);
     return 'changed';
@@ -63,7 +63,7 @@ function stageNamed(name: string): Stage {
   throw new Error(`"${name}" is no stage of TLS for RPC: a newer version of Moult has begun it`);
 }
 
-/** A server that does not do what it was told would be refused by the others after the next stage, or refuse them. */
+/** A server that has not applied the current mode could not talk to the others after the next stage. */
 async function refuseUnread(wanted: RpcTls, { reach }: RotationContext): Promise<void> {
   const asked = reach.nodes.map(async (node) => {
     const does = consulAccess.rpcTlsOf(await (await consulMember(reach, node)).agentSelf());

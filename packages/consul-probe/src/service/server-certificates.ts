@@ -8,13 +8,13 @@ import {
   type Validity,
 } from '@moult/member-probe/certificates';
 
-/** How long certificates of Consul's servers are good (ms): ten years. */
+/** Validity of server certificates (ms): ten years. */
 const certificateMs = 10 * 365 * 86_400_000;
 
-/** Clocks differ; a certificate must not be from the future anywhere (ms). */
+/** Certificates are backdated by this much to tolerate clock skew (ms). */
 export const leewayMs = 3_600_000;
 
-/** How certificates of servers are made. `environment`: their datacenter. `now`: milliseconds since the epoch. */
+/** Issues the CA and the server certificates. `environment` is the datacenter; `now` is in milliseconds since the epoch. */
 export function certificatesFrom(now: number, environment: string): Certificates {
   const validity: Validity = {
     notBefore: new Date(now - leewayMs),
@@ -27,10 +27,11 @@ export function certificatesFrom(now: number, environment: string): Certificates
       (await readAuthority(signing)).issue(
         {
           name,
-          // By the last one agents know a server. https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/tls
+          // Agents verify a server by the last name.
+          // https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/tls
           dns: [name, 'localhost', `server.${environment}.consul`],
           ips: [serviceAddress, '127.0.0.1'],
-          // Servers call each other, too.
+          // Servers are also clients of each other.
           uses: ['server', 'client'],
         },
         validity,
@@ -38,7 +39,7 @@ export function certificatesFrom(now: number, environment: string): Certificates
   };
 }
 
-/** Gives all servers new certificates, which they read when they start; the old ones are accepted beside them. */
+/** Issues new certificates for all servers, which read them at startup. The old ones stay valid. */
 export async function renewServerCertificates(servers: SecretStore, place: RotationContext): Promise<void> {
   const { description, now } = place;
   const stores = { servers, operators: await operatorsOf(servers, place) };
@@ -46,7 +47,10 @@ export async function renewServerCertificates(servers: SecretStore, place: Rotat
   await consulAccess.renewCertificates(stores, description.nodes, certificates);
 }
 
-/** What only operators may read. Throws {@link CommandFailed} (1) for whoever may not. */
+/**
+ * The store of operator-only secrets.
+ * @throws {CommandFailed} (1) if the caller may not read it.
+ */
 export async function operatorsOf(
   secrets: Pick<SecretStore, 'path'>,
   { operators }: Pick<RotationContext, 'operators'>,

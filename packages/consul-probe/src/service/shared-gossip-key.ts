@@ -6,7 +6,7 @@ import { errorMessage } from '@moult/rolling-upgrade';
 import { callerOf, consulTransport } from '../access/consul-api.js';
 import type { ClusterConnection, SharedSecret, SharedSecretAnswer } from '@moult/service';
 
-/** The gossip key, which every agent has and a server tells. */
+/** The gossip key, which all agents share and which can be read back from a server. */
 export const sharedGossipKey: SharedSecret = {
   name: gossipKeyName,
   ask: askKey,
@@ -20,7 +20,7 @@ async function askKey(reach: ClusterConnection): Promise<SharedSecretAnswer> {
     try {
       const transport = await consulTransport(reach, node);
       const alive = countServers(await consulClient(transport, caller).agentMembers());
-      // Safety rule: one that has begun with another key than the others sees none of them, and would tell the wrong one.
+      // Safety rule: a server that started with a different key sees no peers, and would report the wrong key.
       if (alive * 2 > reach.nodes.length) return keyInUse(await consulKeyring(transport, caller).rings());
       reasons.push(`${node}: it sees ${String(alive)} of ${String(reach.nodes.length)} servers`);
     } catch (error) {
@@ -34,7 +34,7 @@ function countServers(members: readonly GossipMember[]): number {
   return members.filter(({ role, status }) => role === 'server' && status === 'alive').length;
 }
 
-/** The one key with which every agent sends. While a key takes the place of another, an older Consul does not say which of them that is. Pure. */
+/** The primary key of all agents. During a rotation, older Consul versions do not report which key is primary. Pure. */
 export function keyInUse(rings: readonly GossipRing[]): SharedSecretAnswer {
   const [key, ...others] = new Set(rings.flatMap(({ keys, inUse }) => inUse ?? [...keys.keys()]));
   if (key === undefined) return { kind: 'not-told', because: 'servers have none' };

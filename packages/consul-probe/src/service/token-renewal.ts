@@ -3,16 +3,16 @@ import { placeOf } from './consul-access.js';
 import { operatorsOf, renewServerCertificates } from './server-certificates.js';
 import type { RotationContext, Rotation } from '@moult/service';
 
-/** Every server reads the new certificates and tokens, and the old ones are still accepted. */
+/** The stage at which servers use the new certificates and tokens, and still accept the old ones. */
 const stage = 'new-tokens';
 
-/** The last stage of the gossip key's own renewal. */
+/** The last stage of the gossip key rotation. */
 const before = 'new-key';
 
 /**
- * Renews the servers' certificates once the gossip key is renewed, and the tokens of a cluster that asks for them: Moult's own, those of the
- * servers' agents, of people who look, and of the first leader. Every server is replaced in between: it reads its certificate when it starts,
- * and makes the first leader's token again as long as it knows it.
+ * Extends the gossip key rotation to the server certificates and, if ACLs are enforced, to the tokens: Moult's, the server agents', the operators' and
+ * the initial management token. Every server is replaced, because it reads its certificate at startup and recreates the initial management token for as
+ * long as that is in its configuration.
  */
 export function withTokens(gossip: Rotation): Rotation {
   return {
@@ -27,7 +27,7 @@ export function withTokens(gossip: Rotation): Rotation {
         if (isAsked) await consulAccess.storeTokens(await tokensOf(secrets, place), 'new');
         return 'changed';
       }
-      // The new certificates are of the same authority as the old ones: there is no way back from them.
+      // The new certificates have the same CA as the old ones, so they are not rolled back.
       if (from === stage && to !== null)
         return isAsked ? consulAccess.storeTokens(await tokensOf(secrets, place), 'old') : 'unchanged';
       const written = await gossip.write(secrets, { from: from === stage ? before : from, to }, place);

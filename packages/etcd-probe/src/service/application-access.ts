@@ -4,7 +4,7 @@ import type { EtcdAccessRefusal } from '../access/place.js';
 import { dateText } from '@moult/rolling-upgrade';
 import type { AccessGrant, AccessContext, AccessRefused, ApplicationAccess } from '@moult/service';
 
-/** Access to etcd: by a certificate, and to a prefix where members ask for a login. */
+/** Application access to etcd: by client certificate, and limited to a prefix if authentication is enabled. */
 export const accessToEtcd: ApplicationAccess = {
   isAsked: ({ reach }) => etcdAccess.isAsked(reach),
   issue: async (place, wanted) => {
@@ -18,7 +18,7 @@ export const accessToEtcd: ApplicationAccess = {
   end: async (place, name) => {
     const ended = await etcdAccess.end(placeOf(place), name);
     if (ended.kind !== 'ended') return refused(ended);
-    // etcd looks at rights when a watch begins, and not again.
+    // etcd checks permissions only when a watch starts.
     return { kind: 'ended', but: 'A watch that it has open goes on until its connection ends.' };
   },
   enable: async (place, when) => {

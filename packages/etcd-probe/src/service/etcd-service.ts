@@ -16,26 +16,29 @@ import type { RenewableSecrets } from '../secrets/renew-etcd-secrets.js';
 import { snapshotFolder } from '../snapshot/store.js';
 import { type EtcdReach, memberOf } from '../access/reach.js';
 
-/** The heartbeat and the election timeout that our images set are etcd's own defaults (ms). */
+/** The images use etcd's default heartbeat and election timeout (ms). */
 const electionTimeoutMs = 1_000;
 
-/** Ten years: a set of certificates is exchanged as a whole, so it should not be for want of days. */
+/** Ten years (ms): certificates can only be rotated as a whole set, so expiry should rarely force it. */
 const validMs = 10 * 365 * 86_400_000;
 
-/** Clocks differ; a certificate must not be from the future anywhere. */
+/** Certificates are backdated by this much to tolerate clock skew (ms). */
 const leewayMs = 3_600_000;
 
-/** etcd on the images of `images/etcd`, as whoever operates clusters needs to know it. */
+/** The operations on etcd clusters that run the images in `images/etcd`. */
 export const etcdService = {
   /** Name of the systemd unit, and of the cluster. */
   name: 'etcd',
-  /** The account that may log in on its images. */
+  /** The SSH user of the images. */
   loginUser: 'admin',
-  /** What members need among themselves; everything else travels through SSH. */
+  /** Ports between members. Moult itself connects through SSH. */
   peerPorts: [2380] as readonly number[],
   rules: (): ServiceRules => etcdRules({ electionTimeoutMs }),
   instanceTags: (nodes: readonly NamedNode[]): Readonly<Record<string, string>> => etcdInstanceTags(nodes),
-  /** Makes the secrets that the image expects, good for ten years from `now` (milliseconds since the epoch). `beside`: others of the same making. */
+  /**
+   * Creates the secrets that the image expects, valid for ten years from `now` (milliseconds since the epoch). `beside`: further secrets to create with
+   * them.
+   */
   ensureSecrets: (
     store: SecretStore,
     nodes: readonly NamedNode[],
@@ -43,8 +46,8 @@ export const etcdService = {
     beside?: SecretsBeside,
   ): Promise<'created' | 'found'> => ensureEtcdSecrets(store, { nodes, validity: validFrom(now) }, beside),
   /**
-   * The same with an authority for applications, whose key only operators may read; a cluster without one gets it. `login`: members of a new
-   * cluster are to ask everybody for a login, see `etcdAccess.demandLogin`. Not to be called while secrets are renewed.
+   * Like `ensureSecrets`, and adds a CA for applications if the cluster has none. Only operators may read its key. `login`: whether a new cluster
+   * requires authentication, see `etcdAccess.demandLogin`. Must not be called during a rotation.
    */
   ensureSecretsAndAuthority: (
     stores: { readonly nodes: SecretStore & RenewableSecrets; readonly operators: OperatorSecrets },
@@ -52,15 +55,15 @@ export const etcdService = {
     now: number,
   ): Promise<void> => ensureClusterSecrets(stores, { nodes, login, validity: validFrom(now) }),
   /**
-   * How these secrets are renewed while the cluster runs. A stage is known by its name; null is before a renewal and after it. Each
-   * may be written once every node has read the one before.
+   * Rotates these secrets while the cluster runs. Stages are identified by name; null is the state before and after a rotation. A stage may be written
+   * once every node has read the previous one.
    */
   renewal: {
     next: (stage: string | null, direction: 'forward' | 'back'): string | null =>
       stageAfter(stageNamed(stage), direction),
     /**
-     * Answers whether nodes have something new to read. `now`: as for `ensureSecrets`. `operators`: where the key of the applications' authority
-     * is; without it the renewal is refused once there is one.
+     * Returns whether nodes have new secrets to read. `now`: as for `ensureSecrets`. `operators` holds the key of the applications' CA, and is required
+     * once that CA exists.
      */
     write: (
       store: RenewableSecrets,
@@ -80,17 +83,17 @@ export const etcdService = {
         { from: stageNamed(step.from), to: stageNamed(step.to) },
         { nodes, now, validity: validFrom(now) },
       ),
-    /** What holds once every node has read a stage. */
+    /** Describes the cluster once every node has read a stage. */
     says: (stage: string): string => stageSays(stage),
   },
-  /** Names of the secrets that `EtcdReach.secrets` is to give. */
+  /** Names of the secrets that `EtcdReach.secrets` must return. */
   operatorSecrets: [etcdSecretNames.clientAuthority, etcdSecretNames.operator] as readonly string[],
-  /** Names of the secrets that `EtcdReach.operatorOnly` is to give, where they exist. */
+  /** Names of the secrets that `EtcdReach.operatorOnly` must return if they exist. */
   operatorOnlySecrets: [...passwordSecrets] as readonly string[],
-  /** How people log in, by those secrets: as `root` while they have no login of their own; null where nobody needs one. */
+  /** The login for human operators, or `root` until they have their own. Null if no login is needed. */
   loginOfPeople: (secrets: ReadonlyMap<string, string>): Pick<Credentials, 'name' | 'password'> | null =>
     credentialsOf('operator', secrets) ?? credentialsOf('root', secrets),
-  /** A client of the member that embodies a node now. Whoever answers must have a certificate with the node's name. */
+  /** A client of the node's current member, whose certificate must contain the node's name. */
   member: (reach: EtcdReach, node: string): Promise<EtcdClient> => memberOf(reach, node),
   /** `snapshots` is a folder. */
   driver: (rules: ServiceRules, reach: EtcdReach, snapshots: string): ServiceDriver => {
@@ -105,7 +108,7 @@ export const etcdService = {
     if (reach.adopted !== undefined) return driver;
     return { ...driver, look: async (nodes) => withCertificates(await driver.look(nodes), reach) };
   },
-  /** How an operator looks at a member by hand, once on its machine as root. */
+  /** The command that inspects a member manually, as root on its machine. */
   byHand:
     'etcdctl --cacert /run/etcd/secrets/client-ca --cert /run/etcd/secrets/server-* --key /run/etcd/secrets/server-* member list',
 };
@@ -114,7 +117,7 @@ function validFrom(now: number): Validity {
   return { notBefore: new Date(now - leewayMs), notAfter: new Date(now + validMs) };
 }
 
-/** Whoever was let in has read the passwords already. */
+/** Warns of an unfinished password rotation. If authentication succeeded, the passwords have been read already. */
 async function passwordCautions({ facts }: ServiceSeen, reach: EtcdReach): Promise<readonly string[]> {
   if (facts?.['access control'] !== 'on') return [];
   const users = unfinishedPasswords((await reach.operatorOnly?.()) ?? new Map<string, string>());
@@ -124,7 +127,7 @@ async function passwordCautions({ facts }: ServiceSeen, reach: EtcdReach): Promi
   ];
 }
 
-/** What was seen, and what is known of the certificates and passwords. */
+/** Adds the cautions about certificates and passwords to an observation. */
 async function withCertificates(seen: ServiceSeen, reach: EtcdReach): Promise<ServiceSeen> {
   const secrets = await reach.secrets().catch(() => new Map<string, string>());
   const cautions = [...certificateEnd(secrets, reach.now()), ...(await passwordCautions(seen, reach))];

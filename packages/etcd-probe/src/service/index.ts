@@ -31,7 +31,7 @@ const client: ClientSupport = {
       files: {
         ...(login === null ? {} : { password: login.password }),
         'ca.pem': secrets.get(etcdSecretNames.clientAuthority) ?? '',
-        // Key and certificate in one.
+        // Contains both the key and the certificate.
         'operator.pem': secrets.get(etcdSecretNames.operator) ?? '',
       },
     };

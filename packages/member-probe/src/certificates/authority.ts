@@ -1,4 +1,4 @@
-// The certificate library finds its own parts by metadata that this defines; it must come first.
+// Must come first: the certificate library resolves its components with this metadata.
 import 'reflect-metadata';
 import { webcrypto } from 'node:crypto';
 import {
@@ -18,32 +18,32 @@ import {
 } from '@peculiar/x509';
 import { excludedDomain } from './excluded-domain.js';
 
-/** P-256: every version of Go and of Node.js speaks it, and a key is made in a millisecond. */
+/** P-256: supported by every version of Go and Node.js, and a key takes a millisecond to generate. */
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
 
-/** From when to when certificates are good. */
+/** The validity period of a certificate. */
 export interface Validity {
   readonly notBefore: Date;
   readonly notAfter: Date;
 }
 
-/** Whom a certificate is for. */
+/** The subject of a certificate. */
 export interface Subject {
-  /** Its common name, which etcd takes for the user; null for none, as its JSON gateway demands where members ask for a login. */
+  /** The common name, which etcd uses as the user name. Null omits it, as etcd's JSON gateway requires if authentication is enabled. */
   readonly name: string | null;
   readonly dns: readonly string[];
   readonly ips: readonly string[];
-  /** A member is both: it calls its peers and is called by them. */
+  /** A member needs both, as a client and a server of its peers. */
   readonly uses: readonly ('server' | 'client')[];
 }
 
-/** Who signs certificates. */
+/** A certificate authority (CA). */
 export interface Authority {
   /** Its certificate, PEM. */
   readonly certificate: string;
-  /** When it ends. */
+  /** The expiry of its certificate. */
   readonly notAfter: Date;
-  /** A new key and a certificate for it, both in one PEM text, the key first. Good as long as the authority, unless said otherwise. */
+  /** Issues a new key and certificate as one PEM text, key first. The validity defaults to the CA's. */
   issue(subject: Subject, validity?: Validity): Promise<string>;
 }
 
@@ -51,15 +51,15 @@ type Key = webcrypto.CryptoKey;
 
 const uses = { server: ExtendedKeyUsage.serverAuth, client: ExtendedKeyUsage.clientAuth } as const;
 
-/** Makes an authority that lives as long as this object: its key is in no file, so nobody can sign with it later. */
+/** Creates an ephemeral CA. Its key exists only in this object, so nothing can be signed with it later. */
 export async function newAuthority(name: string, validity: Validity): Promise<Authority> {
   const { certificate, keys } = await makeAuthority(name, validity, 'forgotten');
   return signingWith(certificate, keys.privateKey);
 }
 
 /**
- * Makes one whose key is kept: key and certificate in one PEM text, which `readAuthority` reads. `excludes`: a domain; a certificate of this
- * authority that names a host there is refused by whoever checks it. `uri`: its own name where it signs for a service mesh.
+ * Creates a CA for storage: key and certificate in one PEM text, which `readAuthority` reads. `excludes`: a domain for whose hosts verifiers reject this
+ * CA's certificates. `uri`: the CA's identity in a service mesh.
  */
 export async function newKeptAuthority(
   name: string,
@@ -77,7 +77,7 @@ function criticalExtension({ type, value }: ReturnType<typeof excludedDomain>): 
   return new Extension(type, true, value);
 }
 
-/** The same authority with the same key, and another validity: certificates of either are good for whoever trusts the other. */
+/** Reissues a CA's certificate with the same key and a new validity. Certificates issued under either one verify against both. */
 export async function extendKeptAuthority(text: string, validity: Validity): Promise<string> {
   const { certificate, key, signs } = await readKept(text);
   // The library declares the DOM's CryptoKey, which Node's types do not define.
@@ -86,7 +86,7 @@ export async function extendKeptAuthority(text: string, validity: Validity): Pro
   return pemText(PemConverter.encode(key, 'PRIVATE KEY')) + pemText(extended.toString('pem'));
 }
 
-/** The authority of such a text. Rejects when it is none. */
+/** Reads a CA from the PEM text of `newKeptAuthority`. Rejects if the text is invalid. */
 export async function readAuthority(text: string): Promise<Authority> {
   const { certificate, signs } = await readKept(text);
   return signingWith(certificate, signs);

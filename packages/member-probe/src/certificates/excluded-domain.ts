@@ -1,11 +1,11 @@
-// The certificate library finds its own parts by metadata that this defines; it must come first.
+// Must come first: the certificate library resolves its components with this metadata.
 import 'reflect-metadata';
 import { X509Certificate } from '@peculiar/x509';
 
 /** Name constraints: https://www.rfc-editor.org/rfc/rfc5280#section-4.2.1.10 */
 const nameConstraints = '2.5.29.30';
 
-/** Tags of ASN.1 in there. */
+/** ASN.1 tags of that extension. */
 const tags = { sequence: 0x30, excluded: 0xa1, dnsName: 0x82 } as const;
 
 /**
@@ -16,7 +16,7 @@ export function excludedDomain(domain: string): { readonly type: string; readonl
   return { type: nameConstraints, value: exclusionOf(domain) };
 }
 
-/** Whether the certificate of an authority (PEM) excludes exactly this domain. */
+/** Whether a CA certificate (PEM) excludes exactly this domain. */
 export function excludesDomain(certificate: string, domain: string): boolean {
   const found = new X509Certificate(certificate).getExtension(nameConstraints);
   return found !== null && exclusionOf(domain).equals(Buffer.from(found.value));
@@ -27,7 +27,7 @@ function exclusionOf(domain: string): Buffer {
   return element(tags.sequence, element(tags.excluded, element(tags.sequence, name)));
 }
 
-/** The length is one byte up to 127; no domain of a cluster is longer. */
+/** Encodes with a one-byte length, up to 127. No cluster's domain is longer. */
 function element(tag: number, content: Buffer): Buffer {
   if (content.length > 127) throw new RangeError(`${String(content.length)} bytes are too long for a domain`);
   return Buffer.concat([Buffer.from([tag, content.length]), content]);

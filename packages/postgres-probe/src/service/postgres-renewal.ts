@@ -4,8 +4,8 @@ import { CommandFailed, type RotationContext, type RotationStep, type Rotation }
 const { next, says, write } = etcd.renewal;
 
 /**
- * PostgreSQL, Patroni and the etcd beside them share their certificates, which are renewed as etcd's are. Applications know PostgreSQL by the
- * same authority and have it in a file of their own, so the second round waits until somebody says that they have the new one, too.
+ * PostgreSQL, Patroni and their etcd share certificates, which are rotated like etcd's. Applications verify PostgreSQL with their own copy of the same
+ * CA, so the second round waits until the operator confirms that they have the new one.
  */
 export const postgresRenewal: Rotation = {
   plan: () =>
@@ -16,7 +16,7 @@ export const postgresRenewal: Rotation = {
       `  3. ${says('new-trusted')}`,
     ]),
   next,
-  // Two safety rules: with an authority in its file that did not sign the leader's certificate, an application is locked out.
+  // Safety rules, one for each direction: an application is locked out if its CA file lacks the CA of the primary's certificate.
   check: (secrets, step, place) => {
     const refused = whyNot(secrets.path, step, place);
     return refused === null ? Promise.resolve() : Promise.reject(refused);
@@ -40,7 +40,7 @@ function whyNot(folder: string, step: RotationStep, place: RotationContext): Com
       ],
       typed?.other('renew-certificates', '--applications-ready'),
     );
-  // From the third round on `outputs` names the new authority alone.
+  // From the third round on, `outputs` publishes only the new CA.
   if (step.from === 'new-trusted' && step.to === 'new-certificates')
     return CommandFailed.of(
       'too-late-to-undo',

@@ -23,26 +23,26 @@ import {
 } from './survey/terraform-state.js';
 import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
 
-/** What was typed after `moult adopt`. */
+/** The input of `moult adopt`. */
 export interface AdoptRequest {
   readonly name: string;
-  /** Looks at the cluster. */
+  /** Inspects the cluster. */
   readonly survey: () => Promise<ClusterSurvey>;
-  /** Whether Terraform manages the instances; null: it is asked. */
+  /** Whether Terraform manages the instances; null to prompt. */
   readonly terraform: AdoptedCluster['terraform'] | null;
-  /** Its state, if it was given. */
+  /** Terraform's state, if it was given. */
   readonly state: TerraformSeen | null;
   /** The data was just moved to volumes that Terraform does not know yet. */
   readonly dataMoved?: true;
-  /** Terraform's state from before that. */
+  /** Terraform's state from before the data was moved. */
   readonly stateBefore?: TerraformSeen | null;
   /** Asks whether to write the record. */
   readonly confirm: (question: string) => Promise<boolean>;
-  /** Asks something that `--yes` does not answer; null where nobody sits at a terminal. */
+  /** A prompt that `--yes` does not skip; null without a terminal. */
   readonly ask: ((question: string) => Promise<boolean>) | null;
 }
 
-/** What `adopt --json` prints. */
+/** The output of `adopt --json`. */
 export interface Adoption {
   readonly adopted: boolean;
   readonly cluster: AdoptedCluster | null;
@@ -98,10 +98,9 @@ export async function adopt(
 }
 
 /**
- * What must be known before data is moved to new volumes: the findings of a survey, with those that neither the machines nor EC2 tell. Gives
- * whether Terraform manages the instances, too.
- * @throws {CommandFailed} where a name is taken, or Terraform's state is missing: a new volume at an instance whose volumes stand in
- * `aws_instance` itself makes Terraform replace the instance.
+ * Completes a survey before data is moved to new volumes, and determines whether Terraform manages the instances.
+ * @throws {CommandFailed} if the name is taken or Terraform's state is missing: attaching a volume to an instance whose volumes are declared inside
+ * `aws_instance` makes Terraform replace the instance.
  */
 export async function checkBeforeMove(
   account: Account,
@@ -109,7 +108,7 @@ export async function checkBeforeMove(
   survey: ClusterSurvey,
 ): Promise<{ readonly survey: ClusterSurvey; readonly terraform: AdoptedCluster['terraform'] }> {
   await freeName(account, request.name);
-  // A volume that has a member's data was given to it by a command that did not come to its end, or is Terraform's own.
+  // A volume that already holds a member's data was attached by an interrupted command, or is managed by Terraform.
   const moved = new Set((survey.found?.nodes ?? []).map(({ volume }) => volume));
   const attached = survey.instances.flatMap(({ data }) =>
     data.flatMap(({ volume }) => (moved.has(volume) ? [] : [volume])),
@@ -129,7 +128,7 @@ export async function checkBeforeMove(
   };
 }
 
-/** @throws {CommandFailed} (1) when it is no name, (4) when a cluster has it. */
+/** @throws {CommandFailed} (1) if the name is invalid, (4) if it is taken. */
 async function freeName({ clients, stateBucket, typed }: Account, text: string): Promise<string> {
   const parsed = clusterName.safeParse(text);
   if (!parsed.success)
@@ -147,7 +146,7 @@ async function freeName({ clients, stateBucket, typed }: Account, text: string):
   );
 }
 
-/** What neither the machines nor EC2 tell. */
+/** Findings from other sources than the machines and EC2: other records, the node count and Terraform's state. */
 async function furtherFindings(
   { clients, stateBucket }: Account,
   { instances, found }: ClusterSurvey,
@@ -195,8 +194,8 @@ function evenCount(count: number): readonly Finding[] {
 }
 
 /**
- * Whether Terraform manages the instances. Its next apply would replace every one whose image is another than it says.
- * @throws {CommandFailed} (4) when its owner has not told it to leave the image alone, (1) when nobody can be asked.
+ * Determines whether Terraform manages the instances. Its next apply would replace any instance whose image differs from the configuration.
+ * @throws {CommandFailed} (4) if Terraform does not ignore the image, (1) if there is no terminal to prompt on.
  */
 async function terraformOf(
   { say, typed }: Pick<Account, 'say' | 'typed'>,
@@ -226,7 +225,7 @@ async function terraformOf(
   );
 }
 
-/** How Terraform learns of the volumes that data was moved to. `before`: its state from before they were made. Pure. */
+/** Instructions for importing the new data volumes into Terraform. `before` is its state from before they were created. Pure. */
 function newVolumeLines(
   { instances }: Pick<ClusterSurvey, 'instances'>,
   { nodes }: Pick<AdoptedCluster, 'nodes'>,
@@ -242,14 +241,14 @@ function newVolumeLines(
   return [`Terraform does not know the new volumes. Write these, and apply; ${howToImport}`, ...made.flat()];
 }
 
-/** Host keys first: the record is what makes a cluster one that can be upgraded. */
+/** Pins the host keys first, because the cluster can be upgraded as soon as the record exists. */
 async function write(account: Account, cluster: AdoptedCluster, survey: ClusterSurvey): Promise<void> {
   await pinHostKeys(account, cluster.name, survey);
   await writeAdopted(account.clients.s3, account.stateBucket, cluster);
   await saveRoute(account, cluster.name);
 }
 
-/** Remembers the host keys that machines proved to have, for a cluster of this name. */
+/** Pins the verified host keys for the cluster of this name. */
 export async function pinHostKeys(
   { clients, stateBucket }: Account,
   name: string,

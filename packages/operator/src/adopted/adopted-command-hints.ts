@@ -4,18 +4,18 @@ import { sources } from '../config/sources.js';
 import { shellWord } from '../render/shell-word.js';
 import type { CommandHints } from '../render/command-hints.js';
 
-/** How a command for an adopted cluster was typed. */
+/** The invocation of a command for an adopted cluster. */
 interface AdoptedCommand {
   readonly name: string;
-  /** What every such command needs again: `--region` and `eu-central-1`. */
+  /** Flags that every such command needs: `--region eu-central-1`. */
   readonly flags: Readonly<Record<string, string>>;
-  /** Everything after `moult`, to the letter. */
+  /** Everything after `moult`, verbatim. */
   readonly args: readonly string[];
-  /** What `moult` was started by, as `npx moult`. */
+  /** The launcher of `moult`, such as `npx moult`. */
   readonly starter: string | undefined;
 }
 
-/** Commands for an adopted cluster as a person types them, for a "next:". Pure. */
+/** Formats the commands in `next:` hints for an adopted cluster. Pure. */
 function adoptedCommandHints({ name, flags, args, starter }: AdoptedCommand): CommandHints {
   const moult = starter?.startsWith('npx ') === true ? starter : 'npx moult';
   const line = (...words: readonly string[]): string =>
@@ -26,7 +26,7 @@ function adoptedCommandHints({ name, flags, args, starter }: AdoptedCommand): Co
   const typed: CommandHints = {
     again: line(...args.map(shellWord)),
     other,
-    // There are no releases to choose from: an image is named with the command.
+    // Adopted clusters have no releases: the command names an image.
     by: (_, command, more) => other(command, more),
     within: () => typed,
   };

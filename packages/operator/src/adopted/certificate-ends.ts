@@ -10,7 +10,7 @@ import type { MemberNode } from './cluster/record.js';
 const mentionedDays = 60;
 const dayMs = 86_400_000;
 
-/** A member that answers at all shows its certificate within milliseconds (ms). */
+/** Handshake timeout (ms). A reachable member presents its certificate within milliseconds. */
 const shownMs = 3_000;
 
 /** A member's certificate, and when it expires (milliseconds since the epoch). */
@@ -66,13 +66,13 @@ export async function endShownOn(
     await once(socket, 'secureConnect', { signal: AbortSignal.timeout(shownMs) });
     return Date.parse(socket.getPeerCertificate().valid_to);
   } finally {
-    // A refusal of our own certificate may come yet.
+    // The server may still reject the client certificate.
     socket.on('error', () => undefined);
     socket.destroy();
   }
 }
 
-/** A sentence for each day on which certificates end that are to be renewed. Pure. */
+/** One caution per expiry date of the certificates that need rotation. Pure. */
 export function endingLines(shown: readonly Shown[], now: number): readonly string[] {
   const days = new Map<string, { readonly ends: number; readonly ports: Map<string, number[]> }>();
   for (const { node, port, ends } of shown.filter((one) => one.ends - now <= mentionedDays * dayMs)) {

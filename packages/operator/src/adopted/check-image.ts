@@ -28,7 +28,7 @@ export async function checkImage(
   return withTrialLease(account, cluster, async (leased) => {
     const owner = snapshot === undefined ? cluster : await startingWithOwnerOf(leased, cluster, snapshot);
     const verdict = await bootWithoutData(leased, candidate).catch((error: unknown) => {
-      // A boot may stop for want of the volume, so only the second trial can call the machine unreachable.
+      // The boot may hang on the missing volume, so only the second trial can declare the machine unreachable.
       if (!isUnreachable(error)) throw error;
       return { kind: 'undecided', because: errorMessage(error) } as const;
     });

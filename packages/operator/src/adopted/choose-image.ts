@@ -67,7 +67,7 @@ export function previousTarget({ plan }: Progress): Required<RolloutTarget> {
 }
 
 /**
- * A node that no upgrade has touched would get a new root volume of the old image: without its files, and its user data would run again.
+ * Refuses to roll back a node that no upgrade has touched: it would get a fresh root volume without its files, and its user data would run again.
  * @throws {CommandFailed} (4) that names such nodes.
  */
 export function refuseWithoutOldRoot({ moves, image }: Pick<Plan, 'image' | 'moves'>): void {

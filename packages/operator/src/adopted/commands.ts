@@ -11,8 +11,8 @@ import { removeSentinels } from './sentinels.js';
 import { resumeGroups } from './suspended-groups.js';
 
 /**
- * The record of the cluster that was named.
- * @throws {CommandFailed} (1) with the names that there are.
+ * Reads the record of the named cluster.
+ * @throws {CommandFailed} (1) that lists the adopted clusters if there is no such record.
  */
 export async function adoptedCluster(account: Account, name: string): Promise<AdoptedCluster> {
   const { clients, stateBucket } = account;

@@ -6,7 +6,7 @@ import type { AdoptedCluster } from './cluster/record.js';
 import { adoptableServices } from './cluster/services.js';
 import { type Finding, findingLines } from './survey/finding.js';
 
-/** What stands in the way of giving these nodes the root volume of an image, by what EC2 tells of them at this moment. */
+/** Finds blockers to replacing these nodes' root volumes, from the current state in EC2. */
 export async function findObstacles(
   { clients, services }: Pick<Account, 'clients' | 'services'>,
   cluster: Pick<AdoptedCluster, 'name' | 'nodes'>,
@@ -17,8 +17,8 @@ export async function findObstacles(
 }
 
 /**
- * Stops no member whose owner has changed its user data since the upgrade was planned: a run may have stood still for days. On the way back a node gets
- * the root that it had, on which its user data has run.
+ * Refuses to stop a member whose user data has become unsafe since planning, because a run may be paused for days. A rollback is exempt: it restores a
+ * root volume on which user data has already run.
  */
 export function refusingChangedUserData(
   guests: Guests,

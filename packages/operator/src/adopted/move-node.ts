@@ -4,13 +4,13 @@ import { CommandFailed } from '@moult/service';
 import type { Account } from './cluster/account.js';
 import type { MemberNode } from './cluster/record.js';
 
-/** Between two questions to a machine that moves its data (ms). */
+/** The polling interval while a machine moves its data (ms). */
 const everyMs = 1_000;
 
 /**
- * Gives a node a volume of its own, and has its machine move its data there. Calls are as good as the clients of the account; every script waits
- * for `still` right before it is sent, which rejects once the lease is lost.
- * @throws {CommandFailed} (3) with the machine's reason why it did not move the data.
+ * Attaches a data volume to a node and moves its data there. AWS calls are fenced only by the account's clients. `still` is awaited right before every
+ * script, and rejects once the lease is lost.
+ * @throws {CommandFailed} (3) with the machine's reason if it did not move the data.
  */
 export async function moveNode(
   { clients, interrupts, say }: Pick<Account, 'clients' | 'interrupts' | 'say'>,
@@ -25,7 +25,7 @@ export async function moveNode(
     if (outcome.kind === 'done') return;
     if (outcome.kind === 'refused')
       throw CommandFailed.of('data-move-failed', 3, `${node.name}: ${outcome.because}`);
-    // What was begun goes on by itself: an interrupt only ends the waiting.
+    // A started move continues on the machine: an interrupt only stops the polling.
     interrupts.second.throwIfAborted();
     await sleep(everyMs);
   }

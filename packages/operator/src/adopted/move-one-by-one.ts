@@ -2,31 +2,31 @@ import type { LookPorts, MemberSeen } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import { lastAnswer } from '../program/last-answer.js';
 
-/** A member that has its data back is healthy within this, or somebody has to look (ms). */
+/** Deadline for a member to become healthy after its move (ms). After that the operator must investigate. */
 const provedMs = 300_000;
 
-/** So many looks in a row find every member healthy before the next one is stopped. */
+/** Consecutive healthy observations required before the next member is stopped. */
 const passes = 3;
 
-/** Between two looks lies at least half of this (ms). */
+/** The polling interval (ms); jitter may halve it. */
 const everyMs = 2_000;
 
-/** What moves the data of one node after the other. */
+/** The dependencies of {@link moveOneByOne}. */
 export interface MoveSteps {
   readonly look: Pick<LookPorts, 'clock' | 'driver'>;
   /** All nodes of the cluster, by name. */
   readonly all: readonly string[];
-  /** Rejects when somebody else is at work on the cluster. */
+  /** Rejects if the lease was lost. */
   readonly still: () => Promise<void>;
-  /** Ends the waiting; a member that is out stays so, and the same command goes on. */
+  /** Aborts the wait. A stopped member stays stopped until the command is run again. */
   readonly stop: AbortSignal;
   /** Stops a member, moves its data, and starts it again. */
   readonly move: (node: string) => Promise<void>;
 }
 
 /**
- * Moves the data of these nodes in this order. A member is stopped only while all members are healthy, and must come back as the member that it was.
- * @throws {CommandFailed} (3) that names who is not healthy, or who came back as another.
+ * Moves the nodes' data in the given order. A member is stopped only while all members are healthy, and must return with the same identity.
+ * @throws {CommandFailed} (3) that names the unhealthy members, or the member whose identity changed.
  */
 export async function moveOneByOne(order: readonly string[], turns: MoveSteps): Promise<void> {
   for (const node of order) {

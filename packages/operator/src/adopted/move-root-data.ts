@@ -11,7 +11,7 @@ import { findingLines, obstacleReasons } from './survey/finding.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
 import { withAdoptedLease } from './with-adopted-lease.js';
 
-/** What was seen of a cluster some of whose data is on root volumes, and who is asked whether to move it. */
+/** The survey of a cluster with data on root volumes, and the confirmation prompt for moving it. */
 export interface MoveAsked {
   readonly name: string;
   readonly survey: ClusterSurvey;
@@ -19,8 +19,8 @@ export interface MoveAsked {
 }
 
 /**
- * Gives every node whose data is on its root volume a volume of its own, one node after the other, the leader last: the next one is stopped when
- * all members are healthy again. Killed, the same command goes on: what is moved is left alone. 4 when something stands in the way.
+ * Moves data from root volumes to separate volumes, one node at a time and the leader last. The next node is stopped once all members are healthy again.
+ * An interrupted move resumes when the command is run again. Returns 4 if there are blockers.
  */
 export async function moveRootData(
   account: Account,
@@ -37,7 +37,7 @@ export async function moveRootData(
   }
   const cluster: AdoptedCluster = { version: 1, name, ...found, terraform: 'none' };
   if (nodes.length === 0) {
-    // Held off by a command that was killed after the last node.
+    // A command that was killed after the last node may have left Auto Scaling suspended.
     await resumeGroups(account, cluster);
     return 0;
   }

@@ -4,12 +4,12 @@ import { prunableSnapshots } from '../rollout/prunable-snapshots.js';
 import type { Account } from './cluster/account.js';
 import type { AdoptedCluster } from './cluster/record.js';
 
-/** Snapshots that were taken of the volumes of an adopted cluster: the way back from each of its upgrades. */
+/** The volume snapshots that upgrades of an adopted cluster took for rollback. */
 function snapshotsOf({ clients }: Account, { name }: AdoptedCluster): Promise<readonly KeptSnapshot[]> {
   return keptSnapshots(clients.ec2Reads, { environment: adoptedEnvironment, cluster: name });
 }
 
-/** Removes those whose time is over, but for the way back of `roots`; no run is under way. */
+/** Deletes expired snapshots, except the rollback snapshots of `roots`. No run may be in progress. */
 export async function pruneAdopted(
   account: Account,
   cluster: AdoptedCluster,
@@ -19,7 +19,7 @@ export async function pruneAdopted(
   await removeAll(account, notWayBack(old, roots));
 }
 
-/** An upgrade that was aborted after one node may be finished months later, and that node goes back by its own snapshot still. Pure. */
+/** Excludes rollback snapshots: an upgrade that was aborted after one node may be finished months later, and that node still needs its snapshot. Pure. */
 export function notWayBack<Snapshot extends Pick<KeptSnapshot, 'id'>>(
   snapshots: readonly Snapshot[],
   roots: readonly Pick<KnownRoot, 'snapshot'>[],
@@ -27,7 +27,7 @@ export function notWayBack<Snapshot extends Pick<KeptSnapshot, 'id'>>(
   return snapshots.filter(({ id }) => !roots.some(({ snapshot }) => snapshot === id));
 }
 
-/** Removes all of them, or says which there are and how they are removed. */
+/** Deletes all of a cluster's snapshots, or lists them with the command that deletes them. */
 export async function leaveSnapshots(
   account: Account,
   cluster: AdoptedCluster,

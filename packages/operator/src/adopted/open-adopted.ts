@@ -22,10 +22,10 @@ import { connectionOf, memberObserver, type MemberReach } from './cluster/member
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
 import { adoptableService } from './cluster/services.js';
 
-/** A snapshot is the only way back once the new version has written: kept for two weeks. */
+/** Retention of two weeks (ms). Once the new version has written data, a snapshot is the only way to go back. */
 const keepSnapshotsMs = 14 * 86_400_000;
 
-/** Getting in takes a second on a machine that runs; longer means that the member is not to be had now. */
+/** SSH timeout (ms). A running machine accepts a login within a second; after this the member counts as unreachable. */
 const sshTimeoutMs = 3_000;
 
 /** An open connection to the machines and members of an adopted cluster. */
@@ -33,7 +33,7 @@ export interface SeenAdopted extends AsyncDisposable {
   readonly look: LookPorts;
   /** The service's rules for the members that were observed. */
   rules(seen: ServiceSeen, version: string): ServiceRules;
-  /** The ports of a run of this name. `rules`: what its plan says of the service. */
+  /** The engine's ports for the named run. `rules` are the service rules of its plan. */
   ports(run: string, rules: ServiceRules): Ports;
   /** Absent if the service lacks the capability `keyValue`. */
   readonly writer?: (node: string) => Promise<Pick<KeyValueClient, 'delete' | 'write'>>;
@@ -43,7 +43,7 @@ export interface SeenAdopted extends AsyncDisposable {
   readonly forward: MemberReach['forward'];
 }
 
-/** Joins the engine to the machines and members of an adopted cluster. */
+/** Connects the engine to the machines and members of an adopted cluster. */
 export async function openAdopted(account: Account, cluster: AdoptedCluster): Promise<SeenAdopted> {
   const { clients, stateBucket: bucket } = account;
   const { ec2, ec2Reads, s3 } = clients;
@@ -113,5 +113,5 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
 const never = (): Promise<Outcome> =>
   Promise.resolve({ kind: 'refused', because: 'The instances of an adopted cluster stay as they are.' });
 
-/** Nothing of an adopted cluster is launched, stopped or ended. */
+/** Instances of an adopted cluster are never launched, stopped or terminated. */
 const machines: Machines = { launch: never, stop: never, terminate: never };

@@ -7,8 +7,8 @@ import { userDataText } from './survey/user-data-text.js';
 import { judgeUserData } from './survey/user-data.js';
 
 /**
- * What stands in the way of an upgrade of a cluster that was adopted once, by what EC2 tells of its instances now. User data may have been
- * changed since, and runs on every new root volume, with the data disk attached. Pure.
+ * Finds blockers to upgrading an adopted cluster, from the current state of its instances. User data may have changed since the adoption, and runs on
+ * every new root volume with the data volume attached. Pure.
  */
 export function recheckInstances(
   { name, nodes }: Pick<AdoptedCluster, 'name' | 'nodes'>,
@@ -17,7 +17,7 @@ export function recheckInstances(
 ): readonly Finding[] {
   const ids = nodes.map(({ instance }) => instance);
   const findings = [
-    // A root volume that is missing is what an upgrade gives.
+    // A missing root volume is no blocker: the upgrade supplies one.
     ...judgeInstances(
       { by: 'id', ids },
       found.map((one) => ({ ...one, root: one.root ?? 'none' })),

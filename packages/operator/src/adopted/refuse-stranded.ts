@@ -28,7 +28,7 @@ export async function refuseStranded(
   );
 }
 
-/** Nodes that were well, whose member was asked to stop, and whose old root volume has no snapshot yet. Pure. */
+/** Nodes that were healthy, whose member was told to stop, and whose old root volume has no snapshot yet. Pure. */
 export function strandedNodes({ subjects, plan }: Pick<Progress, 'plan' | 'subjects'>): readonly string[] {
   const wasUnhealthy = (name: string): boolean =>
     plan?.moves.find(({ node }) => node === name)?.place === 'unhealthy';

@@ -6,10 +6,10 @@ import { runRecordsOf } from './managed-adopted.js';
 import { openAdopted } from './open-adopted.js';
 import type { AdoptedCluster } from './cluster/record.js';
 
-/** Where the drivers write them, one for each node of a plan. */
+/** The prefix of the sentinel keys that drivers write, one per node of a plan. */
 const prefix = 'moult/sentinel/';
 
-/** Removes the keys by which upgrades proved that the data is there; says so where no member lets it. */
+/** Deletes the sentinel keys with which upgrades verified the data. Prints a notice if that fails. */
 export async function removeSentinels(account: Account, cluster: AdoptedCluster): Promise<void> {
   const records = runRecordsOf(account, cluster);
   const { bucket, prefix: own } = records.place;
@@ -44,7 +44,7 @@ async function removeKeys(account: Account, cluster: AdoptedCluster, keys: reado
   throw why;
 }
 
-/** Pure. */
+/** The sentinel keys of these plans. Pure. */
 export function sentinelsOf(plans: readonly Pick<Plan, 'hash' | 'moves'>[]): readonly string[] {
   return plans.flatMap(({ hash, moves }) => moves.map(({ node }) => `${prefix}${hash}/${node}`));
 }

@@ -11,9 +11,9 @@ const noteSchema: z.ZodType<readonly SuspendedGroup[]> = z.array(
 );
 
 /**
- * Holds off what an Auto Scaling group would do to a node that reboots. Noted before it is done: whoever comes after a command that was killed
- * lets the same processes go, and none that the owner holds off.
- * @throws {CommandFailed} (4) when a group has more than the one instance.
+ * Suspends the Auto Scaling processes that would replace a rebooting node. They are recorded first, so that after a kill the next command resumes
+ * exactly those, and none that the owner suspended.
+ * @throws {CommandFailed} (4) if a group has more than one instance.
  */
 export async function suspendGroups(account: Account, cluster: AdoptedCluster): Promise<void> {
   const names = groupsOf(cluster);
@@ -30,8 +30,8 @@ export async function suspendGroups(account: Account, cluster: AdoptedCluster): 
 }
 
 /**
- * Does work that takes nodes out, while their groups replace none of them. They go on once nobody is out: an abort may leave a node behind, and
- * the run that brings it back lets them go.
+ * Runs work that stops nodes while Auto Scaling is suspended, and resumes it once all nodes are back. If an abort leaves a node out of service, the run
+ * that recovers it resumes Auto Scaling.
  */
 export async function withGroupsSuspended<End>(
   account: Account,
@@ -47,15 +47,13 @@ export async function withGroupsSuspended<End>(
   return end;
 }
 
-/**
- * Whether no node is out after a run. An aborted one tells only whom it took out itself: one that an earlier run has left is known by its member.
- */
+/** Whether all nodes are in service after a run. An aborted run lists only the nodes that it stopped itself, so the members' health is checked too. */
 export async function areAllNodesBack(end: RunEnd, allHealthy: () => Promise<boolean>): Promise<boolean> {
   if (end.kind !== 'finished' || end.left.length > 0) return false;
   return end.outcome === 'done' || (await allHealthy());
 }
 
-/** Lets go what was held off, if anything was. */
+/** Resumes the Auto Scaling processes that Moult suspended, if any. */
 export async function resumeGroups(account: Account, cluster: AdoptedCluster): Promise<void> {
   if (groupsOf(cluster).length === 0) return;
   const noted = await readNote(account, cluster);
@@ -66,7 +64,7 @@ export async function resumeGroups(account: Account, cluster: AdoptedCluster): P
   account.say(`Auto Scaling is resumed for ${noted.map(({ name }) => name).join(', ')}`);
 }
 
-/** Which groups do not replace their instances just now, and when they will again. Empty: all of them do. */
+/** The status line about suspended Auto Scaling groups; empty if there are none. */
 export async function heldLine(account: Account, cluster: AdoptedCluster): Promise<readonly string[]> {
   if (groupsOf(cluster).length === 0) return [];
   const names = (await readNote(account, cluster)).map(({ name }) => name);
@@ -74,7 +72,7 @@ export async function heldLine(account: Account, cluster: AdoptedCluster): Promi
   return [`Auto Scaling is held off for ${names.join(', ')}, until a run has ended with no node out`];
 }
 
-/** What was held off before stays in the note, once each. Pure. */
+/** Merges newly suspended processes with the recorded ones, without duplicates. Pure. */
 function merged(
   noted: readonly SuspendedGroup[],
   more: readonly SuspendedGroup[],

@@ -20,7 +20,7 @@ import { withAdoptedLease } from './with-adopted-lease.js';
 /** A sweep may remove the machine of a killed trial after this time (ms). */
 const lifeMs = 2 * 3_600_000;
 
-/** A machine that has given no result by then (ms) will not give one. */
+/** Deadline for a trial machine's result (ms). */
 const patienceMs = 300_000;
 
 /** Runs trials under a lease: two at once would remove each other's machine. */
@@ -38,7 +38,7 @@ export function modelNode({ name, nodes: [node] }: AdoptedCluster): AdoptedNode 
   return node;
 }
 
-/** Does one trial, and removes its resources afterwards and those of a killed trial before. Call it under {@link withTrialLease}. */
+/** Runs one trial. Removes the leftovers of a killed trial first, and its own resources afterwards. Call it under {@link withTrialLease}. */
 export async function withTrial<Value>(
   account: Account,
   { cluster, image }: { readonly cluster: AdoptedCluster; readonly image: Image },

@@ -4,13 +4,13 @@ import { runnerClock } from '../program/runner-clock.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
 
-/** What only one command at a time may do to an adopted cluster: take out its members, or try an image beside them. */
+/** The leases of an adopted cluster: one for image trials, and one for stopping members. */
 type Lease = 'check-image.json' | 'lease.json';
 
 /**
- * Does work that the engine knows nothing of under a lease of an adopted cluster. The clients of the account that it is given send nothing once
- * the lease is lost; `still` rejects then, for what goes past them.
- * @throws {CommandFailed} (3) when somebody else holds it, or took it meanwhile.
+ * Runs work outside the engine under a lease of an adopted cluster. Once the lease is lost, the clients passed to `work` send no more requests, and
+ * `still` rejects, to fence all other operations.
+ * @throws {CommandFailed} (3) if another runner holds the lease or takes it over.
  */
 export function withAdoptedLease<Value>(
   account: Account,

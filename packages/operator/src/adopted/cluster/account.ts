@@ -25,7 +25,7 @@ import type { CommandHints } from '../../render/command-hints.js';
 import { holderName } from '../../account/stale-lease.js';
 import type { ServiceEntry } from './services.js';
 
-/** The account in which a command for adopted clusters works, and who is at work. */
+/** The AWS account and the operator's context for a command on adopted clusters. */
 export interface Account {
   readonly clients: Clients;
   readonly cloud: CloudAccess;
@@ -37,31 +37,31 @@ export interface Account {
   /** Twelve digits. */
   readonly id: string;
   readonly stateBucket: string;
-  /** Entries of journals that were read already: none is ever changed, so only newer ones are asked for. */
+  /** Cache of journal entries. They are immutable, so only newer ones are fetched. */
   readonly entries: Map<string, readonly Entry[]>;
-  /** What differs from the engine's settings. */
+  /** Overrides of the engine's settings. */
   readonly settings: Readonly<Record<string, unknown>>;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Folder of adopted clusters on this machine. */
   readonly folder: string;
   readonly say: (line: string) => void;
   readonly interrupts: Interrupts;
-  /** Names this very process: two runs never share it. */
+  /** The lease holder's name, unique to this process. */
   readonly holder: string;
   readonly now: () => Date;
-  /** Writes down commands for a "next:". */
+  /** Formats the commands in `next:` hints. */
   readonly typed: CommandHints;
-  /** How to log in to machines that were launched with this key pair; null: with none. */
+  /** The SSH key for instances launched with this key pair, or with none if null. */
   readonly login: (keyPair: string | null) => Promise<SshAuth>;
 }
 
-/** How a command was typed. */
+/** The invocation of a command. */
 export interface AccountInvocation {
   readonly options: Readonly<Record<string, unknown>>;
   readonly typed: CommandHints;
   readonly environment: NodeJS.ProcessEnv;
   readonly services: readonly ServiceEntry[];
-  /** `to-last`: it changes things for minutes, and must not lose its credentials half-way. */
+  /** `to-last`: the command makes changes for minutes, so its credentials must not expire midway. */
   readonly credentials?: 'to-last';
   /** `unsaid`: Ctrl-C is the normal way to end the command, so it prints no notice. */
   readonly interrupts?: 'unsaid';
@@ -74,7 +74,7 @@ export async function withAccount<Code extends number>(
 ): Promise<Code> {
   const environment = commandEnvironment(invocation.environment);
   const { options, typed, services } = invocation;
-  // What only an environment of Moult's needs.
+  // Placeholders for settings that only provisioned clusters need.
   const fixed = { environment: 'adopted', cluster: 'adopted', keyPair: 'adopted' };
   const config = await configOf({ options, environment, fixed });
   using interrupts = onSignals(invocation.interrupts === 'unsaid' ? () => undefined : say);
@@ -114,7 +114,7 @@ export async function withAccount<Code extends number>(
   }
 }
 
-/** Whose credentials these are, and where Moult keeps its records there. */
+/** Resolves the caller's account id and the state bucket. */
 async function identified(
   { stateBucket, region }: Config,
   { cloud, clients }: { readonly cloud: CloudAccess; readonly clients: Clients },

@@ -18,7 +18,7 @@ export interface MemberAccess extends Pick<AdoptedConnection, 'login'> {
 type Environment = Account['environment'];
 type Sources = Pick<Account, 'clients' | 'environment'>;
 
-/** A certificate or a token has some kilobytes (MiB). */
+/** Size limit of a file (MiB). A certificate or a token has a few kilobytes. */
 const longest = 1;
 
 /**

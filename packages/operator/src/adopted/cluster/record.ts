@@ -6,7 +6,7 @@ import { CommandFailed, type MemberApi } from '@moult/service';
 
 /** The record of a cluster that Moult did not create. It holds ids and paths, and no secret. */
 export interface AdoptedCluster {
-  /** Of this format. */
+  /** The format version. */
   readonly version: 1;
   readonly name: string;
   /** The name of a service definition. */
@@ -15,31 +15,31 @@ export interface AdoptedCluster {
   readonly unit: string;
   readonly login: {
     readonly user: string;
-    /** Name of the EC2 key pair that its machines were launched with; null where they have none. */
+    /** The EC2 key pair that its instances were launched with; null if none. */
     readonly keyPair: string | null;
     readonly reachedAt: 'private' | 'public';
   };
-  /** `ignores-ami`: Terraform manages the instances, and its owner has told it to leave their image alone. */
+  /** `ignores-ami`: Terraform manages the instances and is configured to ignore changes of their image. */
   readonly terraform: 'none' | 'ignores-ami';
   readonly nodes: readonly MemberNode[];
 }
 
-/** A node, and where its member answers. */
+/** A node and its member's API endpoint. */
 export interface MemberNode extends AdoptedNode {
   readonly api: MemberApi;
-  /** The Auto Scaling group that its instance belongs to; absent: none. */
+  /** The Auto Scaling group of its instance, if any. */
   readonly group?: string;
 }
 
 const text = z.string().min(1).max(1_000);
 const path = text.regex(/^\/[^\0\n]*$/, 'must be an absolute path');
 
-/** What a cluster may be called, and its member: a name of the service's own. */
+/** Validates the name of an adopted cluster. */
 export const clusterName: z.ZodType<string> = z
   .string()
   .regex(/^[a-z][a-z0-9-]{0,23}$/, 'must be 1 to 24 lower-case letters, digits and dashes, a letter first');
 
-/** Reads a record. */
+/** Validates a record. */
 export const adoptedSchema: z.ZodType<AdoptedCluster> = z.strictObject({
   version: z.literal(1),
   name: clusterName,
@@ -73,10 +73,10 @@ export const adoptedSchema: z.ZodType<AdoptedCluster> = z.strictObject({
     .min(1),
 });
 
-/** Where everything that Moult keeps of adopted clusters lies in the state bucket. */
+/** The prefix of all adopted clusters in the state bucket. */
 const adoptedPrefix = `moult/${adoptedEnvironment}/`;
 
-/** Where what Moult keeps of one of them lies. */
+/** The location of one adopted cluster's objects in the state bucket. */
 export function adoptedPlace(
   bucket: string,
   name: string,
@@ -105,7 +105,10 @@ export async function readAdopted(
   }
 }
 
-/** Writes a record, if there is none of that name yet. Throws {@link CommandFailed} (4) where there is one. */
+/**
+ * Creates a record.
+ * @throws {CommandFailed} (4) if one of that name exists.
+ */
 export async function writeAdopted(s3: S3Client, bucket: string, cluster: AdoptedCluster): Promise<void> {
   const Key = `${adoptedPlace(bucket, cluster.name).prefix}${file}`;
   const Body = `${JSON.stringify(adoptedSchema.parse(cluster), null, 2)}\n`;
@@ -123,7 +126,7 @@ export function listAdopted(s3: S3Client, bucket: string): Promise<readonly stri
   return listRuns(s3, { bucket, prefix: adoptedPrefix });
 }
 
-/** Removes everything that is kept of a cluster. */
+/** Deletes a cluster's objects from the state bucket. */
 export function forgetAdopted(s3: S3Client, bucket: string, name: string): Promise<unknown> {
   return removeObjects(s3, adoptedPlace(bucket, name));
 }

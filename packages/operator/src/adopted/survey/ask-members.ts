@@ -41,7 +41,7 @@ function accessDenied({ login }: AdoptionSupport, node: string, says: string): F
 /** Who may read a key; `unknown` if no member responded. */
 export type Readers = 'everybody' | 'with-certificate' | 'who-logs-in' | 'unknown';
 
-/** Every member, and what makes it unsafe to take one of them out. */
+/** The members, and the findings that make it unsafe to stop one. */
 export interface MembersAsked {
   readonly members: ClusterHealth['members'];
   readonly readers: Readers;
@@ -72,7 +72,7 @@ export async function askMembers(service: AdoptableService, reach: MemberReach):
   };
 }
 
-/** It need not exist. */
+/** The key for the anonymous read. It need not exist. */
 const anyKey = 'moult/created';
 
 /**
@@ -100,7 +100,7 @@ export async function readersOf(
   return 'unknown';
 }
 
-/** What was seen of the members, as findings. `reasons`: why their cluster is not healthy. Pure. */
+/** Converts an observation of the members into findings. `reasons`: why the cluster is unhealthy. Pure. */
 export function memberFindings(
   adoption: AdoptionSupport,
   reasons: readonly string[],

@@ -4,25 +4,25 @@ import { notOpened, type Target } from './enter-machine.js';
 import type { Finding } from './finding.js';
 import { instanceLabel } from './instances.js';
 
-/** A machine whose host key nothing here knows. */
+/** A machine with an unknown host key. */
 export interface UnknownMachine {
   readonly instance: InstanceSurvey;
   readonly target: Target;
 }
 
-/** One whose host key a person has found right. */
+/** A machine whose host key the operator has confirmed. */
 export interface ConfirmedMachine extends UnknownMachine {
   readonly key: HostKey;
 }
 
-/** Who is asked. */
+/** The login user and the prompt for host keys. */
 export interface KeysAsked {
   readonly user: string | null;
-  /** Asks a person whether these fingerprints are right; null where nobody can be asked. `--yes` is no answer to it. */
+  /** Prompts to confirm these fingerprints; null without a terminal. `--yes` does not skip it. */
   readonly confirmKeys: ((lines: readonly string[]) => Promise<boolean>) | null;
 }
 
-/** Shows the fingerprints of machines that nothing here knows, all at once. */
+/** Prompts once to confirm the fingerprints of all unknown machines. */
 export async function confirmHostKeys(
   unknown: readonly UnknownMachine[],
   { confirmKeys, user }: KeysAsked,
@@ -38,7 +38,7 @@ export async function confirmHostKeys(
   if (unknown.length === 0 || confirmKeys === null) return { confirmed: [], findings: unknown.map(refused) };
   const shown = await Promise.all(
     unknown.map(({ instance, target }) =>
-      // Nobody is logged in to, so any name will do.
+      // No login takes place, so any user name works.
       shownHostKey({ ...target, user: user ?? 'admin' }, account.interrupts.first).then(
         (key): ConfirmedMachine => ({ instance, target, key }),
         (error: unknown) =>

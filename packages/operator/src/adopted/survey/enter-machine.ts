@@ -10,20 +10,20 @@ import type { Account } from '../cluster/account.js';
 import type { Finding } from './finding.js';
 import { instanceLabel } from './instances.js';
 
-/** A machine whose host keys and user are to be found out. */
+/** An SSH target whose host keys and user are not known yet. */
 export type Target = Omit<SshTarget, 'hostKeys' | 'user'>;
 
-/** A machine to log in to, and the users to do it as. */
+/** A machine to log in to, and the users to try. */
 export interface Attempt {
   readonly target: Target;
   readonly users: readonly string[];
   readonly signal: AbortSignal;
 }
 
-/** Where host keys may be known. */
+/** A source of known host keys. */
 export type KeySource = () => Promise<readonly HostKey[]>;
 
-/** A session, why there is none, or that nobody knows the machine's host key. A key that differs is looked for in the next source. */
+/** Returns a session, the login error, or `unknown-key` if no source has a host key. After a key mismatch, tries the next source. */
 export async function enterMachine(
   { target, users, signal }: Attempt,
   sources: readonly KeySource[],
@@ -59,7 +59,7 @@ const advice = {
   authentication: 'Name the user with --user, and a key with --identity-file.',
 } as const;
 
-/** Why a machine could not be logged in to. Pure. */
+/** The finding for a failed login. Pure. */
 export function notOpened(
   instance: Pick<InstanceSurvey, 'id' | 'tags'>,
   error: Error,

@@ -1,15 +1,15 @@
 import type { Reason } from '@moult/service';
 
-/** Something that a look at a cluster found out, and that decides whether Moult can upgrade it. `refused` blocks the upgrade; the operator has to judge a `warning`. */
+/** A result of surveying a cluster. `refused` blocks the upgrade; the operator has to judge a `warning`. */
 export type Finding = FindingText &
   ({ readonly kind: 'fact' | 'warning' } | { readonly kind: 'refused'; readonly reason: Reason });
 
 interface FindingText {
-  /** Absent: it is about the cluster. */
+  /** Absent if the finding concerns the whole cluster. */
   readonly node?: string;
   /** A sentence. */
   readonly says: string;
-  /** How to mend it: a sentence, or lines to write. */
+  /** The remedy: a sentence, or lines to add to a file. */
   readonly next?: string;
 }
 
@@ -21,7 +21,7 @@ export function obstacleReasons(findings: readonly Finding[]): readonly Reason[]
 const marks = { refused: '✗', warning: '!', fact: '·' } as const;
 const order = ['refused', 'warning', 'fact'] as const;
 
-/** Findings as lines for a person, what stands in the way first. What holds for several nodes is said once. Pure. */
+/** Formats findings, blockers first. Identical findings of several nodes are merged. Pure. */
 export function findingLines(findings: readonly Finding[]): readonly string[] {
   const same = new Map<string, Finding[]>();
   for (const finding of findings) {

@@ -3,13 +3,13 @@ import { shellWord } from '../../render/shell-word.js';
 import type { Finding } from './finding.js';
 import type { Reason } from '@moult/service';
 
-/** What an operator knows an instance by: its tag `Name`, with its id. */
+/** Labels an instance with its `Name` tag and its id. */
 export function instanceLabel({ id, tags }: Pick<InstanceSurvey, 'id' | 'tags'>): string {
   const name = tagOf(tags, 'Name') ?? '';
   return name === '' ? id : `${name} (${id})`;
 }
 
-/** What EC2 tells of the instances that somebody named, as far as it decides whether their root volumes can be replaced. Pure. */
+/** Checks, from EC2's data, whether the root volumes of the selected instances can be replaced. Pure. */
 export function judgeInstances(
   meant: InstanceSelection,
   found: readonly InstanceSurvey[],
@@ -66,7 +66,7 @@ function architectures(found: readonly InstanceSurvey[]): readonly Finding[] {
       ];
 }
 
-/** What a group does is held off for the group as a whole: a node needs one of its own. */
+/** Scaling processes are suspended for a whole group, so each node needs its own group. */
 function sharedGroups(found: readonly InstanceSurvey[]): readonly Finding[] {
   const groups = found.flatMap(({ tags }) => groupOf(tags) ?? []);
   const shared = [...new Set(groups.filter((group, at) => groups.indexOf(group) !== at))];
@@ -136,7 +136,7 @@ function judgeInstance(instance: InstanceSurvey): readonly Finding[] {
   ];
 }
 
-/** Who else changes the instance, by the tags that AWS sets. */
+/** Warns of other managers of the instance, identified by the tags that AWS sets. */
 function owners({ tags }: InstanceSurvey): readonly Finding[] {
   const group = groupOf(tags);
   const stack = tagOf(tags, 'aws:cloudformation:stack-name');

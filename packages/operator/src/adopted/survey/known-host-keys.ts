@@ -5,14 +5,14 @@ import { childEnvironment } from '../../program/child-environment.js';
 
 const run = promisify(execFile);
 
-/** They read files (ms). */
+/** Timeout of `ssh -G` and `ssh-keygen -F`, which only read files (ms). */
 const readMs = 5_000;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * The host keys by which the operator's own SSH knows a machine, under any of its addresses: from every `known_hosts` of their configuration,
- * also where names are hashed. Without OpenSSH there are none.
+ * Looks up a machine's host keys, under any of its addresses, in all `known_hosts` files of the operator's SSH configuration, including hashed entries.
+ * Empty without OpenSSH.
  */
 export async function knownHostKeys(
   hosts: readonly string[],
@@ -22,7 +22,7 @@ export async function knownHostKeys(
   if (first === undefined) return [];
   const env = childEnvironment('ssh', environment);
   const words = async (program: string, args: readonly string[]): Promise<string> => {
-    // Not found is exit code 1, and so is a file that does not exist.
+    // Exit code 1 means that the host or the file was not found.
     const { stdout } = await run(program, [...args], { env, timeout: readMs }).catch(() => ({ stdout: '' }));
     return stdout;
   };
@@ -42,7 +42,7 @@ export function knownHostsFiles(settings: string, home = '~'): readonly string[]
     .map((file) => file.replace(/^~(?=\/)/, home));
 }
 
-/** What `ssh-keygen -F` prints: a comment, then the name, or its hash, with the key. Keys that are revoked or of an authority are left out. Pure. */
+/** Parses the output of `ssh-keygen -F`: a comment, then the host name or its hash with the key. Skips revoked keys and CA keys. Pure. */
 export function keysFound(output: string): readonly HostKey[] {
   return output
     .split('\n')

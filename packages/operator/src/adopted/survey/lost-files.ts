@@ -6,10 +6,10 @@ export interface NodeFiles extends Pick<ServerFacts, 'changed' | 'needed' | 'own
   readonly node: string;
 }
 
-/** More nobody reads; what the service needs comes first. */
+/** Maximum number of files to list. Those that the service needs come first. */
 const most = 40;
 
-/** Files that every machine makes or keeps up to date by itself. */
+/** Files that every machine generates or maintains itself. */
 const ofTheSystem = [
   /^\/etc\/(hostname|hosts|machine-id|mtab|resolv\.conf|ld\.so\.cache|localtime|timezone|adjtime|\.updated|\.pwd\.lock)$/,
   /^\/etc\/(passwd|group|shadow|gshadow|subuid|subgid)-$/,
@@ -19,8 +19,8 @@ const ofTheSystem = [
 ];
 
 /**
- * What was changed on the root volumes after their first boot, and would be missing on new ones: it is neither in an image nor made by user
- * data. Refused where a member needs such a file to start, unless the operator says that the image has it (`given`). Pure.
+ * Reports files that changed after the first boot and would be missing on a new root volume, because neither the image nor user data provides them.
+ * Refuses if a member needs one to start, unless the operator confirms that the image has it (`given`). Pure.
  */
 export function judgeLostFiles(nodes: readonly NodeFiles[], given: 'given' | 'unknown'): readonly Finding[] {
   const needed = whoHas(nodes, (node) => [...node.own, ...node.needed]);

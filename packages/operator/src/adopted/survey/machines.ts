@@ -5,9 +5,9 @@ import { userDataText } from './user-data-text.js';
 import { judgeUserData } from './user-data.js';
 import type { Reason } from '@moult/service';
 
-/** A machine that was asked, and what EC2 knows of it. */
+/** An inspected machine and its EC2 data. */
 export interface SurveyedMachine {
-  /** What the operator knows it by. */
+  /** The label in messages. */
   readonly node: string;
   readonly instance: InstanceSurvey;
   readonly machine: MachineFacts;
@@ -20,7 +20,7 @@ export interface ServiceChoice {
   readonly wanted: string | null;
 }
 
-/** The unit that all machines have in common; a record has one. */
+/** Refuses machines that differ in service or systemd unit, because a record holds only one of each. */
 export function unitsDiffer(machines: readonly SurveyedMachine[]): readonly Finding[] {
   const servers = machines.flatMap(({ machine }) => machine.server ?? []);
   const differing = (what: string, values: readonly string[]): readonly Finding[] => {
@@ -47,7 +47,7 @@ export function unitsDiffer(machines: readonly SurveyedMachine[]): readonly Find
   ];
 }
 
-/** Why the member on a machine cannot have another root volume, and what to know of it. Pure. */
+/** Finds blockers and warnings for replacing a machine's root volume. Pure. */
 export function judgeMachine(
   { node, instance, machine }: SurveyedMachine,
   choice: ServiceChoice,
@@ -63,7 +63,7 @@ export function judgeMachine(
   const place = { data: server.data, mountedAt: server.mount.at };
   const userData = instance.userData === null ? '' : userDataText(instance.userData);
   const unit = judgeUnit(server, services.find(({ name }) => name === server.service)?.adoption.leaveCommand);
-  // In a container its folders have other names: what is said of them would mislead.
+  // A containerized server sees different paths, so findings about its data would mislead.
   const data = unit.some(({ kind }) => kind === 'refused') ? [] : judgeData(server, instance, rootData);
   return of([...unit, ...data, ...judgeUserData(userData, place, services)]);
 }
@@ -103,7 +103,7 @@ function noServer(servers: readonly string[], { services, wanted }: ServiceChoic
       };
 }
 
-/** What a record takes as a unit's name. */
+/** The unit names that a record accepts. */
 const unitName = /^[A-Za-z0-9][\w.@:-]{0,200}$/;
 
 function judgeUnit(
@@ -196,7 +196,7 @@ function judgeData(
   ];
 }
 
-/** A member that starts on an empty folder of the root volume forgets that it is one. */
+/** A member that starts on an empty directory of the root volume loses its identity. */
 function notAtBoot({ at, uuid, type, fstab, unit }: ServerFacts['mount']): readonly Finding[] {
   if (fstab !== '' || unit !== '') return [];
   return [

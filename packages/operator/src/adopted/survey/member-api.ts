@@ -7,7 +7,7 @@ import type { Finding } from './finding.js';
 /** A local API responds within milliseconds; a port with another protocol may never respond (ms). */
 const answerMs = 4_000;
 
-/** Where the API of a member may be, by what its process listens on: the usual ports first, and loopback before other addresses. Pure. */
+/** Candidate API addresses among a process's listening sockets: usual ports first, and loopback before other addresses. Pure. */
 export function apiPlaces(
   { usual, others }: AdoptionSupport['ports'],
   listens: readonly Listening[],
@@ -24,18 +24,18 @@ export function apiPlaces(
   return sorted.filter((one, at) => sorted.findIndex(({ port }) => port === one.port) === at);
 }
 
-/** Node.js tells the addresses of a certificate to who asks by address, and the names to who asks by name. */
+/** Node.js reports a certificate's IP addresses when verifying an address, and its DNS names when verifying a name. */
 const namesTried = 3;
 
 /**
- * A name by which a certificate can be checked, out of what Node.js says of one that has another; null where it says something else.
- * The address is that of the machine itself, inside a session that is to no other. Pure.
+ * Extracts a name to verify the certificate against from Node.js's name mismatch error; null for any other error. This is safe because the connection is
+ * tunnelled through an SSH session to that very machine. Pure.
  */
 export function nameInCertificate(because: string): string | null {
   if (!because.includes("does not match certificate's altnames")) return null;
   const [, address] = /is not in the cert's list: ([\d.:a-f]+)/i.exec(because) ?? [];
   const [, name] = /(?:DNS:|cert's CN: )([^\s,]+)/.exec(because) ?? [];
-  // Any host of a domain will do for a certificate of all.
+  // Any host in the domain matches a wildcard certificate.
   return address ?? name?.replace(/^\*\./, 'member.') ?? 'localhost';
 }
 
@@ -86,7 +86,7 @@ async function answers(
   }
 }
 
-/** Why no API was found, with the variable that is missing where a certificate is. Pure. */
+/** The finding for an unreachable API. Names the variable to set if a certificate is missing. Pure. */
 export function notFound(
   { name, adoption }: AdoptableService,
   node: string,
@@ -112,7 +112,7 @@ function adviceFor(errors: string, tls: AdoptionSupport['tls']): string | undefi
     : undefined;
 }
 
-/** What went wrong, without the name of who was asked. */
+/** An error's reason, without the member's name. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   return 'reason' in error && typeof error.reason === 'string' ? error.reason : error.message;

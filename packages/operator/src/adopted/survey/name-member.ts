@@ -11,7 +11,7 @@ import type { SurveyedMachine } from './machines.js';
 import { findApi } from './member-api.js';
 import type { OpenMachine } from './open-machines.js';
 
-/** A machine with a server whose member said its name. */
+/** A machine whose member reported its name. */
 export interface NamedMachine extends SurveyedMachine {
   readonly server: ServerFacts;
   readonly service: AdoptableService;
@@ -20,7 +20,7 @@ export interface NamedMachine extends SurveyedMachine {
 
 const unnamed = { name: '' } as const;
 
-/** The node of a machine, named as its member names itself. Machines without a server have their finding already. */
+/** Builds a machine's node, with the name that its member reports. Machines without a server already have a finding. */
 export async function nameMember(
   account: Account,
   surveyed: SurveyedMachine,
@@ -65,7 +65,7 @@ export async function nameMember(
   return { ...surveyed, server, service, member };
 }
 
-/** The volume with the data. On the root volume it has no other: nothing is recorded of such a node before its data is moved. */
+/** The volume that holds the data. It may be the root volume, but such a node is not recorded until its data is moved. */
 function volumeOf({ instance, machine: { server } }: SurveyedMachine): string | undefined {
   const [volume] = server?.volumes ?? [];
   return volume ?? (server?.dataOnRoot === true ? instance.root : undefined);

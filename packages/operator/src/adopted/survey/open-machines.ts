@@ -9,34 +9,34 @@ import type { Finding } from './finding.js';
 import { instanceLabel } from './instances.js';
 import { knownHostKeys } from './known-host-keys.js';
 
-/** Users that the images of distributions log in with: Debian, Ubuntu, Amazon Linux and Red Hat, Debian's older ones, Rocky. */
+/** Default users of Debian, Ubuntu, Amazon Linux and Red Hat, older Debian, and Rocky images. */
 const usualUsers = ['admin', 'ubuntu', 'ec2-user', 'debian', 'rocky'];
 
-/** EC2 answers within a second, on a busy host later (ms). */
+/** Deadline for the console output (ms). It usually takes a second, and longer on a busy host. */
 const consoleMs = 30_000;
 
-/** How machines are reached, as it was typed. */
+/** The login options of the command. */
 export interface LoginAsked extends KeysAsked {
-  /** Null: the usual ones are tried. */
+  /** Null to try the default users of common distributions. */
   readonly user: string | null;
   readonly reachedAt: AdoptedCluster['login']['reachedAt'];
 }
 
-/** A machine that let us in. */
+/** A machine with an open SSH session. */
 export interface OpenMachine {
   readonly instance: InstanceSurvey;
   readonly session: SshSession;
 }
 
-/** Machines that let us in, and why others did not. */
+/** The open machines, and findings for the failed logins. */
 export interface Opened {
   readonly machines: readonly OpenMachine[];
   readonly findings: readonly Finding[];
 }
 
 /**
- * Logs in to machines that Moult has never seen. Their host keys come from the operator's `known_hosts`, else from the console, else from the
- * machine itself, and then a person compares them: no other machine is logged in to.
+ * Logs in to machines for the first time. Host keys come from the operator's `known_hosts`, else from the EC2 console, else from the machine itself
+ * after the operator confirms the fingerprint. No login uses an unverified key.
  */
 export async function openMachines(
   account: Account,
@@ -48,7 +48,7 @@ export async function openMachines(
   const signal = account.interrupts.first;
   const unknown: UnknownMachine[] = [];
   const results: Opened[] = [];
-  // The first one tells the user of all: a server shuts out whoever tries many.
+  // The first successful user is used for the remaining machines, because servers ban clients that try many users.
   let users = asked.user === null ? usualUsers : [asked.user];
   const open = async (instance: InstanceSurvey, keys: readonly KeySource[]): Promise<void> => {
     const target = targets.get(instance.id);
@@ -89,11 +89,11 @@ async function targetsOf(
   );
 }
 
-/** Where the host keys of a machine are looked for, the operator's own word first. */
+/** The sources of a machine's host keys, the operator's `known_hosts` first. */
 function sourcesFor({ environment, clients }: Account, instance: InstanceSurvey): readonly KeySource[] {
   const { id, privateAddress, publicAddress } = instance;
   const hosts = [publicAddress, privateAddress].flatMap((one) => one ?? []);
-  // Begun at once, for all machines at the same time.
+  // Started now, so that all consoles are read concurrently.
   const console = hostKeysShown(clients.ec2Reads, id, { deadlineMs: consoleMs }).catch(() => []);
   return [() => knownHostKeys(hosts, environment), () => console];
 }

@@ -20,10 +20,10 @@ import { reasonOf } from './member-api.js';
 import { type NamedMachine, nameMember } from './name-member.js';
 import { type LoginAsked, type OpenMachine, openMachines } from './open-machines.js';
 
-/** What to look at, as it was typed. */
+/** The options of a survey. */
 export interface SurveyAsked {
   readonly meant: InstanceSelection;
-  /** Null: whatever runs there. */
+  /** Null to detect the service. */
   readonly service: string | null;
   readonly login: LoginAsked;
   /** `given`: the operator says that the new image has the files that members need. */
@@ -36,19 +36,19 @@ export interface SurveyAsked {
 export interface ClusterSurvey {
   readonly findings: readonly Finding[];
   readonly instances: readonly InstanceSurvey[];
-  /** What a record of it has; null where something of it could not be found out. */
+  /** The fields of the cluster's record; null if any could not be determined. */
   readonly found: Omit<AdoptedCluster, 'name' | 'terraform' | 'version'> | null;
   readonly members: ClusterHealth['members'];
   /** Absent if the members were not queried. */
   readonly readers?: Readers;
-  /** What the service calls its credentials. */
+  /** The service's term for its credentials. */
   readonly loginTerm?: string | undefined;
-  /** The host keys that machines proved to have, by root volume. */
+  /** The verified host keys, by root volume. */
   readonly hostKeys: ReadonlyMap<string, readonly HostKey[]>;
 }
 
 /**
- * Looks at EC2, inside the machines, and at the members, and changes nothing. What cannot be found out is a finding. Rejects with the reason of
+ * Inspects EC2, the machines and the members without changing anything. Anything that cannot be determined becomes a finding. Rejects with the reason of
  * the first interrupt. Tests replace `logIn`.
  */
 export async function surveyCluster(
@@ -66,7 +66,7 @@ export async function surveyCluster(
   const close = (): Promise<unknown> =>
     Promise.all(open.map(({ session }) => session[Symbol.asyncDispose]()));
   const { first: interrupt } = account.interrupts;
-  // A machine that is being asked answers at once when its session ends.
+  // Closing the sessions ends pending inspections immediately.
   const leave = (): void => void close();
   interrupt.addEventListener('abort', leave, { once: true });
   try {
@@ -118,7 +118,7 @@ export async function surveyCluster(
   }
 }
 
-/** What the machines tell, and the nodes of those that tell everything. */
+/** Inspects the machines, and builds a node for each one that is fully identified. */
 async function surveyInside(
   account: Account,
   open: readonly OpenMachine[],

@@ -11,7 +11,7 @@ const accessControl: Readonly<Record<Readers, (service: string, loginTerm: strin
   unknown: (service) => `${service} did not say whether it asks for a login`,
 };
 
-/** What was found, as a table of nodes. Empty where too little was found out. Pure. */
+/** Formats a survey as a table of nodes. Empty if the survey is incomplete. Pure. */
 export function surveyLines({
   found,
   instances,

@@ -4,15 +4,15 @@ import { terraformStateSchema } from '../../provisioned/session/terraform-state-
 import type { Finding } from './finding.js';
 import { instanceLabel } from './instances.js';
 
-/** What a state of Terraform knows of a cluster's instances. It has secrets, and nothing else of it is read. */
+/** The cluster's instances in a Terraform state. The state contains secrets, so nothing else is read from it. */
 export interface TerraformSeen {
   /** Addresses of resources by instance id: `aws_instance.kv["a"]`. */
   readonly instances: ReadonlyMap<string, string>;
-  /** Volumes that resources of their own attach. */
+  /** Volumes attached by an `aws_volume_attachment`. */
   readonly attached: ReadonlySet<string>;
 }
 
-/** Reads what `terraform state pull` prints. Throws an Error that says what is wrong with it. */
+/** Parses the output of `terraform state pull`. Throws an Error that describes the problem if it is invalid. */
 export function readTerraformState(text: string): TerraformSeen {
   let raw: unknown;
   try {
@@ -43,12 +43,12 @@ export function readTerraformState(text: string): TerraformSeen {
 }
 
 /**
- * What Terraform must not compare with the configuration: a new root volume has another image, and may have another size, type and encryption.
- * The provider replaces an instance for an `encrypted` or `kms_key_id` that differs.
+ * The attributes that Terraform must ignore: a new root volume has another image, and may differ in size, type and encryption. The provider replaces an
+ * instance if `encrypted` or `kms_key_id` differs.
  */
 const ignored = 'ignore_changes = [ami, root_block_device]';
 
-/** What the owner of the instances writes, so that Terraform leaves nodes alone whose root volumes were replaced. */
+/** The configuration that keeps Terraform from replacing instances after their root volumes were replaced. */
 export const ignoreLines: readonly string[] = [
   'resource "aws_instance" "…" {',
   '  lifecycle {',
@@ -58,8 +58,8 @@ export const ignoreLines: readonly string[] = [
 ];
 
 /**
- * Whether a state lets the instances be adopted: their data volumes have to be resources of their own. An `ebs_block_device` inside
- * `aws_instance` makes Terraform replace the instance when a volume changes. Pure.
+ * Checks that the data volumes are separate Terraform resources. An `ebs_block_device` inside `aws_instance` makes Terraform replace the instance when a
+ * volume changes. Pure.
  */
 export function judgeTerraform(
   { instances: known, attached }: TerraformSeen,
@@ -97,10 +97,10 @@ export function judgeTerraform(
   );
 }
 
-/** With `import` blocks in a folder. */
+/** The instruction that accompanies {@link importBlocks}. */
 export const howToImport = 'terraform plan -generate-config-out=volumes.tf writes the resources.';
 
-/** How a volume becomes a resource of its own, without a change to it. */
+/** The `import` blocks that make a volume and its attachment separate resources without changing them. */
 export function importBlocks(of: {
   readonly id: string;
   readonly volume: string;

@@ -1,8 +1,8 @@
 import { userDataText } from './user-data-text.js';
 
 /**
- * User data with every command on a line of its own, as a shell would be given it: cloud-init takes commands as lists, and whoever writes a
- * configuration with a program has texts with `\n` in them. What is neither stays as it is. Pure.
+ * Normalizes user data to one shell command per line: cloud-init accepts commands as lists, and generated configurations contain strings with `\n`.
+ * Other text is unchanged. Pure.
  */
 export function commandLines(text: string): string {
   const document = /^\s*(?:#cloud-config\s+)?(\{[^]*\})\s*$/.exec(text)?.[1];
@@ -14,7 +14,7 @@ export function commandLines(text: string): string {
     .join('\n');
 }
 
-/** One of several parts may be a document of its own. */
+/** One part of multipart user data may be a JSON document. */
 function documentLines(line: string): string {
   const parsed = parse(line);
   return parsed === undefined ? line : linesOf(parsed).join('\n');
@@ -28,10 +28,10 @@ function parse(text: string): unknown {
   }
 }
 
-/** A file that is written in base64: no word is as long. */
+/** Base64 file content; no ordinary word is this long. */
 const encoded = /^[A-Za-z0-9+/]{40,}={0,2}$/;
 
-/** Texts as they are, a list of words as one command, and everything else as `name: value`. The names of tools are those of packages too. */
+/** Keeps strings, joins a list of words into one command, and prints other values as `name: value`. Skips `packages`, whose names match those of tools. */
 function linesOf(value: unknown, name = ''): readonly string[] {
   if (name === 'packages') return [];
   if (typeof value === 'string')

@@ -1,4 +1,4 @@
-/** A line of a script, and what decides whether it is carried out. */
+/** A script line and the conditions under which it runs. */
 export interface GuardedLine {
   readonly text: string;
   /** The conditions of every `if` around it. */
@@ -6,8 +6,8 @@ export interface GuardedLine {
 }
 
 /**
- * The lines of scripts, also of those inside cloud-config: continued lines joined, comments left out, and for each the conditions under
- * which it is reached. A shell is not understood in full: what is asked here is only whether somebody looks before they format. Pure.
+ * Splits scripts, including those inside cloud-config, into lines with their enclosing conditions. Joins continued lines and drops comments. This is not
+ * a full shell parser: it only has to detect a check before a destructive command. Pure.
  */
 export function guardedLines(text: string): readonly GuardedLine[] {
   const open: OpenIf[] = [];
@@ -23,14 +23,14 @@ export function guardedLines(text: string): readonly GuardedLine[] {
     });
 }
 
-/** An `if` whose `fi` has not come yet. */
+/** An `if` that has not reached its `fi`. */
 interface OpenIf {
   condition: string;
-  /** Whether its `then` has come. */
+  /** `body` once its `then` has been read. */
   state: 'body' | 'condition';
 }
 
-/** Goes on by a line: it may continue a condition, begin an `if`, or end one. */
+/** Processes one line, which may continue a condition, open an `if` or close one. */
 function follow(open: OpenIf[], line: string): void {
   const last = open.at(-1);
   if (last?.state === 'condition') {
@@ -42,7 +42,7 @@ function follow(open: OpenIf[], line: string): void {
     if (/^(?:- )?fi\b/.test(line)) open.pop();
     return;
   }
-  // One that ends on its own line guards nothing after it.
+  // A one-line `if` does not guard later lines.
   if (!/\bfi\b/.test(condition))
     open.push({ condition, state: /\bthen\b/.test(condition) ? 'body' : 'condition' });
 }

@@ -1,22 +1,19 @@
 import { gunzipSync } from 'node:zlib';
 
-/** User data has 16 KiB at most, and nothing shrinks to less than a thousandth. */
+/** Limit of the decompressed size (bytes). User data has at most 16 KiB, and gzip compresses by at most about 1000:1. */
 const longest = 32 * 1024 * 1024;
 
-/** A few layers are usual: a compressed message with parts in base64, and a file in one of them. */
+/** Nesting limit. A few layers are common: a compressed message with base64 parts, one of which contains a file. */
 const deepest = 4;
 
-/** Shorter ones are words. */
+/** Shorter base64 matches are ordinary words. */
 const shortestBlock = 40;
 
-/**
- * The text of user data: decompressed, and with everything in it that is written in base64 (parts of a MIME message, files of
- * `write_files`) as text behind it. Pure.
- */
+/** Decompresses user data, and appends the decoded text of its base64 blocks (MIME parts, files of `write_files`). Pure. */
 export function userDataText(bytes: Uint8Array, depth = 0): string {
   const text = new TextDecoder().decode(inflated(bytes)).replaceAll(/\r\n?/g, '\n');
   if (depth === deepest) return text;
-  // What is no text, such as a key, has no lines that mean anything.
+  // Binary content, such as a key, decodes to harmless noise.
   const inner = blocksIn(text).map((block) => userDataText(Buffer.from(block, 'base64'), depth + 1));
   return [text, ...inner].join('\n');
 }
@@ -31,7 +28,7 @@ function inflated(bytes: Uint8Array): Uint8Array {
   }
 }
 
-/** Lines that are base64 and nothing else, joined where they follow each other; the first may stand behind a key (`content: …`). */
+/** Joins consecutive lines of pure base64 into blocks. The first line may follow a key (`content: …`). */
 function blocksIn(text: string): readonly string[] {
   const blocks = [''];
   for (const line of text.split('\n')) {

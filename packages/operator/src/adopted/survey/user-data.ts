@@ -4,19 +4,22 @@ import type { Finding } from './finding.js';
 import { commandLines } from './user-data-commands.js';
 import { type GuardedLine, guardedLines } from './user-data-lines.js';
 
-/** Where a member's data is, for user data that removes it. */
+/** The location of a member's data, to detect user data that deletes it. */
 export interface DataPlace {
   readonly data: string;
   readonly mountedAt: string;
 }
 
-/** Something that user data must not do on a machine whose member has its data. */
+/** A command that would damage a member with existing data. */
 interface Harm extends UserDataHazard {
-  /** What, in front of the command or in an `if` around it, spares a member that has data. */
+  /** Matches a check, before the command or in an enclosing `if`, that protects such a member. */
   readonly guard: RegExp;
 }
 
-/** Reads the disk itself: a marker file on the old root is gone with it, and on a new one nothing is mounted yet, which `mount` alone lists. */
+/**
+ * Checks that read the disk itself. A marker file is lost with the old root volume, and a bare `mount` shows nothing because the disk is not mounted
+ * yet.
+ */
 const looksAtDisk =
   /\b(blkid|lsblk|findfs|file\s+-\w*s\w*|wipefs\s+(-n|--no-act)|dumpe2fs|tune2fs\s+-l|xfs_info|mount\s+[^\s|;&>])/;
 
@@ -62,7 +65,7 @@ const advice = [
 ].join('\n');
 
 /**
- * What user data would do to a member that gets a new root volume. `text` comes from `userDataText`. The hazards of all `services` count,
+ * Finds the damage that user data would do when it runs on a new root volume. `text` comes from `userDataText`. The hazards of all `services` count,
  * because another service may share the machine. Pure.
  */
 export function judgeUserData(
@@ -87,7 +90,7 @@ function harmOf(line: GuardedLine, place: DataPlace, harms: readonly Harm[]): Fi
     const found = pattern.exec(line.text);
     if (found === null) continue;
     const before = line.text.slice(0, found.index);
-    // What stands in front of it counts only where it decides: as a condition, or joined by && or ||.
+    // Preceding text counts as a check only if it is a condition, or is joined by && or ||.
     const checks = [...line.conditions, ...(/\|\||&&|\bif\b/.test(before) ? [before] : [])];
     return checks.some((check) => guard.test(check))
       ? {
@@ -112,7 +115,7 @@ function harmOf(line: GuardedLine, place: DataPlace, harms: readonly Harm[]): Fi
     : null;
 }
 
-/** `rm -r` of the folder of the data, of one above it, or of what is in it. */
+/** Whether the line runs `rm -r` on the data directory, a parent of it, or its contents. */
 function removes(line: string, { data, mountedAt }: DataPlace): boolean {
   const [, what] = /\brm\s+(-\w*[rR].*)$/.exec(line) ?? [];
   const paths = what?.match(/\/[^\s"';&|)]*/g) ?? [];
@@ -125,7 +128,7 @@ function within(path: string, folder: string): boolean {
   return path === folder || path.startsWith(`${folder}/`);
 }
 
-/** The names of tools are those of packages too, and `command -v` only asks for them. */
+/** Package installs and `command -v` name tools without running them. */
 function isAboutPackages(line: string): boolean {
   return /^["']?packages["']?\s*:|^(- )?(sudo\s+)?(\w+=\S+\s+)*(apt|apt-get|yum|dnf|apk|zypper|command -v|which)\b[^;&|]*$/.test(
     line,
@@ -133,9 +136,8 @@ function isAboutPackages(line: string): boolean {
 }
 
 /**
- * Modules of cloud-init that make partitions and file systems. Without `overwrite`, disks that have something on them are not
- * partitioned; a file system is kept if it has the type and label that are asked for, and `partition: none` asks nothing
- * (cloud-init, cloudinit/config/cc_disk_setup.py).
+ * Checks cloud-init's partition and file system modules. Without `overwrite`, a disk with content is not partitioned. A file system is kept if it has
+ * the requested type and label, but `partition: none` skips that check (cloud-init, cloudinit/config/cc_disk_setup.py).
  */
 function diskModules(text: string): readonly Finding[] {
   const isOn = (key: string): RegExp => new RegExp(`\\b${key}["']?\\s*:\\s*["']?(true|yes|on)\\b`, 'i');
@@ -160,7 +162,7 @@ function diskModules(text: string): readonly Finding[] {
   return [...found, { kind: 'warning', says, next: 'Compare both with the data volume: blkid DEVICE.' }];
 }
 
-/** The lines of one key of a cloud-config, with its own; undefined where it is missing. */
+/** The block of one cloud-config key, including the key's line; undefined if the key is missing. */
 function blockOf(text: string, key: string): string | undefined {
   const lines = text.split('\n');
   const first = lines.findIndex((line) => new RegExp(`^\\s*[{,]?\\s*["']?${key}["']?\\s*:`).test(line));
@@ -186,7 +188,7 @@ function fetched(text: string, lines: readonly GuardedLine[]): readonly Finding[
   ];
 }
 
-/** A line as it may be shown: shortened, and without what looks like a password or a token. */
+/** Shortens a line for display, and redacts likely passwords and tokens. */
 function withoutSecrets(line: string): string {
   const hidden = line
     .replaceAll(/((?:password|passwd|token|secret|key|user|encrypt)["']?(?:\s*[=:]\s*|\s+))(?!-)\S+/gi, '$1…')

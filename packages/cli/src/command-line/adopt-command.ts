@@ -3,7 +3,7 @@ import { adoptedSettings, type MoultInvocation } from './cluster-commands.js';
 import type { ExitCode } from '@moult/service';
 import { withConfigFlags } from '@moult/operator/flags';
 
-/** What Commander makes of the options of `moult adopt`. */
+/** The options of `moult adopt`, as Commander parses them. */
 export interface AdoptOptions {
   readonly instances?: string;
   readonly names?: string;
@@ -39,7 +39,7 @@ const options: readonly Option[] = [
   new Option('--json', 'print the findings as JSON'),
 ];
 
-/** Adds `adopt` to a command of commander's. */
+/** Adds `adopt` to a Commander command. */
 export function adoptCommand(
   program: Command,
   invocation: MoultInvocation,

@@ -4,7 +4,7 @@ import type { Config } from '@moult/operator';
 import { withConfigFlags } from '@moult/operator/flags';
 import { connectCommand } from './release-commands.js';
 
-/** What may be typed after `moult cluster`. */
+/** The subcommands of `moult cluster`. */
 export type ClusterCommandName =
   | 'abort'
   | 'check-image'
@@ -19,7 +19,7 @@ export type ClusterCommandName =
   | 'status'
   | 'upgrade';
 
-/** The settings that commands for adopted clusters have; what such a cluster is like, its record says. */
+/** The settings of commands for adopted clusters. The cluster's own properties come from its record. */
 export const adoptedSettings: readonly (keyof Config)[] = [
   'cloud',
   'region',
@@ -48,7 +48,7 @@ const commands: readonly {
   readonly name: ClusterCommandName;
   readonly says: string;
   readonly options: readonly Option[];
-  /** What may stand after the name of the cluster. */
+  /** The operands after the cluster's name. */
   readonly operands?: { readonly are: string; readonly says: string };
 }[] = [
   {
@@ -118,7 +118,7 @@ export interface MoultInvocation {
   readonly services: readonly ServiceEntry[];
 }
 
-/** Adds the commands for an adopted cluster to a command of commander's. */
+/** Adds the commands for an adopted cluster to a Commander command. */
 export function clusterCommands(
   program: Command,
   invocation: MoultInvocation,
@@ -130,7 +130,7 @@ export function clusterCommands(
     if (operands !== undefined) command.argument(operands.are, operands.says);
     command.action(async (cluster: string) => {
       const typed: Readonly<Record<string, unknown>> = command.opts();
-      // What does the work takes long to load, which a help text has no use for.
+      // Loaded on demand, to keep `--help` fast.
       const { runClusterCommand: clusterWork } = await import('./run-cluster-command.js');
       ended(
         await clusterWork(name, {
@@ -144,7 +144,7 @@ export function clusterCommands(
   }
 }
 
-/** Adds `check` to `moult image`: the same as `moult cluster check-image`, for whoever thinks of the image first. */
+/** Adds `moult image check`, an alias of `moult cluster check-image`. */
 export function imageCheckCommand(
   program: Command,
   invocation: MoultInvocation,

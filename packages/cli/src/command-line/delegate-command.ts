@@ -3,10 +3,10 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
-/** The package that has all commands of Moult under the name that this package's own command has too. */
+/** The umbrella package. Its binary has all of Moult's commands and, like this package's, is called `moult`. */
 const frontDoor = '@moult/moult';
 
-/** What this package does itself, whatever is installed beside it. */
+/** The commands that this package always handles itself. */
 const own = ['image', 'report', 'adopt', 'cluster'];
 
 interface FrontDoor {
@@ -14,8 +14,8 @@ interface FrontDoor {
 }
 
 /**
- * Where both packages are installed, npm links one `moult` only. What is typed for the other one is handed over to it: true when that has
- * happened. `from` is the module that was started.
+ * If both packages are installed, npm links only one `moult`. Delegates the umbrella package's commands to it, and returns whether it did. `from` is the
+ * entry module.
  */
 export async function delegateCommand(first: string | undefined, from: string): Promise<boolean> {
   if (first !== undefined && own.includes(first)) return false;
@@ -31,7 +31,7 @@ export async function delegateCommand(first: string | undefined, from: string): 
   return true;
 }
 
-/** Null where it is not installed, and in a checkout in which it has not been built. */
+/** Null if the umbrella package is not installed, or not built in a checkout. */
 function folderOf(from: string): string | null {
   try {
     const folder = dirname(createRequire(from).resolve(`${frontDoor}/package.json`));

@@ -4,17 +4,17 @@ import { BuildRefused } from '@moult/image-builder';
 import { ConfigUnreadable, TerraformFailed, say } from '@moult/operator/errors';
 import { CommandFailed, type ExitCode, type Reason, reasonLines } from '@moult/service';
 
-/** Says what went wrong, and gives the exit code. */
+/** Prints an error and returns its exit code. */
 export function sayError(error: unknown): ExitCode {
   const { exitCode, lines } = reportOf(error);
   for (const line of lines) say(line);
   const stack = process.env['MOULT_DEBUG'] !== undefined && error instanceof Error ? (error.stack ?? '') : '';
-  // Indented: a line of what is quoted there may read like one of ours.
+  // Indented, so that quoted text in the stack cannot pass for Moult's own output.
   for (const line of stack === '' ? [] : stack.split('\n')) say(`  ${line}`);
   return exitCode;
 }
 
-/** What an error says to a person, in sentences. Pure. */
+/** The message lines and the exit code for an error. Pure. */
 export function reportOf(error: unknown): { readonly exitCode: ExitCode; readonly lines: readonly string[] } {
   if (error instanceof CommandFailed) {
     const next = error.next === undefined ? [] : [`next: ${error.next}`];
@@ -64,7 +64,7 @@ function reasonOf(error: Error): Reason {
   return error instanceof ConfigUnreadable ? 'invalid-input' : 'unexpected-error';
 }
 
-/** Whatever a schema refuses, each sentence naming its field. */
+/** One sentence per schema violation, which names its field. */
 function sentencesOf({ issues }: z.ZodError): readonly string[] {
   return issues.map(({ path, message }) => `${path.length === 0 ? 'input' : path.join('.')}: ${message}.`);
 }

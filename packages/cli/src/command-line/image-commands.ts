@@ -3,10 +3,7 @@ import { imageCommands, onInterrupt, terminal } from '@moult/image-builder';
 import type { Command } from 'commander';
 import { say } from '@moult/operator/errors';
 
-/**
- * Does work that has the commands of `moult image`. Ctrl-C is not the two wishes of an upgrade there: a build has no safe point, it stops
- * at once and undoes what it made.
- */
+/** Provides the `moult image` commands to `work`. Unlike an upgrade, a build has no safe point: the first Ctrl-C stops it and removes what it created. */
 export async function withImageCommands(
   given: NodeJS.ProcessEnv,
   work: (addTo: (image: Command) => void) => Promise<number>,

@@ -22,12 +22,12 @@ export async function moultProgram(
   ];
   const typed = { args, environment: given, services };
   if (!args.includes('image')) return runProgram((ended) => moultCommand(typed, ended), args);
-  // What builds images takes long to load, which other commands have no use for.
+  // The image builder is slow to load, and other commands do not need it.
   const { withImageCommands } = await import('./image-commands.js');
   return withImageCommands(given, (addTo) => runProgram((ended) => moultCommand(typed, ended, addTo), args));
 }
 
-/** `addImageCommands`: absent where only the heading of them is shown. */
+/** Without `addImageCommands`, help shows only the heading of the image commands. */
 function moultCommand(
   typed: MoultInvocation,
   ended: (code: number) => void,

@@ -1,20 +1,20 @@
 import { Option } from 'commander';
 import type { ReleaseCommandName } from '@moult/operator';
 
-/** A command of a release, such as `upgrade` of `infra-v2`, as its help text has it; what it does is in `run-release-command.ts`. */
+/** The definition of a release's command, such as `upgrade` of `infra-v2`. `run-release-command.ts` implements it. */
 interface ReleaseCommand {
   readonly name: ReleaseCommandName;
-  /** What it is for, in the help text. */
+  /** The description in the help text. */
   readonly says: string;
-  /** Its own options, beside those that every command has. */
+  /** Its options in addition to the common ones. */
   readonly options: readonly Option[];
-  /** What may stand after its name, as commander writes it: `<name>`, `[command...]`. Absent: nothing. */
+  /** Its operands, if any, in Commander's syntax: `<name>`, `[command...]`. */
   readonly operands?: { readonly are: string; readonly says: string };
 }
 
 const jsonOption = (what: string): Option => new Option('--json', what);
 
-/** While nodes are replaced, writes of one small key show whether the cluster takes them. */
+/** Disables the write probe, which writes one small key to measure availability while nodes are replaced. */
 const noWrites = new Option('--no-writes', 'do not write a test key while nodes are replaced');
 
 const reason = new Option(
@@ -24,7 +24,7 @@ const reason = new Option(
 
 const keepOnFailure = new Option('--keep-on-failure', 'keep the environment if something fails');
 
-/** What moves a cluster from one release to another, in the order of its life. */
+/** Commands that create or change a cluster, in lifecycle order. */
 const rolls: readonly ReleaseCommand[] = [
   {
     name: 'create',
@@ -71,7 +71,6 @@ const rolls: readonly ReleaseCommand[] = [
   },
 ];
 
-/** What lets applications use a cluster. */
 const access: ReleaseCommand = {
   name: 'access',
   says: 'issue access to an application, list what was issued, end it, or have members ask for a login',
@@ -85,7 +84,7 @@ const access: ReleaseCommand = {
   ],
 };
 
-/** A way to the members for clients on the operator's machine. */
+/** The `connect` command: a tunnel to the members for clients on the operator's machine. */
 export const connectCommand: ReleaseCommand & { readonly name: 'connect' } = {
   name: 'connect',
   says: "open a tunnel to the members and run a command in it, or print the variables that the service's own command line reads",
@@ -93,7 +92,7 @@ export const connectCommand: ReleaseCommand & { readonly name: 'connect' } = {
   operands: { are: '[command...]', says: 'command to run while the tunnel is open, after --' },
 };
 
-/** What is asked of a run, or about it. */
+/** Commands that inspect or control a run. */
 const runs: readonly ReleaseCommand[] = [
   {
     name: 'status',
@@ -118,7 +117,7 @@ const runs: readonly ReleaseCommand[] = [
   },
 ];
 
-/** What ends an environment, or tries one out and ends it. */
+/** Commands that destroy an environment, or test in a temporary one. */
 const ends: readonly ReleaseCommand[] = [
   {
     name: 'destroy',

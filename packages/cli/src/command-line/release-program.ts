@@ -6,18 +6,18 @@ import { withConfigFlags } from '@moult/operator/flags';
 import { releaseCommands } from './release-commands.js';
 import { runProgram } from './run-program.js';
 
-/** A release that is loaded when there is something to do: a help text is there at once without it. */
+/** A release that is loaded on demand, to keep `--help` fast. */
 export interface ReleaseToLoad extends Pick<ClusterRelease, 'image' | 'name' | 'package'> {
   readonly load: () => Promise<ClusterRelease | InfraRelease>;
 }
 
-/** The command of one release: `infra-v1 create`, `infra-v2 upgrade`. Gives the exit code. */
+/** Runs the command line of one release: `infra-v1 create`, `infra-v2 upgrade`. Returns the exit code. */
 export async function releaseProgram(
   release: ClusterRelease | InfraRelease | ReleaseToLoad,
   args: readonly string[],
   environment: NodeJS.ProcessEnv = process.env,
 ): Promise<number> {
-  // Whoever upgrades a cluster at night has no use for it; it is a matter for this package's own releases.
+  // The SDK's warning about Node.js versions concerns Moult's maintainers, not operators.
   process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
   const { name, image, package: published } = release;
   return runProgram((ended) => {

@@ -1,13 +1,13 @@
 import type { Command } from 'commander';
 import type { ExitCode } from '@moult/service';
 
-/** Adds `open` and `diff` to a command of commander's; what they print goes to standard output unless somebody else takes it. */
+/** Adds `open` and `diff` to a Commander command. `print` defaults to standard output. */
 export function reportCommands(
   program: Command,
   ended: (code: ExitCode) => void,
   print: (text: string) => void = (text) => void process.stdout.write(text),
 ): void {
-  // What does the work takes long to load, which a help text has no use for.
+  // Loaded on demand, to keep `--help` fast.
   const work = () => import('@moult/operator/report');
   program
     .command('open <report>')

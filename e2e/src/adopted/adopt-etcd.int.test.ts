@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import {
   AttachVolumeCommand,
   DescribeTagsCommand,
@@ -119,7 +120,10 @@ test('a replacement that leaves a node without a root volume halts with the comm
 
 test('it is upgraded again, to the end, and its owner’s Terraform finds nothing to change', async () => {
   const out = writesWhileOut({ writes: () => application.writes });
-  expect(code(await owner.moult(upgrade(), out.onLine))).toBe('done');
+  const upgraded = await owner.moult(upgrade(), out.onLine);
+  expect(code(upgraded)).toBe('done');
+  const [file = ''] = /\S+\/report\.json/.exec(upgraded.said) ?? [];
+  expect(JSON.parse(await readFile(file, 'utf8'))).toMatchObject({ verdict: { kind: 'passed' } });
   expect(out.counts).toHaveLength(3);
   expect(Math.min(...out.counts)).toBeGreaterThan(0);
   expect(await versions()).toEqual(['3.5.16', '3.5.16', '3.5.16']);

@@ -61,9 +61,17 @@ type Does = (
 const managed =
   (command: (cluster: ManagedCluster, options: Options) => Promise<ExitCode>): Does =>
   async (account, cluster, options) => {
-    await using opened = await openAdopted(account, cluster);
-    // Awaited, because the SSH sessions close when this returns.
-    return await command(await readManagedAdopted({ account, cluster, opened }, options), options);
+    const connections: AsyncDisposable[] = [];
+    const open = async (): ReturnType<typeof openAdopted> => {
+      const opened = await openAdopted(account, cluster);
+      connections.push(opened);
+      return opened;
+    };
+    try {
+      return await command(await readManagedAdopted({ account, cluster }, open, options), options);
+    } finally {
+      for (const opened of connections) await opened[Symbol.asyncDispose]();
+    }
   };
 
 const control = (kind: 'abort' | 'pause' | 'resume'): Does =>

@@ -2,7 +2,7 @@ import { consul } from '@moult/consul-probe/service';
 import { clusterValues, observerOf } from '@moult/operator';
 import { type ClusterConnection, requireCapability, type SecretStore } from '@moult/service';
 import { expect, test } from 'vitest';
-import { serviceDefinition } from './adapter.js';
+import { asService, serviceDefinition } from './adapter.js';
 import { clusterRelease, type InfraRelease } from './release.js';
 import type { Service } from './service.js';
 import { consulForClients, consulService, etcdService } from './services.js';
@@ -33,6 +33,15 @@ test('a copy of a built-in service uses the members that it overrides', () => {
     { team: 'a' },
     ['ssm'],
   ]);
+});
+
+test('a method that a program assigns to a built-in service is used', () => {
+  const service = asService(consul);
+  service.instanceTags = () => ({ team: 'a' });
+  const provisioning = requireCapability(serviceDefinition(service), 'provisioning');
+  expect(provisioning.instanceTags({ environment: 'prod', cluster: 'consul', nodes: [] })).toEqual({
+    team: 'a',
+  });
 });
 
 // Safety rule: a copy that lost these checks would put an image without authentication into a cluster that requires it.

@@ -3,15 +3,17 @@ import { type Provisioning, requireCapability, type ServiceDefinition } from '@m
 import { clusterValues, observerOf } from '@moult/operator';
 import type { Service } from './service.js';
 
-/** An unchanged built-in service maps back to its definition, with the capabilities that `Service` cannot express. */
-const definitions = new WeakMap<Service, ServiceDefinition>();
+/** The built-in services with their original members. An unchanged one maps back to its definition, which has more capabilities. */
+const builtIn = new WeakMap<Service, { readonly members: Service; readonly definition: ServiceDefinition }>();
 
 /** The definition behind a `Service`. A definition is returned as it is. */
 export function serviceDefinition(service: Service | ServiceDefinition): ServiceDefinition {
   if ('contractVersion' in service) return service;
-  const definition = definitions.get(service) ?? adapt(service);
-  definitions.set(service, definition);
-  return definition;
+  const known = builtIn.get(service);
+  const keys = Object.keys(service) as (keyof Service)[];
+  return known !== undefined && keys.every((key) => service[key] === known.members[key])
+    ? known.definition
+    : adapt(service);
 }
 
 function adapt(service: Service): ServiceDefinition {
@@ -105,7 +107,7 @@ export function asService(definition: ServiceDefinition): Service {
       client,
     }),
   };
-  definitions.set(service, definition);
+  builtIn.set(service, { members: { ...service }, definition });
   return service;
 }
 

@@ -2,11 +2,10 @@ import { expect, test } from 'vitest';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { startRun } from '../rollout/run-rollout.js';
 import { adoptedAccount } from '../testing/adopted-account.js';
-import { adoptedScenario } from '../testing/adopted-scenario.js';
+import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
 import { clusterTags, recordedSession } from '../testing/recorded-session.js';
 import { adoptedTarget } from './adopted-target.js';
 import type { AdoptedCluster } from './cluster/record.js';
-import { readManagedAdopted } from './managed-adopted.js';
 import { moveRootData } from './move-root-data.js';
 import { pruneAdopted } from './old-snapshots.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
@@ -32,7 +31,7 @@ test('pruning deletes only expired snapshots that no rollback needs', async () =
 async function withHarmfulUserData() {
   const { scenario, session, stopped, lines } = await adoptedScenario('#!/bin/sh\nmkfs.ext4 /dev/sdf\n');
   const plan = await scenario.mustPlan('upgrade', '2');
-  const cluster = await readManagedAdopted(session);
+  const cluster = await managedOf(session);
   const planned = { kind: 'planned', plan, seen: await scenario.observe() } as const;
   const rollout = { target: adoptedTarget(session, { image: plan.image }), planned, last: cluster.last };
   return { cluster, rollout, stopped, lines };

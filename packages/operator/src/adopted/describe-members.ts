@@ -2,12 +2,10 @@ import { type MemberSeen, type Observation, type Progress, warningsOf } from '@m
 import { leadershipLine, leadershipOf } from '../render/leadership.js';
 import { cautionLine } from '../render/plan-lines.js';
 import { type AdoptedSession, observeAdopted } from './adopted-target.js';
-import { heldLine } from './suspended-groups.js';
 
 /** Prints the health of every member of an adopted cluster. Returns its record and the members' answers. */
 export async function describeMembers(session: AdoptedSession, { subjects }: Progress): Promise<object> {
   const { account, cluster } = session;
-  for (const line of await heldLine(account, cluster)) account.say(line);
   const seen = await observeAdopted(session);
   const { members, cautions = [] } = seen.service;
   for (const { node, answer } of members) {

@@ -3,17 +3,20 @@ import { join } from 'node:path';
 import { parseReport, type RunReport } from '@moult/report';
 import { expect, test } from 'vitest';
 import { controlRun } from '../rollout/control-run.js';
+import { journalOf } from '../rollout/current-run.js';
 import type { Runner } from '../rollout/managed-cluster.js';
 import { planRollout } from '../rollout/plan-rollout.js';
+import { recoveryCommand } from '../rollout/recovery-command.js';
+import { rollBackCluster } from '../rollout/rollback.js';
 import { startRun } from '../rollout/run-rollout.js';
 import { clusterStatus } from '../rollout/status.js';
-import { type AdoptedScenario, adoptedScenario } from '../testing/adopted-scenario.js';
+import { type AdoptedScenario, adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
+import { readManagedAdopted, runRecordsOf } from './managed-adopted.js';
 import { adoptedTarget } from './adopted-target.js';
-import { readManagedAdopted } from './managed-adopted.js';
 
 async function upgrade({ scenario, session }: AdoptedScenario, onEvent?: Runner['onEvent']): Promise<number> {
   const { image, serviceVersion } = await scenario.mustPlan('upgrade', '2');
-  const cluster = await readManagedAdopted(session);
+  const cluster = await managedOf(session);
   const { last } = cluster;
   const target = adoptedTarget(session, { image, serviceVersion });
   const planned = await planRollout(target, { intent: 'upgrade', last });
@@ -21,13 +24,16 @@ async function upgrade({ scenario, session }: AdoptedScenario, onEvent?: Runner[
   return startRun({ ...cluster, runner: { ...cluster.runner, onEvent } }, { target, planned, last });
 }
 
-async function reportOf({ session }: AdoptedScenario): Promise<RunReport> {
+/** The report of the run with this intent. */
+async function reportOf({ session }: AdoptedScenario, intent = 'upgrade'): Promise<RunReport> {
   const reports = join(session.account.folder, 'kv/reports');
-  const [run = '', ...others] = await readdir(reports);
-  expect(others).toEqual([]);
-  const parsed = parseReport(await readFile(join(reports, run, 'report.json'), 'utf8'));
-  if (parsed.kind !== 'report') throw new Error(parsed.because);
-  return parsed.report;
+  for (const run of await readdir(reports)) {
+    const [first] = await journalOf(runRecordsOf(session.account, session.cluster), run).read(0);
+    if (first?.fact.kind !== 'plan-accepted' || first.fact.plan.intent !== intent) continue;
+    const parsed = parseReport(await readFile(join(reports, run, 'report.json'), 'utf8'));
+    if (parsed.kind === 'report') return parsed.report;
+  }
+  throw new Error(`the ${intent} has no report`);
 }
 
 const finalCheck = ({ checks }: RunReport) =>
@@ -39,6 +45,7 @@ test('an upgrade of an adopted cluster ends with the convergence check and a rep
   expect(world.lines.slice(-2)).toEqual(['done: nothing is left to do.', expect.stringMatching(/^report: /)]);
   const report = await reportOf(world);
   expect(finalCheck(report)).toBe('yes');
+  expect(report.verdict).toMatchObject({ kind: 'passed' });
   expect(report.changed).toMatchObject({
     image: { from: { id: 'ami-1' }, to: { id: 'ami-2' } },
     terraform: [],
@@ -67,11 +74,68 @@ test('a resumed run is verified too, and its report keeps the state from before 
   const account = { ...session.account, interrupts: { ...session.account.interrupts, wish } } as const;
   expect(await upgrade({ ...world, session: { ...session, account } })).toBe(130);
   const situations: string[] = [];
-  await clusterStatus(await readManagedAdopted(session), ({ situation }) => situations.push(situation));
+  await clusterStatus(await managedOf(session), ({ situation }) => situations.push(situation));
   expect(situations).toEqual(['under-way']);
 
-  expect(await controlRun(await readManagedAdopted(session), { kind: 'resume', because: 'test' })).toBe(0);
+  expect(await controlRun(await managedOf(session), { kind: 'resume', because: 'test' })).toBe(0);
   const report = await reportOf(world);
   expect(finalCheck(report)).toBe('yes');
   expect(report.changed.image.from).toMatchObject({ id: 'ami-1' });
+});
+
+/** From now on, every node reports a full data disk. */
+function fillDisks({ session: { opened } }: AdoptedScenario): void {
+  const { eyes } = opened.look;
+  const guests = eyes.guests.bind(eyes);
+  eyes.guests = async (...args) =>
+    (await guests(...args)).map((guest) =>
+      guest.answer.kind === 'answered'
+        ? { ...guest, answer: { ...guest.answer, disks: { data: { bytes: 8e9, freeBytes: 1e6 } } } }
+        : guest,
+    );
+}
+
+test('a rollback converges although the data disks are full', async () => {
+  const world = await adoptedScenario('');
+  world.scenario.rules.wayBack = () => ({ kind: 'allowed' });
+  await upgrade(world);
+  fillDisks(world);
+  expect(await rollBackCluster(await managedOf(world.session))).toBe(0);
+  expect((await reportOf(world, 'rollback')).verdict).toMatchObject({ kind: 'passed' });
+});
+
+test('a refusal of the final check does not claim that nothing was changed', async () => {
+  const world = await adoptedScenario('');
+  const upgraded = upgrade(world, (event) => {
+    if (event.kind === 'recorded' && event.entry.fact.kind === 'finished') fillDisks(world);
+  });
+  await expect(upgraded).rejects.toMatchObject({
+    exitCode: 3,
+    reasons: expect.arrayContaining(['not-converged', 'disk-full']) as unknown,
+  });
+});
+
+test('a rollback updates the report of the run that it aborts', async () => {
+  const world = await adoptedScenario('');
+  world.scenario.world.service.sickImages.add('ami-2');
+  expect(await upgrade(world)).toBe(3);
+  const halted = await reportOf(world);
+  expect(await rollBackCluster(await managedOf(world.session))).toBe(0);
+  expect([halted.verdict, (await reportOf(world)).verdict].map((verdict) => JSON.stringify(verdict))).toEqual(
+    [expect.stringContaining('halted'), expect.stringContaining('aborted')],
+  );
+});
+
+test('the nodes that an aborted rollback left out are restored by an upgrade to its image', async () => {
+  const { context } = await managedOf((await adoptedScenario('')).session);
+  expect(recoveryCommand({ intent: 'rollback', release: 'ami-1' }, context)).toMatch(
+    / upgrade --image ami-1$/,
+  );
+});
+
+test('status prints the last run before it needs the nodes', async () => {
+  const { session, lines } = await adoptedScenario('');
+  const cluster = await readManagedAdopted(session, () => Promise.reject(new Error('no SSH key')));
+  await expect(clusterStatus(cluster, () => undefined)).rejects.toThrow('no SSH key');
+  expect(lines).toEqual(['no run is on record here']);
 });

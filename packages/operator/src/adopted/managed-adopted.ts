@@ -9,10 +9,11 @@ import { imageFor, previousTarget, type RolloutTarget } from './choose-image.js'
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
 import { describeMembers } from './describe-members.js';
+import type { SeenAdopted } from './open-adopted.js';
 import { requireDowngradable } from './refuse-downgrade.js';
 import { refuseStranded } from './refuse-stranded.js';
 import { previewImageCheck, requireSafeImage } from './require-safe-image.js';
-import { resumeGroups } from './suspended-groups.js';
+import { heldLine, resumeGroups } from './suspended-groups.js';
 
 /** The options of a command for an adopted cluster. */
 export interface AdoptedOptions {
@@ -31,12 +32,13 @@ export function runRecordsOf(
   return { s3: clients.s3, place: adoptedPlace(stateBucket, name), entries };
 }
 
-/** Reads the last run of an adopted cluster. Changes nothing. */
+/** Reads the last run of an adopted cluster. `open` is called once, when the nodes are first needed, so that `status` and `pause` work without SSH. */
 export async function readManagedAdopted(
-  session: AdoptedSession,
+  { account, cluster }: Omit<AdoptedSession, 'opened'>,
+  open: () => Promise<SeenAdopted>,
   options: AdoptedOptions = {},
 ): Promise<ManagedCluster> {
-  const { account, cluster, opened } = session;
+  const connect = memoize(async () => ({ account, cluster, opened: await open() }));
   const { holder, say, typed, interrupts, now } = account;
   const runner: Runner = {
     holder,
@@ -49,7 +51,7 @@ export async function readManagedAdopted(
   };
   const records = runRecordsOf(account, cluster);
   const last = await currentRun(records);
-  const wanted = memoize(() => namedTarget(session, options));
+  const wanted = memoize(() => namedTarget({ account, cluster }, options));
   const record = runUnderWay(last);
   // The image takes the place of a release. A command that names none continues the unfinished run.
   const named = record === null || options.image === undefined ? undefined : (await wanted()).image.id;
@@ -70,23 +72,35 @@ export async function readManagedAdopted(
       environment: cluster.name,
       state: `s3://${records.place.bucket}/${records.place.prefix}`,
       typed,
+      // The release of a rollback is the id of its image.
+      finishRollback: (image) => typed.other('upgrade', `--image ${image}`),
     },
-    preview: async () => ({ hasChanges: false, result: {}, target: previewed(session, await wanted()) }),
-    check: async () => adoptedTarget(session, await wanted()),
-    prepare: (checked) => prepare(session, checked),
+    preview: async () => ({
+      hasChanges: false,
+      result: {},
+      target: previewed(await connect(), await wanted()),
+    }),
+    check: async () => adoptedTarget(await connect(), await wanted()),
+    prepare: (checked) => prepare({ account, cluster }, checked),
     previous: () => {
       const target = previousTarget(last.progress);
-      return Promise.resolve({ ...managed, check: (request) => checkRollback(session, target, request) });
+      return Promise.resolve({
+        ...managed,
+        check: async (request) => checkRollback(await connect(), target, request),
+      });
     },
-    resume: () => Promise.resolve(adoptedDeployment(session)),
-    checkAbort: () => refuseStranded(opened.look, last.progress, typed),
-    describe: () => describeMembers(session, last.progress),
+    resume: async () => adoptedDeployment(await connect()),
+    checkAbort: async () => refuseStranded((await connect()).opened.look, last.progress, typed),
+    describe: async () => {
+      for (const line of await heldLine(account, cluster)) say(line);
+      return describeMembers(await connect(), last.progress);
+    },
   };
   return managed;
 }
 
 async function namedTarget(
-  { account, cluster }: AdoptedSession,
+  { account, cluster }: Omit<AdoptedSession, 'opened'>,
   { image, serviceVersion }: AdoptedOptions,
 ): Promise<RolloutTarget> {
   if (image === undefined)
@@ -126,7 +140,7 @@ async function checkRollback(
 }
 
 async function prepare(
-  { account, cluster }: AdoptedSession,
+  { account, cluster }: Omit<AdoptedSession, 'opened'>,
   checked: Parameters<ManagedCluster['prepare']>[0],
 ): Promise<Target> {
   if (checked === null)

@@ -6,12 +6,13 @@ import { currentRun, newRun } from '../rollout/current-run.js';
 import { rollBackCluster } from '../rollout/rollback.js';
 import { situationLines } from '../rollout/status.js';
 import { holderName } from '../account/stale-lease.js';
+import { managedOf } from '../testing/adopted-scenario.js';
 import { adoptedAccount } from '../testing/adopted-account.js';
 import { recordedSession } from '../testing/recorded-session.js';
 import type { AdoptedSession } from './adopted-target.js';
-import { readManagedAdopted, runRecordsOf } from './managed-adopted.js';
+import { runRecordsOf } from './managed-adopted.js';
 
-const rollbackAdopted = async (session: AdoptedSession) => rollBackCluster(await readManagedAdopted(session));
+const rollbackAdopted = async (session: AdoptedSession) => rollBackCluster(await managedOf(session));
 
 const alive = holderName('operator', new Date(0));
 // No process has an id above the kernel's limit of 2^22.
@@ -45,7 +46,7 @@ async function runningUpgrade(holder: string | null) {
   const lease = new S3Lease(records.s3, { ...records.place, name: 'lease.json' }, Date.now);
   if (holder !== null) await lease.acquire(holder, 60_000);
   const status = async () => {
-    const { situation, context } = await readManagedAdopted(work);
+    const { situation, context } = await managedOf(work);
     return situationLines(situation, context);
   };
   return { work, records, status };

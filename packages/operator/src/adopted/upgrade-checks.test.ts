@@ -5,11 +5,11 @@ import { type CommandFailed } from '@moult/service';
 import type { RunSeen } from '../rollout/current-run.js';
 import { planRollout } from '../rollout/plan-rollout.js';
 import { upgradeCluster } from '../rollout/upgrade.js';
+import { managedOf } from '../testing/adopted-scenario.js';
 import { adoptedAccount } from '../testing/adopted-account.js';
 import { type AwsAnswers, awsClients, named } from '../testing/aws-clients.js';
 import { checkReplacement } from './check-replacement.js';
 import type { AdoptedCluster } from './cluster/record.js';
-import { readManagedAdopted } from './managed-adopted.js';
 import { storedVerdict } from './image-verdicts.js';
 import type { SeenAdopted } from './open-adopted.js';
 import { adoptedTarget } from './adopted-target.js';
@@ -198,7 +198,7 @@ test.each([
     cluster,
     opened: openedWith('3.5.16'),
   } as const;
-  await expect(upgradeCluster(await readManagedAdopted(work, { image: 'ami-2' }))).rejects.toMatchObject(
+  await expect(upgradeCluster(await managedOf(work, { image: 'ami-2' }))).rejects.toMatchObject(
     failure(reason, error.message),
   );
 });
@@ -266,7 +266,7 @@ test('an upgrade to an image that is known to be unsafe is refused before it beg
   const account = accountWith(dryRun(named('DryRunOperation', '')));
   await (await storedVerdict(account, cluster, 'ami-2')).write({ kind: 'unsafe', because: 'it started' });
   const work = { account, cluster, opened: openedWith('3.5.16') } as const;
-  await expect(upgradeCluster(await readManagedAdopted(work, { image: 'ami-2' }))).rejects.toMatchObject({
+  await expect(upgradeCluster(await managedOf(work, { image: 'ami-2' }))).rejects.toMatchObject({
     reasons: ['image-starts-without-data'],
   });
 });

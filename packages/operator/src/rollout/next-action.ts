@@ -1,7 +1,7 @@
 import type { RunRecord } from '@moult/aws';
 import { CommandFailed, type ExitCode, type Reason } from '@moult/service';
-import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
-import { recoveryCommand } from './recovery-command.js';
+import { reasonPlaceholder } from '../render/command-hints.js';
+import { recoveryCommand, type RecoveryContext } from './recovery-command.js';
 import { isOngoing, type OngoingRun, type Situation } from './situation.js';
 
 /** Continue the unfinished run. */
@@ -45,8 +45,7 @@ export interface RefusedAction {
 }
 
 /** The release and the environment of a command. */
-export interface CommandContext {
-  readonly release: string;
+export interface CommandContext extends RecoveryContext {
   /** Name of the release before, if there is one. */
   readonly previous: string | undefined;
   /** Whether the last run records an image for a rollback to return to. */
@@ -54,7 +53,6 @@ export interface CommandContext {
   readonly environment: string;
   /** `s3://bucket/key` of Terraform's state. */
   readonly state: string;
-  readonly typed: CommandHints;
 }
 
 /** Every situation in which some command can act. */

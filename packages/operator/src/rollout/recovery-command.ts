@@ -1,19 +1,29 @@
 import type { RunRecord } from '@moult/aws';
 import type { CommandHints } from '../render/command-hints.js';
 
+/** The release of the current command, and how commands are printed. */
+export interface RecoveryContext {
+  readonly release: string;
+  readonly typed: CommandHints;
+  /** The command that completes an aborted rollback to a release. Omit if `rollback` or `upgrade` of that release does. */
+  readonly finishRollback?: (release: string) => string;
+}
+
 /**
- * The command that brings back the nodes that an aborted run has left out; whoever prints one asks here. Pure.
+ * The command that restores the nodes that an aborted run left out. Pure.
  *
- * What was half created is created; what was half upgraded goes back, because the way forward may be closed to it: some
- * services take a step to another version only while every member is healthy.
+ * An aborted creation is completed. An aborted upgrade is rolled back, because some services change their version only while every member
+ * is healthy.
  */
 export function recoveryCommand(
   { intent, release, from }: Pick<RunRecord, 'from' | 'intent' | 'release'>,
-  who: { readonly release: string; readonly typed: CommandHints },
+  context: RecoveryContext,
 ): string {
-  if (intent === 'create' || intent === 'heal') return who.typed.by(release, 'create');
+  const { typed, finishRollback } = context;
+  if (intent === 'create' || intent === 'heal') return typed.by(release, 'create');
   // A rollback within one release records its own target, so running it again continues it.
-  if (intent !== 'rollback' || from !== undefined) return who.typed.by(release, 'rollback');
-  // A rollback goes to the release before, and is typed with the one it leaves.
-  return who.release === release ? who.typed.by(release, 'upgrade') : who.typed.other('rollback');
+  if (intent !== 'rollback' || from !== undefined) return typed.by(release, 'rollback');
+  if (finishRollback !== undefined) return finishRollback(release);
+  // A rollback to the previous release is a command of the release that it leaves.
+  return context.release === release ? typed.by(release, 'upgrade') : typed.other('rollback');
 }

@@ -1,13 +1,11 @@
 import { CommandFailed, type ExitCode, type Reason } from '@moult/service';
-import { reportRunEnd } from '../render/describe-run-end.js';
 import { askOnce, type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
 import { recordControl } from './control-run.js';
-import { currentRun, journalOf, runToResume } from './current-run.js';
-import { executeRun } from './execute-run.js';
+import { currentRun, journalOf } from './current-run.js';
 import type { ManagedCluster } from './managed-cluster.js';
 import { decideAction } from './next-action.js';
 import { checkRollout } from './plan-rollout.js';
-import { resumeRun } from './run-rollout.js';
+import { finishAbort, resumeRun } from './run-rollout.js';
 import { rollOut } from './upgrade.js';
 
 /**
@@ -31,10 +29,8 @@ export async function rollBackCluster(
   await checkBeforeAbort(back, confirm);
   if (abort === 'to-record')
     await recordControl(runner, journalOf(records, record.run), { kind: 'abort', because: 'rollback' });
-  const end = await executeRun(runner, deployment, runToResume(last));
-  if (end.kind !== 'finished') return reportRunEnd(runner, end, runner.hints.other('rollback'));
-  const out = end.left.length === 0 ? '' : `; still out: ${end.left.join(', ')}`;
-  runner.say(`the ${record.intent} is aborted${out}`);
+  const code = await finishAbort(cluster, deployment, record);
+  if (code !== 0) return code;
   return rollOut(back, { intent: 'rollback', last: await currentRun(records) }, confirm);
 }
 

@@ -1,5 +1,5 @@
 import type { RunRecord } from '@moult/aws';
-import { errorMessage, type Observation } from '@moult/rolling-upgrade';
+import { errorMessage, type Observation, type RunEnd } from '@moult/rolling-upgrade';
 import type { ExitCode } from '@moult/service';
 import { isDone, reportRunEnd } from '../render/describe-run-end.js';
 import { printedPlan } from '../render/plan-lines.js';
@@ -46,44 +46,71 @@ export async function resumeRun(cluster: ManagedCluster, record: RunRecord): Pro
   });
 }
 
+/** Carries out the recorded abort of the unfinished run, for a rollback that follows. Returns 0 once the run is over. */
+export function finishAbort(
+  cluster: ManagedCluster,
+  deployment: Deployment,
+  record: RunRecord,
+): Promise<ExitCode> {
+  return runToEnd(cluster, deployment, {
+    ...runToResume(cluster.last),
+    record,
+    before: null,
+    precedesRollback: true,
+  });
+}
+
 interface CurrentRollout extends RunToExecute {
   readonly record: Pick<RunRecord, 'from' | 'intent' | 'release'>;
   /** The nodes before a new run; null for a resumed one. */
   readonly before: Observation | null;
+  readonly precedesRollback?: true;
 }
 
-/** Executes and verifies a run. However it ends, it gets a report if this command added to its journal. */
+/** Executes a run and concludes it. However it ends, it gets a report if this command added to its journal. */
 async function runToEnd(
-  { runner, records, context }: ManagedCluster,
+  cluster: ManagedCluster,
   deployment: Deployment,
   rollout: CurrentRollout,
 ): Promise<ExitCode> {
-  const { run, plan, record, before } = rollout;
+  const { runner, records } = cluster;
+  const { run, plan, before } = rollout;
   const progress = { isMade: false };
   const onEvent: typeof runner.onEvent = (event) => {
     progress.isMade ||= event.kind === 'recorded';
     runner.onEvent?.(event);
   };
-  let after: Observation | null = null;
-  let ended: CommandEnd = { kind: 'code', code: 0 };
+  const report = async (ended: CommandEnd, after: Observation | null = null): Promise<void> => {
+    if (runner.report === 'off' || !progress.isMade) return;
+    const journal = journalOf(records, run);
+    runner.say(await writeReport(deployment.report, { run, plan, journal, before, after, ended }));
+  };
   try {
     const end = await executeRun({ ...runner, onEvent }, deployment, rollout);
-    if (!isDone(end)) {
-      const code = reportRunEnd(runner, end, recoveryCommand(record, context));
-      ended = { kind: 'code', code };
-      return code;
-    }
-    const last = await currentRun(records);
-    if (plan.intent === 'create' || plan.intent === 'heal') await deployment.finish(plan, last);
-    else after = await verifyConverged(runner, deployment, { plan, last });
-    return 0;
+    const { code, after } = await conclude(cluster, deployment, { ...rollout, end });
+    await report({ kind: 'code', code }, after);
+    return code;
   } catch (error) {
-    ended = { kind: 'failed', says: errorMessage(error) };
+    await report({ kind: 'failed', says: errorMessage(error) });
     throw error;
-  } finally {
-    if (runner.report === 'on' && progress.isMade) {
-      const journal = journalOf(records, run);
-      runner.say(await writeReport(deployment.report, { run, plan, journal, before, after, ended }));
-    }
   }
+}
+
+/** Verifies a completed run, or prints why it stopped. */
+async function conclude(
+  { runner, records, context }: ManagedCluster,
+  deployment: Deployment,
+  { end, plan, record, precedesRollback }: CurrentRollout & { readonly end: RunEnd },
+): Promise<{ readonly code: ExitCode; readonly after?: Observation }> {
+  if (precedesRollback === true && end.kind === 'finished') {
+    const out = end.left.length === 0 ? '' : `; still out: ${end.left.join(', ')}`;
+    runner.say(`the ${record.intent} is aborted${out}`);
+    return { code: 0 };
+  }
+  if (!isDone(end)) return { code: reportRunEnd(runner, end, recoveryCommand(record, context)) };
+  const last = await currentRun(records);
+  if (plan.intent !== 'create' && plan.intent !== 'heal')
+    return { code: 0, after: await verifyConverged(runner, deployment, { plan, last }) };
+  await deployment.finish(plan, last);
+  return { code: 0 };
 }

@@ -38,7 +38,7 @@ export async function clusterStatus<Details extends object>(
 /** The lines about a situation that the journal does not show. Pure. */
 export function situationLines(
   situation: Situation,
-  context: Pick<CommandContext, 'environment' | 'release' | 'typed'>,
+  context: Pick<CommandContext, 'environment' | 'finishRollback' | 'release' | 'typed'>,
 ): readonly string[] {
   const { environment, typed } = context;
   switch (situation.kind) {

@@ -17,7 +17,9 @@ export async function verifyConverged(
   { plan, last }: { readonly plan: Plan; readonly last: RunSeen },
 ): Promise<Observation> {
   const { target, pending } = await deployment.recheck(plan);
-  const again = await planRollout(target, { intent: 'heal', last, maxObservations });
+  // A rollback is exempt from checks that only an upgrade needs, such as free disk space.
+  const intent = plan.intent === 'rollback' ? 'rollback' : 'heal';
+  const again = await planRollout(target, { intent, last, maxObservations }).catch(asNotConverged);
   await deployment.finish(plan, last);
   if (again.kind === 'nothing-to-do' && (pending ?? []).length === 0) {
     say(
@@ -35,4 +37,11 @@ export async function verifyConverged(
     `The roll is done, but the cluster has not converged: ${left.join('; ')}.`,
     hints.other('plan'),
   );
+}
+
+/** Exit code 4 would say that nothing was changed. */
+function asNotConverged(error: unknown): never {
+  if (!(error instanceof CommandFailed) || error.exitCode !== 4) throw error;
+  const sentences = ['The roll is done, but the final check failed.', ...error.sentences];
+  throw CommandFailed.of(['not-converged', ...error.reasons], 3, sentences, error.next);
 }

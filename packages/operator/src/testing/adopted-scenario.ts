@@ -1,8 +1,9 @@
 import type { Ports } from '@moult/rolling-upgrade';
 import { Scenario } from '@moult/rolling-upgrade/simulator';
 import type { AdoptedSession } from '../adopted/adopted-target.js';
-import { runRecordsOf } from '../adopted/managed-adopted.js';
+import { type AdoptedOptions, readManagedAdopted, runRecordsOf } from '../adopted/managed-adopted.js';
 import { journalOf } from '../rollout/current-run.js';
+import type { ManagedCluster } from '../rollout/managed-cluster.js';
 import { adoptedAccount } from './adopted-account.js';
 import { recordedSession } from './recorded-session.js';
 import { instances } from './test-session.js';
@@ -55,4 +56,9 @@ export async function adoptedScenario(userData: string): Promise<AdoptedScenario
     lines: account.lines,
     stopped,
   };
+}
+
+/** Reads an adopted cluster whose connections are open already. */
+export function managedOf(session: AdoptedSession, options?: AdoptedOptions): Promise<ManagedCluster> {
+  return readManagedAdopted(session, () => Promise.resolve(session.opened), options);
 }

@@ -27,7 +27,7 @@ export function derivedChecks({ plan, rows, quorum, run }: DerivedFrom): readonl
   const returning = rows.filter(({ node }) => !joining.has(node));
   return [
     ...kept.flatMap(([fact, name]) => keptCheck(name, returning, (row) => row[fact])),
-    ...(run === 'done' ? [...newInstances(plan, returning), ...versions(plan, rows)] : []),
+    ...(run === 'done' ? [...instances(plan, returning), ...versions(plan, rows)] : []),
     ...quorumHeld(quorum),
   ];
 }
@@ -54,7 +54,9 @@ function both({ before, after }: BeforeAfter): boolean {
   return before !== null && after !== null;
 }
 
-function newInstances(plan: Plan, rows: readonly NodeRow[]): readonly Check[] {
+function instances(plan: Plan, rows: readonly NodeRow[]): readonly Check[] {
+  if (plan.strategy === 'replace-root-volume')
+    return keptCheck('every node kept its instance', rows, ({ instance }) => instance);
   const moved = new Set(plan.moves.map(({ node }) => node));
   const looked = rows.filter(({ node, instance }) => moved.has(node) && both(instance));
   if (looked.length === 0) return [];

@@ -1,4 +1,4 @@
-// Names of earlier versions. Programs that use them go on working.
+// Deprecated aliases that keep existing programs working.
 
 export {
   /** @deprecated Use `RunTarget`. */

@@ -21,15 +21,15 @@ import type { AdoptOptions } from './adopt-command.js';
 import type { MoultInvocation } from './cluster-commands.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
 
-/** The state of a large account has some megabytes (MiB). */
+/** Size limit of a Terraform state (MiB). That of a large account has a few megabytes. */
 const longestState = 256;
 
-/** How `moult adopt` was typed. */
+/** The invocation of `moult adopt`. */
 export interface AdoptInvocation extends MoultInvocation {
   readonly options: AdoptOptions;
 }
 
-/** Does what was typed after `moult adopt`. Gives the exit code. */
+/** Runs `moult adopt` and returns its exit code. */
 export async function runAdoptCommand(
   name: string,
   { options, args, environment, services }: AdoptInvocation,
@@ -61,7 +61,7 @@ export async function runAdoptCommand(
       const checked = await checkBeforeMove(account, adoption, before);
       const moved = await moveRootData(account, { name, survey: checked.survey, confirm });
       if (moved !== 0) return moved;
-      // Said once is enough; and its state does not know the new volumes.
+      // Do not prompt again. The given state predates the new volumes, so it is not checked again either.
       terraform = checked.terraform;
     }
     const request = {
@@ -127,7 +127,7 @@ async function stateIn(path: string | undefined): Promise<TerraformSeen | null> 
   }
 }
 
-/** `--yes` answers none of these questions. */
+/** A prompt that `--yes` does not skip. */
 function asker(terminal: Terminal): (question: string) => Promise<boolean> {
   return confirmer({ yes: false, next: '' }, terminal);
 }

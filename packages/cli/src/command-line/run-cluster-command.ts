@@ -26,15 +26,15 @@ import {
 import type { ClusterCommandName, MoultInvocation } from './cluster-commands.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
 
-/** A command for an adopted cluster, as it was typed. */
+/** The invocation of a command for an adopted cluster. */
 export interface ClusterInvocation extends MoultInvocation {
   readonly cluster: string;
   readonly options: Readonly<Record<string, unknown>>;
-  /** What stands after the name of the cluster and is no option. */
+  /** The operands after the cluster's name. */
   readonly operands?: readonly string[];
 }
 
-/** What Commander makes of the options. */
+/** The options, as Commander parses them. */
 interface Options {
   readonly image?: string;
   readonly snapshot?: string;
@@ -110,10 +110,10 @@ const works: Readonly<Record<ClusterCommandName, Does>> = {
     releaseAdopted(account, cluster, deleteSnapshots === true ? 'remove' : 'keep'),
 };
 
-/** These change things for minutes, and must not lose their credentials half-way. */
+/** These commands make changes for minutes, so their credentials must not expire midway. */
 const lasting: ReadonlySet<ClusterCommandName> = new Set(['abort', 'resume', 'rollback', 'upgrade']);
 
-/** Does what was typed after `moult cluster`. Gives the exit code. */
+/** Runs a subcommand of `moult cluster` and returns its exit code. */
 export function runClusterCommand(
   command: ClusterCommandName,
   { cluster, options, operands = [], args, environment, services }: ClusterInvocation,

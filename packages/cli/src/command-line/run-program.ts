@@ -1,6 +1,6 @@
 import { type Command, CommanderError } from 'commander';
 
-/** Runs a command line to its exit code; whatever goes wrong is one sentence and a next step. */
+/** Runs a command line and returns its exit code. An error is printed as a message with a next step. */
 export async function runProgram(
   build: (ended: (code: number) => void) => Command,
   args: readonly string[],
@@ -12,9 +12,9 @@ export async function runProgram(
     await command.parseAsync([...args], { from: 'user' });
     return code;
   } catch (error) {
-    // Commander has said it already.
+    // Commander has already printed the error.
     if (error instanceof CommanderError) return error.exitCode;
-    // What knows every kind of error takes long to load, which a help text has no use for.
+    // Loaded on demand, to keep `--help` fast.
     const { sayError } = await import('./error-report.js');
     return sayError(error);
   }

@@ -35,7 +35,7 @@ import {
 } from '@moult/operator';
 import type { ExitCode } from '@moult/service';
 
-/** A flag as Commander gives it: absent, or true. */
+/** A boolean option, as Commander parses it. */
 type Flag = true | undefined;
 
 interface Json {
@@ -54,13 +54,13 @@ interface Keeping {
   readonly keepOnFailure: Flag;
 }
 
-/** Gives the exit code: one of ours, or that of a program that was run. */
+/** Returns Moult's exit code, or that of a program that it ran. */
 type Work = (invocation: Invocation) => Promise<number>;
 
-/** `Typed`: what Commander makes of the options. */
+/** `Typed` is the type of the parsed options. */
 type WorkIn<Where, Typed> = (where: Where, typed: Typed) => Promise<ExitCode>;
 
-/** Whom a command's data goes to. */
+/** Prints a command's result if `--json` is given. */
 const readerOf = ({ json }: Json): ((data: unknown) => void) => (json === true ? printJson : () => undefined);
 
 /** The session of a command that replaces nodes. */
@@ -70,12 +70,12 @@ const rolling = (session: ClusterSession, { writes }: Rolling): ClusterSession =
   report: 'on',
 });
 
-/** Work on the environment that is named. */
+/** A command that runs in a session on the configured environment. */
 function onSession<Typed>(work: WorkIn<ClusterSession, Typed>): Work {
   return (invocation) => withSession(invocation, (session) => work(session, invocation.options as Typed));
 }
 
-/** Work that opens an environment itself, or needs none. `fixed`: settings that nobody has to give it. */
+/** A command that opens its own environment, or needs none. `fixed` supplies settings that the user need not give. */
 function onSessionOptions<Typed>(
   fixed: Readonly<Partial<Config>>,
   work: WorkIn<SessionOptions, Typed>,
@@ -84,7 +84,7 @@ function onSessionOptions<Typed>(
     withSessionOptions({ ...invocation, fixed }, (parts) => work(parts, invocation.options as Typed));
 }
 
-/** It changes things for minutes, and must not lose its credentials half-way. */
+/** Marks a command that makes changes for minutes, so that its credentials must not expire midway. */
 const lasting =
   (work: Work): Work =>
   (invocation) =>
@@ -95,13 +95,13 @@ const control = (kind: 'abort' | 'pause' | 'resume'): Work =>
     controlRun(await readProvisioned(rolling(session, typed)), { kind, because: typed.because }),
   );
 
-/** Throwaway environments need no name and no key pair: they get their own. */
+/** Placeholders: throwaway environments generate their own name and key pair. */
 const throwaway: Readonly<Partial<Config>> = { environment: 'throwaway', keyPair: 'throwaway' };
 
 /** Milliseconds after which a sweep may remove a throwaway environment. */
 const lifeMs = 2 * 3_600_000;
 
-/** Ends with Ctrl-C, or with the program that it runs, which hears Ctrl-C itself. */
+/** Ends on Ctrl-C, or when its child program exits. The child receives Ctrl-C itself. */
 const connecting: Work = ({ operands = [], ...invocation }) =>
   withSession({ ...invocation, interrupts: 'unsaid' }, (session) =>
     connect(session, {
@@ -112,7 +112,7 @@ const connecting: Work = ({ operands = [], ...invocation }) =>
     }),
   );
 
-/** What each command does. */
+/** The implementation of each command. */
 const works: Readonly<Record<ReleaseCommandName, Work>> = {
   preflight: onSessionOptions({}, (parts, typed: Json) => preflight(parts, readerOf(typed))),
   create: lasting(onSession((session, typed: Json) => create(session, readerOf(typed)))),
@@ -190,7 +190,7 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
   ),
 };
 
-/** Does what was typed. Gives the exit code. */
+/** Runs a command of a release and returns its exit code. */
 export function runReleaseCommand(
   command: ReleaseCommandName,
   { environment, ...rest }: Omit<Invocation, 'command' | 'credentials' | 'fixed' | 'interrupts'>,

@@ -4,14 +4,14 @@ import { savedValue } from '@moult/rolling-upgrade';
 import { setup, accessFrom, onSignals, say } from '@moult/operator';
 import { CommandFailed, type ExitCode } from '@moult/service';
 
-/** What Commander makes of the options of `infra-setup create`. */
+/** The options of `infra-setup create`, as Commander parses them. */
 export interface SetupOptions {
   readonly region?: string;
   readonly stateBucket?: string;
   readonly permissionsBoundary?: string;
 }
 
-/** Sets an account up as it was typed. */
+/** Runs `infra-setup create` and returns its exit code. */
 export async function runSetupCommand(typed: SetupOptions, given: NodeJS.ProcessEnv): Promise<ExitCode> {
   const environment = commandEnvironment(given);
   const [region, stateBucket, boundary] = [typed.region, typed.stateBucket, typed.permissionsBoundary].map(

@@ -2,7 +2,7 @@ import { Command, Option } from 'commander';
 import { runProgram } from './run-program.js';
 import type { SetupOptions } from './run-setup-command.js';
 
-/** The command that sets an account up, once. Gives the exit code. */
+/** Runs the command line for an account's one-time setup. Returns the exit code. */
 export async function setupProgram(
   args: readonly string[],
   given: NodeJS.ProcessEnv = process.env,
@@ -29,7 +29,7 @@ export async function setupProgram(
         ).env('MOULT_PERMISSIONS_BOUNDARY'),
       )
       .action(async (typed: SetupOptions) => {
-        // What does the work takes long to load, which a help text has no use for.
+        // Loaded on demand, to keep `--help` fast.
         const { runSetupCommand } = await import('./run-setup-command.js');
         ended(await runSetupCommand(typed, given));
       });

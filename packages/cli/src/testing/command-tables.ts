@@ -8,7 +8,7 @@ import type { ExitCode } from '@moult/service';
 import { releaseCommands } from '../command-line/release-commands.js';
 import { markdownTable } from './markdown-table.js';
 
-/** The commands of a release, each with the options that it alone has. */
+/** The table of a release's commands and their specific options. */
 export function releaseCommandTable(): string {
   return markdownTable(
     ['command', 'what it does', 'options'],
@@ -30,7 +30,7 @@ export function moultCommandTable(): string {
   return tableOf([...rowsOf(image), ...rowsOf(report)]);
 }
 
-/** The commands of `moult` for clusters that somebody else made, each with the options that it alone has. */
+/** The table of the commands for adopted clusters and their specific options. */
 export function adoptedCommandTable(): string {
   const invocation = { args: [], environment: {}, services: [] };
   const top = new Command('');
@@ -66,7 +66,7 @@ const exitCodes: Readonly<Record<ExitCode, string>> = {
   130: 'stopped by Ctrl-C or a signal; the same command resumes',
 };
 
-/** What a script can tell by the exit code. */
+/** The table of exit codes. */
 export function exitCodeTable(): string {
   return markdownTable(['exit code', 'meaning'], Object.entries(exitCodes));
 }

@@ -4,7 +4,7 @@ import { markdownTable } from './markdown-table.js';
 
 const keys = Object.keys(sources) as (keyof Config)[];
 
-/** What is found out where nothing is given. */
+/** Descriptions of the defaults that are not literal values. */
 const found: Partial<Readonly<Record<keyof Config, string>>> = {
   cluster: "the service's name",
   zones: 'the first three that have the instance type',
@@ -41,7 +41,7 @@ export function configurationTable(): string {
 
 const name = 'moult.config.ts';
 
-/** As little as there may be in a configuration. */
+/** A minimal valid configuration. */
 const least = { environment: 'prod', region: 'eu-central-1', keyPair: 'operator' };
 
 function defaultOf(key: keyof Config): string {

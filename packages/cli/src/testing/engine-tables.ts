@@ -25,7 +25,7 @@ const meanings: Readonly<Record<Exclude<keyof Settings, 'deadlinesMs'>, string>>
   callMs: 'longest time of one call; a lease that would end sooner is renewed first',
 };
 
-/** What each step of the strategies that commands know does, in the order of `swap`. */
+/** Descriptions of the steps of `swap` and `replace`, in the order of `swap`. */
 const steps: Readonly<Record<Exclude<StepName, DataStep | RootStep>, string>> = {
   'set-guard': 'keeps Consul from removing a server that is away for a while',
   launch: 'starts the new instance',
@@ -45,7 +45,7 @@ const steps: Readonly<Record<Exclude<StepName, DataStep | RootStep>, string>> = 
   'restore-guard': "puts the service's settings back",
 };
 
-/** The engine's settings with the reasons that stand beside their defaults in the code. */
+/** The table of engine settings. The reasons come from the comments on their defaults in the source. */
 export async function settingsTable(): Promise<string> {
   const reasons = reasonsIn(await readFile(source, 'utf8'), 'export const defaultSettings');
   return markdownTable(

@@ -1,4 +1,4 @@
-/** A table for a page; a bar in a cell would end it. */
+/** Formats a Markdown table, escaping pipes in cells. */
 export function markdownTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string =>
     `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;

@@ -1,12 +1,12 @@
 import type { Plan } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 
-/** Asks somebody a question that is answered by yes or no. */
+/** A yes/no confirmation prompt. */
 export type Confirm = (question: string) => Promise<boolean>;
 
 /**
- * Safety rule: a run that gives up writes begins only when somebody has agreed to that.
- * @throws {CommandFailed} (1) when nobody has.
+ * Safety rule: a run that discards writes starts only after confirmation.
+ * @throws {CommandFailed} (1) if it is not confirmed.
  */
 export async function confirmWriteLoss(
   { conversion, cautions: [loss = ''] }: Pick<Plan, 'cautions' | 'conversion'>,
@@ -16,7 +16,7 @@ export async function confirmWriteLoss(
   throw CommandFailed.of('declined', 1, 'This was not confirmed: no node was changed.');
 }
 
-/** Puts each question once, however often it comes up. */
+/** Caches answers, so that each question is asked only once. */
 export function askOnce(confirm: Confirm): Confirm {
   const answers = new Map<string, Promise<boolean>>();
   return (question) => {

@@ -95,7 +95,7 @@ export function newRun(
   return { run, journal: pointedJournalAt(records, { next, after: after.pointer, status }) };
 }
 
-/** Name of a new run: sorts by time, and two of one second differ. */
+/** Names a new run. Names sort by time, and `salt` distinguishes two in the same second. */
 export function runName(now: Date, salt: string): string {
   const stamp = now
     .toISOString()
@@ -104,7 +104,7 @@ export function runName(now: Date, salt: string): string {
   return `${stamp}-${salt}`;
 }
 
-/** The journal of a new run, which begins only if no other has begun since `after` was read. `status`: the command that tells of the other. */
+/** The journal of a new run, which begins only if no other has begun since `after` was read. `status` is the command that shows the other run. */
 function pointedJournalAt(
   records: RunRecords,
   { next, after, status }: { readonly next: RunRecord; readonly after: CurrentRun; readonly status: string },
@@ -119,9 +119,8 @@ function pointedJournalAt(
 }
 
 /**
- * A journal whose first entry is only written after the pointer has been moved to it: of two runners that plan at the
- * same moment one begins, and one that was frozen since it planned does not begin any more. An entry
- * that is tried again because the store did not answer finds the pointer moved by itself, and by nobody else.
+ * Moves the pointer to this run before the journal's first entry is written. Of two runners that plan concurrently only one begins, and a runner whose
+ * plan is stale does not. A retry of the first entry does not move the pointer again.
  */
 export function onceBegun(journal: Journal, begin: () => Promise<'begun' | 'taken'>, next: string): Journal {
   let hasBegun = false;

@@ -1,15 +1,15 @@
 import type { Plan } from '@moult/rolling-upgrade';
 
 /**
- * What EC2 needs for one node besides the proof: boot about 20 s, attach and detach 1 to 4 s each, a new root volume about 20 s
- * (AWS's own figures).
+ * EC2's time per node, excluding the bake (ms): about 20 s to boot, 1 to 4 s each to attach and detach, and about 20 s for a new root volume (AWS's
+ * figures).
  */
 const machineMs = { swap: 15_000, replace: 45_000, 'replace-root-volume': 45_000 } as const;
 
-/** A replacement that boots while the node before it bakes costs nothing more than the first one's boot. */
+/** Only the first boot adds time, because later replacements boot while the previous node bakes. */
 const firstBootMs = 25_000;
 
-/** How long a roll will take when nothing goes wrong, in milliseconds. Pure. */
+/** The expected duration of a rollout without failures, in milliseconds. Pure. */
 export function expectedMs({
   moves,
   settings,
@@ -23,7 +23,7 @@ export function expectedMs({
   return firstBootMs + moves.length * machineMs[strategy] + bakes;
 }
 
-/** The same as a line for an operator. */
+/** Formats the expected duration for the operator. */
 export function expectedLine(plan: Pick<Plan, 'moves' | 'settings' | 'strategy' | 'forms'>): string {
   if (plan.forms === 'yes') return 'all nodes start side by side: expect about a minute';
   const minutes = Math.ceil(expectedMs(plan) / 60_000);

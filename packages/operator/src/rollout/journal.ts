@@ -7,18 +7,18 @@ import type { CommandHints } from '../render/command-hints.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { currentRun, journalOf, type RunRecords } from './current-run.js';
 
-/** How often a journal that is followed is asked for news (ms). */
+/** The polling interval of `--follow` (ms). */
 const followMs = 1_000;
 
-/** What is to be shown, as it was typed. */
+/** The options of `journal`. */
 export interface JournalOptions {
-  /** Absent: the current run, or the last one. */
+  /** Default: the current or last run. */
   readonly run?: string;
   readonly follow?: true;
   readonly json?: true;
 }
 
-/** Prints the entries of a run's journal; with `follow` until it is finished or the person has seen enough. */
+/** Prints a run's journal. With `follow`, continues until the run finishes or the command is interrupted. */
 export async function journal(
   { interrupts, typed }: { readonly interrupts: Interrupts; readonly typed: CommandHints },
   records: RunRecords,
@@ -50,7 +50,7 @@ export async function journal(
   return 0;
 }
 
-/** Prints what is there, and while it is followed what comes, every entry once, until the run has finished or it is stopped. */
+/** Prints each entry once. With `follow`, polls for new entries until the run finishes or a stop is requested. */
 export async function printed(
   source: Pick<Journal, 'read'>,
   how: { readonly follow: boolean; readonly json: boolean; readonly print: (line: string) => void },

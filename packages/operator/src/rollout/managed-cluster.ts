@@ -76,7 +76,7 @@ export type PlannedRollout = { readonly seen: Observation } & (
       readonly kind: 'nothing-to-do';
       readonly because: readonly string[];
       readonly cautions: readonly string[];
-      /** What would refuse a plan if there were something to do. These are among the cautions too. */
+      /** The refusals that would apply if there were something to do. They are among the cautions too. */
       readonly refusals: readonly Refusal[];
     }
 );

@@ -267,7 +267,7 @@ export function describeRun({ intent, release, since }: RunRecord): string {
 /** The command that continues a run. */
 function continueCommand({ intent, release }: RunRecord, { previous, typed }: CommandContext): string {
   if (intent === 'rollback') {
-    // A rollback goes to the release before, and is typed with the one it leaves.
+    // A rollback targets the previous release, but is run as a command of the release that it leaves.
     return previous === release ? typed.other('rollback') : typed.by(release, 'resume', reasonPlaceholder);
   }
   return typed.by(release, intent === 'heal' ? 'create' : intent === 'scale' ? 'upgrade' : intent);

@@ -1,8 +1,8 @@
 import { gather, type LookPorts, type Observation, type Release } from '@moult/rolling-upgrade';
 
 /**
- * On a busy host a machine takes longer than one look to let us in, and a member that was starved for a moment calls itself
- * unhealthy: four looks are some ten seconds there. Without them, a plan would be refused for members that are all well.
+ * Four observations take about ten seconds on a busy host, where an SSH login can outlast one observation and a briefly starved member reports itself
+ * unhealthy. With fewer, plans would be refused for healthy clusters.
  */
 const usualLooks = 4;
 
@@ -12,7 +12,7 @@ export const neededMs = 3_600_000;
 /** Between two observations (ms). */
 const againMs = 1_000;
 
-/** Looks at a cluster for a plan: again, a few times, while a member is silent or unhealthy whose machine runs. */
+/** Observes a cluster for a plan. Retries a few times while a member is unreachable or unhealthy although its instance is running. */
 export async function observeUntilHealthy(
   ports: LookPorts,
   release: Pick<Release, 'cluster' | 'nodes'> & Partial<Pick<Release, 'strategy'>>,
@@ -25,7 +25,7 @@ export async function observeUntilHealthy(
   }
 }
 
-/** Whether a member is not well although a machine of its node runs. Pure. */
+/** Whether a member is unreachable or unhealthy although its node has a running instance. Pure. */
 function isWaitedFor({ cloud, service }: Observation): boolean {
   return service.members.some(
     ({ node, answer }) =>

@@ -3,20 +3,20 @@ import { WriteTrial, type WritingClient } from '@moult/member-probe';
 import type { KeyValueClient } from '@moult/service';
 import { lineOnChange, takenLine, type WritesSaid } from './writes-line.js';
 
-/** Two writes a second notice a gap of half a second, and are no load on a cluster that is being rolled. */
+/** Two writes per second detect a gap of half a second, and add negligible load (ms). */
 const everyMs = 500;
-/** A write that takes longer (ms) is as good as none to whoever waits for it. */
+/** A slower write counts as failed (ms). */
 const deadlineMs = 1_000;
 const key = 'moult/watch/upgrade';
 
 /**
- * Does work, and meanwhile writes one key over and over through whichever member takes it: says when the cluster takes no
- * writes and when it does again, and in the end the longest time without one. The work ends as it would alone.
+ * Runs `work` while repeatedly writing one key through any member that accepts it. Reports when writes stop and resume, and finally the longest gap. The
+ * probe does not affect the result of `work`.
  */
 export async function withWriteProbe<Value>(
   watched: {
     readonly nodes: readonly string[];
-    /** The member that embodies a node now. */
+    /** A client of the node's current member. */
     readonly writer: (node: string) => Promise<Pick<KeyValueClient, 'delete' | 'write'>>;
     readonly say: (line: string) => void;
   },
@@ -40,7 +40,7 @@ export async function withWriteProbe<Value>(
 
 async function writeUntil(over: AbortSignal, trial: WriteTrial, say: (line: string) => void): Promise<void> {
   let said: WritesSaid = 'nothing';
-  // Beside the writes: finding the way to a member may take as long as the gap that is to be told of.
+  // Reports on a separate timer, because connecting to a member may take as long as the gap itself.
   const telling = setInterval(() => {
     const told = lineOnChange(said, trial.seen());
     said = told.said;
@@ -49,7 +49,7 @@ async function writeUntil(over: AbortSignal, trial: WriteTrial, say: (line: stri
   try {
     while (!over.aborted) {
       const next = performance.now() + everyMs;
-      // Only the end of the work rejects here: what a member does not take is counted.
+      // Rejects only when the work has ended; failed writes are counted instead.
       await trial.once(deadlineMs, over).catch(() => undefined);
       await sleep(Math.max(0, next - performance.now()), undefined, { signal: over }).catch(() => undefined);
     }
@@ -59,8 +59,8 @@ async function writeUntil(over: AbortSignal, trial: WriteTrial, say: (line: stri
 }
 
 /**
- * A member that is looked for again once it has failed: its machine is another by then. The way to it is kept as long as
- * it works, because finding it asks EC2.
+ * A writer that reconnects after a failure, because the node's instance may have been replaced. A working connection is reused, since finding the
+ * instance costs an EC2 call.
  */
 export function retryingWriter(
   label: string,

@@ -1,13 +1,13 @@
 import type { Writes } from '@moult/member-probe';
 import { secondsText } from '@moult/rolling-upgrade';
 
-/** What was said last of whether the cluster takes writes. */
+/** The write availability that was last reported. */
 export type WritesSaid = 'nothing' | 'taken' | 'not-taken';
 
-/** Longer (ms) without an acknowledged write than a member that fails to take one costs: then it is worth a line. */
+/** A gap in acknowledged writes is reported above this (ms), which exceeds the delay that one failing member causes. */
 const worthALineMs = 2_500;
 
-/** A line when the cluster stops taking writes, or takes them again. Pure. */
+/** A line for when the cluster stops or resumes accepting writes. Pure. */
 export function lineOnChange(
   said: WritesSaid,
   writes: Writes,
@@ -23,7 +23,7 @@ export function lineOnChange(
   return { line: said === 'not-taken' ? again : '       writes are accepted', said: 'taken' };
 }
 
-/** How writes fared, in the end; null when none was tried. Pure. */
+/** The final summary of the writes; null if none was tried. Pure. */
 export function takenLine(writes: Writes): string | null {
   if (writes.kind === 'not-tried' || writes.acknowledged + writes.failed === 0) return null;
   const { acknowledged, failed, longestGapMs } = writes;

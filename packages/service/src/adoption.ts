@@ -30,7 +30,7 @@ export interface LoginVariables {
   readonly parameter: string;
   /** Holds `NAME` or `NAME:PASSWORD`. Omit if the service uses tokens. */
   readonly user?: string;
-  /** What the service calls the credential: `token (ACL)`. */
+  /** The service's term for the credential: `token (ACL)`. */
   readonly term: string;
   /** Shown when a member denies access. */
   readonly advice: string;

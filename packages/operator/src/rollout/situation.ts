@@ -4,7 +4,7 @@ import { type RunSeen, runUnderWay } from './current-run.js';
 
 type LastRun = Pick<RunSeen, 'pointer' | 'progress'>;
 
-/** What can be read of a provisioned cluster without querying its members. */
+/** The facts about a provisioned cluster that can be read without querying its members. */
 export interface SituationFacts extends LastRun {
   /** Terraform's state. `description` is null unless the stack is complete. */
   readonly state: {

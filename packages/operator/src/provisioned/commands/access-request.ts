@@ -1,28 +1,28 @@
 import { CommandFailed, type AccessWanted } from '@moult/service';
 
-/** What `access` is asked to do. */
+/** A parsed `access` request. */
 export type AccessRequest =
   | { readonly does: 'list' | 'enable' }
   | { readonly does: 'end'; readonly name: string }
   | {
       readonly does: 'issue';
       readonly wanted: AccessWanted;
-      /** New folder for the files; undefined: one that is named after the application. */
+      /** New folder for the files. Undefined names it after the application. */
       readonly folder: string | undefined;
     };
 
-/** The options of `access` as they are typed. */
+/** The raw options of `access`. */
 export interface AccessOptions {
   readonly prefix?: string;
   readonly days?: string;
   readonly out?: string;
 }
 
-/** Certificates cannot be taken back everywhere, so they are short-lived. */
+/** Not every service can revoke certificates, so they are short-lived. */
 const defaultDays = 90;
 const mostDays = 365;
 
-/** Reads the words after `access`. Throws {@link CommandFailed} (1) that says what is wrong. Pure. */
+/** Parses the arguments of `access`. Throws {@link CommandFailed} (1) if they are invalid. Pure. */
 export function accessRequest(words: readonly string[], options: AccessOptions): AccessRequest {
   const [does = '', ...names] = words;
   switch (does) {

@@ -20,21 +20,21 @@ import { accessContext } from '../stack/cluster-secrets.js';
 import type { AccessRequest } from './access-request.js';
 import { isPortOpen } from '../rollout/outputs.js';
 
-/** How a command that gives access talks to whoever typed it. */
+/** The confirmation prompt and the output of `access`. */
 export interface AccessDialog {
   readonly confirm: (question: string) => Promise<boolean>;
-  /** Undefined: what is issued goes into files. */
+  /** Undefined writes issued credentials to files. */
   readonly answer: ((data: unknown) => void) | undefined;
 }
 
-/** Where something is done, and by which service. */
+/** The session, and the service's access capability with its context. */
 interface At {
   readonly session: ClusterSession;
   readonly given: ApplicationAccess;
   readonly place: ReturnType<typeof accessContext>;
 }
 
-/** Gives applications access to a cluster, lists who has it, and ends it. */
+/** Issues, lists and revokes application access, or enables authentication. */
 export async function access(
   session: ClusterSession,
   request: AccessRequest,
@@ -88,7 +88,7 @@ async function issue(
   return 0;
 }
 
-/** Says so where what was issued is of no use yet, because no application may connect. */
+/** Warns if the credentials cannot be used yet because the client port is closed. */
 function sayClosed({ release, say, typed }: ClusterSession, description: ClusterDescription): void {
   const port = release.service.client?.served?.port;
   if (port === undefined || isPortOpen(description, port)) return;
@@ -96,7 +96,7 @@ function sayClosed({ release, say, typed }: ClusterSession, description: Cluster
   say(`No application can connect yet, because port ${String(port)} is closed. Open it: ${open}`);
 }
 
-/** The folder is made first: what is issued exists nowhere else, and must not be lost for want of a place. */
+/** Creates the folder first: issued credentials exist nowhere else, and would be lost without it. */
 async function intoNewFolder(
   folder: string,
   give: () => Promise<AccessIssued>,
@@ -150,7 +150,7 @@ async function end({ session, given, place }: At, name: string): Promise<ExitCod
   return 0;
 }
 
-/** Says what is to be done yet, each with its command. */
+/** Prints the remaining steps with their commands. */
 function saySteps({ say, typed }: ClusterSession, steps: readonly AccessStep[] = []): void {
   for (const { says, next } of steps)
     say(next === undefined ? says : `${says}: ${typed.other(next.command, next.args)}`);
@@ -177,7 +177,7 @@ function unchanged(session: ClusterSession): ExitCode {
   return 1;
 }
 
-/** What to throw where access was refused. */
+/** The error for a refused access request. */
 export function accessFailure(
   { typed }: Pick<ClusterSession, 'typed'>,
   { because, next }: AccessRefused,

@@ -9,18 +9,18 @@ import {
 import { findClusterRoles } from '../stack/cluster-roles.js';
 import { strayStates } from '../stack/stray-states.js';
 
-/** Whose remains: those of one cluster of an environment, or of all of them (`null`). */
+/** One cluster of an environment, or all of them (`null`). */
 export interface ResourceScope {
   readonly environment: string;
   readonly cluster: string | null;
 }
 
-/** Everything there is of a cluster or of an environment, wherever it lies. */
+/** All resources of a cluster or an environment. */
 export interface ClusterResources {
   readonly things: readonly Resource[];
   /** Names of roles and instance profiles of this region. */
   readonly roles: readonly string[];
-  /** Those of which nobody can tell the region, and which are left alone therefore. */
+  /** Roles whose region is unknown. They are not removed. */
   readonly unplacedRoles?: readonly string[];
   /** Names of secrets, by their cluster: `consul/gossip-key`. */
   readonly secrets: readonly string[];
@@ -28,7 +28,7 @@ export interface ClusterResources {
   readonly objects: readonly string[];
 }
 
-/** Looks for everything. Changes nothing. */
+/** Lists all resources in the scope. Changes nothing. */
 export async function listClusterResources(
   at: { readonly clients: Clients; readonly stateBucket: string },
   { environment, cluster }: ResourceScope,
@@ -69,7 +69,7 @@ async function secretsOf(
     const names = await new ClusterSecrets(ssm, { environment, cluster: one })
       .list()
       .catch((error: unknown) => {
-        // Rights from before there were other folders are for that of the nodes alone.
+        // Older IAM policies cover only the nodes' folder.
         const isDenied = error instanceof Error && error.name === 'AccessDeniedException';
         if (isDenied && one !== nodes) return [];
         throw error;
@@ -79,30 +79,30 @@ async function secretsOf(
   return (await Promise.all(each)).flat();
 }
 
-/** Whether a parameter tells other stacks of a cluster: it goes with the machines, and is no secret. Pure. */
+/** Whether a parameter is an output for other stacks. Outputs are not secret, and are removed with the instances. Pure. */
 export function isOutput(name: string): boolean {
   return name.includes(`${parameterFolders('').outputs}/`);
 }
 
-/** A prefix finds `consul-2` for `consul` too. Pure. */
+/** Whether a key belongs to the scope. A prefix search for `consul` also returns `consul-2`. Pure. */
 export function isInScope(key: string, { environment, cluster }: ResourceScope): boolean {
   const [, at, name = ''] = key.split('/');
   return at === environment && (cluster === null || name === cluster || name === `${cluster}.tflock`);
 }
 
-/** Whether a thing holds data, or a copy of it. */
+/** Whether a resource is a data volume or a snapshot. */
 export function holdsData({ kind, node }: Pick<Resource, 'kind' | 'node'>): boolean {
   return kind === 'snapshot' || (kind === 'volume' && node !== undefined);
 }
 
-/** Keys of an environment that nothing needs any more once a cluster of it is gone. Pure. */
+/** The key pairs that an environment no longer needs once the cluster `gone` is destroyed. Pure. */
 export function orphanedKeys(things: readonly Resource[], gone: string): readonly Resource[] {
-  // What is gone is shown for a while, so only what belongs to another cluster counts as there.
+  // EC2 lists deleted resources for a while, so only those of other clusters count.
   const isUsed = things.some(({ cluster }) => cluster !== undefined && cluster !== gone);
   return isUsed ? [] : things.filter(({ kind }) => kind === 'key-pair');
 }
 
-/** What a destroy takes and what it leaves, named one by one for whoever is asked. Pure. */
+/** The resources that a destroy removes and keeps, for the confirmation prompt. Pure. */
 export function splitForDestroy(
   { things, roles, secrets }: ClusterResources,
   deleteData: boolean,
@@ -117,12 +117,12 @@ export function splitForDestroy(
       ...secrets.filter(isOutput).map((name) => `parameter ${name}`),
       ...(deleteData ? keys : []),
     ],
-    // Without data there is nothing that a secret would open.
+    // Secrets are useless without the data.
     staying: deleteData ? [] : [...kept, ...keys],
   };
 }
 
-/** Names as a list that can be read: a title, and a line for each kind; nothing when there are none. Pure. */
+/** Formats names as a title and one line per kind. Empty if there are none. Pure. */
 export function listByKind(title: string, names: readonly string[]): readonly string[] {
   if (names.length === 0) return [];
   const kindOf = (name: string): string => name.slice(0, name.indexOf(' '));
@@ -135,7 +135,7 @@ export function listByKind(title: string, names: readonly string[]): readonly st
   return [title, ...lines];
 }
 
-/** Everything, named one by one. Pure. */
+/** One line per resource. Pure. */
 export function resourceLines(remains: ClusterResources): readonly string[] {
   return [...splitForDestroy(remains, true).going, ...remains.objects.map((key) => `object ${key}`)];
 }

@@ -8,12 +8,12 @@ import { accessContext } from '../stack/cluster-secrets.js';
 import { withTunnel, type ConnectRequest } from '../../tunnel/with-tunnel.js';
 import { dialMember } from '../../tunnel/dial-member.js';
 
-/** Each try waits some seconds for a login, which goes on meanwhile: over a bastion the first one takes longer than one try. */
+/** Each attempt waits a few seconds for the SSH login, which continues meanwhile. Through a bastion, the first login outlasts one attempt. */
 const tries = 5;
 
 /**
- * Lets clients on this machine reach the cluster, as long as a program runs or until it is stopped. Gives the program's exit code.
- * @throws {CommandFailed} when there is nothing to connect to, or no machine lets us in.
+ * Tunnels local clients to the cluster until the program exits or the command is interrupted. Returns the program's exit code.
+ * @throws {CommandFailed} if there is nothing to connect to, or SSH fails on every instance.
  */
 export async function connect(
   session: ClusterSession,
@@ -42,7 +42,7 @@ export async function connect(
   return await withTunnel(reached, { ...request, say, stop: interrupts.first });
 }
 
-/** A password where nobody asks for one would be refused too. */
+/** Includes passwords only if authentication is on: otherwise the service would reject them. */
 async function secretsFor(
   session: ClusterSession,
   description: ClusterDescription,
@@ -57,7 +57,7 @@ async function secretsFor(
   ]);
 }
 
-/** One machine is enough: the others may be about to be replaced. */
+/** One reachable instance is enough: the others may be about to be replaced. */
 async function enter(
   reach: ClusterConnection,
   at: { readonly port: number; readonly description: ClusterDescription; readonly next: string },

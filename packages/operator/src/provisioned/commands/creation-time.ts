@@ -1,30 +1,30 @@
 import { type RunEvent, secondsText, type StepName } from '@moult/rolling-upgrade';
 
-/** Where the time of a creation went, in milliseconds. Together they are `wholeMs`. */
+/** The duration of a creation by phase, in milliseconds. The phases add up to `wholeMs`. */
 export interface CreationTime {
   readonly wholeMs: number;
   readonly terraformMs: number;
   readonly terraformCalls: number;
-  /** A machine was on its way: from its launch to the look that sees that it passed its image's test. */
+  /** From an instance's launch until it is observed to have passed its image's test. */
   readonly bootMs: number;
-  /** All machines were up, and a volume, an address or a service was on its way. */
+  /** Waiting for a volume, an address or the service after all instances were up. */
   readonly serviceMs: number;
-  /** All was well, and watched for a while to see whether it stays so. */
+  /** Checking that healthy nodes stay healthy. */
   readonly watchedMs: number;
-  /** Nothing was on its way: looking around, planning, writing down. */
+  /** The remainder: observing, planning and recording. */
   readonly restMs: number;
 }
 
-/** What the time goes to while something is on its way; `watched`: a service that was seen well. */
+/** The phase that a step in progress counts towards. `watched`: the service was already observed healthy. */
 type Share = 'boot' | 'service' | 'watched';
 
-/** What is on its way, by node and step. */
+/** The steps in progress, by node and step. */
 export type UnderWay = ReadonlyMap<string, Share>;
 
-/** Steps in which nothing is called: what they wait for began before them. */
+/** Steps that make no call and only wait for something that began earlier. */
 const waitingSteps: ReadonlySet<StepName> = new Set<StepName>(['test-replacement', 'prove']);
 
-/** What is on its way after an event of a run: a step from its call, or its first look, to the look that sees it done. Pure. */
+/** The steps in progress after an event. A step lasts from its call or first observation until it is observed to be done. Pure. */
 export function underWayAfter(before: UnderWay, event: RunEvent): UnderWay {
   const now = new Map(before);
   if (event.kind === 'recorded') {
@@ -44,10 +44,10 @@ function shareOf(step: StepName): Share {
   return step === 'launch' || step === 'test-replacement' ? 'boot' : 'service';
 }
 
-/** A machine counts before a service, because that waits for machines too. */
+/** Booting takes precedence, because the service also waits for instances. */
 const inOrder: readonly Share[] = ['boot', 'service', 'watched'];
 
-/** Adds up where the time of a run goes, event by event. */
+/** Accumulates a run's time by phase from its events. */
 export class TimeSplit {
   readonly #ms: Record<Share, number> = { boot: 0, service: 0, watched: 0 };
   #underWay: UnderWay = new Map();
@@ -55,7 +55,7 @@ export class TimeSplit {
 
   hear(event: RunEvent): void {
     const told = event.kind === 'recorded' ? event.entry.at : event.at;
-    // A look is older than the facts that were recorded after it.
+    // An observation is older than the facts that were recorded after it.
     const at = Math.max(told, this.#since ?? told);
     const shares = new Set(this.#underWay.values());
     const share = inOrder.find((one) => shares.has(one));
@@ -64,7 +64,7 @@ export class TimeSplit {
     this.#underWay = underWayAfter(this.#underWay, event);
   }
 
-  /** What it comes to, with what is known from elsewhere. */
+  /** The totals, combined with the durations measured elsewhere. */
   took(known: Pick<CreationTime, 'wholeMs' | 'terraformMs' | 'terraformCalls'>): CreationTime {
     const { boot: bootMs, service: serviceMs, watched: watchedMs } = this.#ms;
     const [wholeMs, terraformMs] = [Math.round(known.wholeMs), Math.round(known.terraformMs)];
@@ -73,7 +73,7 @@ export class TimeSplit {
   }
 }
 
-/** The same as a line for an operator. Pure. */
+/** Formats the durations as one line. Pure. */
 export function creationTimeLine(took: CreationTime): string {
   const { wholeMs, terraformMs, terraformCalls, bootMs, serviceMs, watchedMs, restMs } = took;
   const ours = watchedMs + restMs;

@@ -41,17 +41,17 @@ import {
 } from './cluster-resources.js';
 import { removeEnvironment } from './remove-environment.js';
 
-/** What may go, and who was asked. */
+/** The options of `destroy`. */
 export interface DestroyRequest {
-  /** Data volumes, their snapshots and secrets too. A throwaway environment keeps nothing in any case. */
+  /** Also deletes data volumes, their snapshots and secrets. Implied for a throwaway environment. */
   readonly deleteData: boolean;
-  /** Answers whether to go on; asked with everything that will be removed on the table. */
+  /** The confirmation prompt, shown after the list of resources to remove. */
   readonly confirm: (question: string) => Promise<boolean>;
 }
 
 /**
- * Takes a cluster down: instances first, then what Terraform made. Data stays unless it is told to go. Everything that
- * may be refused is asked before the first instance ends, and all of it happens under the lease.
+ * Destroys a cluster under its lease: instances first, then Terraform's resources. Data is kept unless `deleteData` is set. All checks run before the
+ * first instance is terminated.
  */
 export async function destroy(session: ClusterSession, request: DestroyRequest): Promise<ExitCode> {
   const label = clusterLabel(session.config);
@@ -79,9 +79,8 @@ export async function destroy(session: ClusterSession, request: DestroyRequest):
 }
 
 /**
- * Refuses to take a cluster down while others have something in its VPC: its machines would be gone, and Terraform would fail on the
- * subnet.
- * @throws {CommandFailed} (4) that names each thing.
+ * Refuses to destroy a cluster whose VPC holds foreign resources: Terraform would fail on the subnet after the instances are gone.
+ * @throws {CommandFailed} (4) naming each resource.
  */
 async function refuseForeignResources(session: ClusterSession, things: readonly Resource[]): Promise<void> {
   const state = await currentStackState(session);
@@ -97,7 +96,7 @@ async function refuseForeignResources(session: ClusterSession, things: readonly 
     );
   }
   if (things.some(({ kind }) => kind === 'vpc')) return;
-  // In a VPC of others only the cluster's own groups go.
+  // In an existing VPC, only the cluster's own security groups are removed.
   const groups = things.filter(({ kind }) => kind === 'security-group').map(({ id }) => id);
   const users = await foreignUsersOfGroups(session.clients.ec2Reads, groups, owner);
   if (users.length === 0) return;
@@ -119,7 +118,7 @@ async function takeDown(leased: LeasedSession, deleteData: boolean): Promise<voi
   await endRunPointer(session, deleteData);
 }
 
-/** Terraform's part: it must be able to work before anything ends, and what it must not remove it is made to forget. */
+/** Runs Terraform's part. Terraform must work before any instance is terminated, and resources to keep are removed from its state. */
 async function destroyStack(
   leased: LeasedSession,
   what: {
@@ -134,7 +133,7 @@ async function destroyStack(
     ...currentSpec(session, description, deleteData),
     ...(state.role === null ? {} : { roleName: state.role }),
   };
-  // From now on only the volumes know the block. An earlier version may have left them with another one.
+  // After this, only the volumes' tags record the CIDR block. An earlier version may have left a wrong one.
   if (!deleteData && state.description !== null)
     await tagVolumesWithBlock(session.clients, target, [...volumesIn(state).values()]);
   const workspace = workspaceOf(leased);
@@ -142,7 +141,7 @@ async function destroyStack(
   await destroyStackResources(leased, stack, { state, deleteData });
 }
 
-/** Ends the machines of a stack and then what Terraform made, but for data that is to stay. */
+/** Terminates a stack's instances, then destroys Terraform's resources, except data that is kept. */
 export async function destroyStackResources(
   { session, signals }: Pick<LeasedSession, 'session' | 'signals'>,
   stack: Pick<Stack, 'plan' | 'forget' | 'destroy'>,
@@ -151,19 +150,19 @@ export async function destroyStackResources(
     deleteData,
   }: { readonly state: Pick<StackState, 'addresses' | 'role'>; readonly deleteData: boolean },
 ): Promise<void> {
-  // Takes the lock once, a dead run's included: whoever works here is met now and not when the machines are gone.
-  // Terraform plans no destruction while volumes that are to stay are in its state.
+  // Planning takes the state lock, even a stale one, so that a conflict shows before the instances are gone. Terraform cannot plan a destroy while
+  // volumes to keep are in its state.
   const first = await stack.plan({ destroy: deleteData });
   await terminateInstances(session, signals.leave);
   if (!deleteData) await stack.forget([...volumesIn(state).keys()]);
-  // Others attach policies to roles, and IAM deletes no role that has one.
+  // Other tools attach policies to roles, and IAM refuses to delete a role that has one.
   if (state.role !== null) await detachPolicies(session.clients.iam, state.role);
   const plan = deleteData ? first : await stack.plan({ destroy: true });
   session.say(`terraform: ${countChanges(plan.changes)}`);
   await stack.destroy(plan);
 }
 
-/** The stack as it stands, by its own account: nothing that a flag says now changes what is taken down. */
+/** The spec of the existing stack, from its own description, so that flags cannot change what is destroyed. */
 function currentSpec(
   session: ClusterSession,
   description: ClusterDescription,
@@ -171,7 +170,7 @@ function currentSpec(
 ): ClusterSpec {
   const { config, release, stateBucket } = session;
   const { cidr, nodes, imageId, region, choices } = description;
-  // Only a throwaway's volumes are unprotected, so for the time of its end the environment is one.
+  // Only a throwaway environment's volumes are unprotected, so deleting data treats the environment as one.
   const ending = { kind: 'throwaway', expires: session.now().toISOString() } as const;
   return {
     ...clusterId(session),
@@ -192,7 +191,7 @@ function currentSpec(
   };
 }
 
-/** What only some clusters have. */
+/** The optional fields of the spec. */
 function ofSomeOnly(description: ClusterDescription): Pick<ClusterSpec, 'network' | 'clients' | 'names'> {
   const { clients, names } = description;
   const network = networkOf(description);
@@ -203,7 +202,7 @@ function ofSomeOnly(description: ClusterDescription): Pick<ClusterSpec, 'network
   };
 }
 
-/** What no Terraform knows: secrets, snapshots, and whatever a state that was lost does not name. */
+/** Removes resources that Terraform does not track: secrets, snapshots, and anything from a lost state. */
 async function removeRest(session: ClusterSession, deleteData: boolean, signal: AbortSignal): Promise<void> {
   const { clients, stateBucket, say } = session;
   if (deleteData) {
@@ -213,7 +212,7 @@ async function removeRest(session: ClusterSession, deleteData: boolean, signal: 
     return;
   }
   const { things, roles, secrets, unplacedRoles = [] } = await remainsHere(session);
-  // Asked for only where there are any: rights from before there were outputs do without.
+  // Only if outputs exist: older IAM policies do not allow the call.
   if (secrets.some(isOutput)) await secretsOf(session).outputs.deleteAll();
   for (const thing of things.filter((one) => !holdsData(one))) {
     say(`removing ${thing.kind} ${thing.id}`);
@@ -226,7 +225,7 @@ async function removeRest(session: ClusterSession, deleteData: boolean, signal: 
   for (const line of unplacedLines(unplacedRoles)) say(line);
 }
 
-/** A throwaway environment has a key of its own, which goes with the last cluster that it opens. */
+/** Removes a throwaway environment's key pair with its last cluster. */
 async function removeKeys(session: ClusterSession, signal: AbortSignal): Promise<void> {
   const { clients, say } = session;
   const { environment, cluster } = clusterId(session);
@@ -237,13 +236,13 @@ async function removeKeys(session: ClusterSession, signal: AbortSignal): Promise
   }
 }
 
-/** Of a destroy that was stopped at its very end the pointer to the last run may be left. */
+/** A destroy that was interrupted at the very end may have left the pointer to the last run. */
 async function clearRunPointer(session: ClusterSession, deleteData: boolean): Promise<void> {
   const { record } = await new S3CurrentRun(session.clients.s3, recordsLocation(session)).read();
   if (record !== null) await withClusterLease(session, (leased) => endRunPointer(leased.session, deleteData));
 }
 
-/** The next cluster here begins with no current run; the old journals stay to be read, unless everything goes. */
+/** Clears the current run for the next cluster. Old journals are kept unless the data is deleted. */
 async function endRunPointer(session: ClusterSession, deleteData: boolean): Promise<void> {
   const pointer = new S3CurrentRun(session.clients.s3, recordsLocation(session));
   const { record } = await pointer.read();

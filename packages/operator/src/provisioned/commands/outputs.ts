@@ -7,7 +7,7 @@ import {
 } from '../session/cluster-session.js';
 import { type Outputs, outputLines, readOutputs } from '../rollout/outputs.js';
 
-/** Says what other stacks and applications need to know. Changes nothing. */
+/** Prints the cluster's outputs for other stacks and applications. Changes nothing. */
 export async function outputs(
   session: ClusterSession,
   answer: (outputs: Outputs) => void,

@@ -14,9 +14,9 @@ import { networkScope } from '../preflight/network-scope.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { policyToPrint } from '../../program/policy-parts.js';
 
-/** Where a policy is for, and whom it is given to. */
+/** The options of `policy`. */
 export interface PolicyRequest {
-  /** Twelve digits; absent: that of the credentials, and where there are none, any. */
+  /** Twelve digits. Default: the account of the credentials, or any account without credentials. */
   readonly account?: string;
   /** Number of the part to print, from 1. Omit for the whole policy. */
   readonly part?: string | undefined;
@@ -24,7 +24,7 @@ export interface PolicyRequest {
 }
 
 /**
- * Gives the least that an operator of the cluster must be allowed. Needs neither a cluster nor credentials.
+ * Prints the least-privilege IAM policy for an operator of the cluster. Needs neither a cluster nor credentials.
  * @throws {CommandFailed} if the account or the part is invalid, or the whole policy is too large for IAM.
  */
 export async function policy(
@@ -53,7 +53,7 @@ export async function policy(
   return 0;
 }
 
-/** The VPC of the subnets that were asked for; `*` where nobody may look, which an ARN takes as well. */
+/** The VPC of the configured subnets, or the ARN wildcard `*` if it cannot be read. */
 async function vpcOf({ cloud, config }: Pick<SessionOptions, 'cloud' | 'config'>): Promise<string> {
   if (config.subnets === undefined) return '*';
   const clients = newClients(cloud.client);
@@ -67,7 +67,7 @@ async function vpcOf({ cloud, config }: Pick<SessionOptions, 'cloud' | 'config'>
   }
 }
 
-/** The account of the credentials; `*` where there are none, which an ARN takes as well. */
+/** The account of the credentials, or the ARN wildcard `*` without credentials. */
 async function accountOf({ cloud, say }: Pick<SessionOptions, 'cloud' | 'say'>): Promise<string> {
   const clients = newClients(cloud.client);
   try {

@@ -21,10 +21,7 @@ import { type Need, needBeside, needHere } from '../preflight/need.js';
 import { accountFindings, asked } from '../preflight/account-findings.js';
 import { accountCheckOf } from '../rollout/provisioned-cluster.js';
 
-/**
- * Reads an account and says, a line each, what a cluster of this release would miss there. Changes nothing. 4 when something would
- * be refused.
- */
+/** Checks that an account is ready for this release, and prints one line per finding. Changes nothing. Returns 4 if a check fails. */
 export async function preflight(
   parts: SessionOptions,
   answer: (findings: readonly Finding[]) => void,
@@ -42,7 +39,7 @@ export async function preflight(
   }
 }
 
-/** The same with clients of one's own. */
+/** Runs the preflight checks with the given clients. */
 export async function findingsOf(
   parts: Omit<SessionOptions, 'interrupts'>,
   clients: Clients,
@@ -109,7 +106,7 @@ export async function findingsOf(
   return [...account, ...own];
 }
 
-/** Of the cluster as it stands; what may not be read counts as not there, and is a warning where its quota is asked for. */
+/** The capacity that the cluster still needs. Unreadable resources count as missing, and the quota check warns about them. */
 async function needOf(
   at: Pick<ClusterSession, 'config' | 'release' | 'clients' | 'stateBucket'>,
 ): Promise<Need> {

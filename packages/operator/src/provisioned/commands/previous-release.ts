@@ -10,11 +10,11 @@ import { CommandFailed } from '@moult/service';
 import type { Interrupts } from '../../program/interrupts.js';
 import type { ClusterRelease } from '../release/cluster-release.js';
 
-/** An earlier release as it was published, with the dependencies of its own day. */
+/** An earlier release as published, with its original dependencies. */
 export interface InstalledRelease extends AsyncDisposable {
   /** `@moult/infra-v1@0.1.0`. */
   readonly what: string;
-  /** Runs one of its commands, and passes interrupts on to it. Gives the exit code; what it says goes to `say`, line by line. */
+  /** Runs a command of the release and forwards interrupts. Passes its stderr to `say` line by line, and returns the exit code. */
   run(
     command: string,
     env: Readonly<Record<string, string>>,
@@ -25,9 +25,9 @@ export interface InstalledRelease extends AsyncDisposable {
 const packageSchema = z.object({ bin: z.record(z.string(), z.string()) });
 
 /**
- * The release as it was published, with what it was released with: from the folder that `MOULT_RELEASES` names, where an image of Moult
- * has it, else installed from the npm registry that is configured.
- * @throws {CommandFailed} when it is not to be had.
+ * Provides a published release with its original dependencies: from the folder `MOULT_RELEASES` (as in Moult's image), else from the configured npm
+ * registry.
+ * @throws {CommandFailed} if the release is unavailable.
  */
 export async function installRelease(
   release: ClusterRelease,
@@ -37,7 +37,7 @@ export async function installRelease(
   return folder === undefined ? fromRegistry(release, say) : fromFolder(release, folder, say);
 }
 
-/** Releases in a folder are built, and lie there as in their repository. */
+/** The folder holds built releases in the repository's layout. */
 async function fromFolder(
   { name, package: published }: ClusterRelease,
   folder: string,
@@ -71,7 +71,7 @@ async function fromRegistry(
   const folder = await mkdtemp(join(tmpdir(), 'moult-previous-'));
   const what = `${packageName}@${version}`;
   await writeFile(join(folder, 'package.json'), '{ "private": true }\n');
-  // A project names its registries, and how to log in there, in a file that npm reads in its own folder only.
+  // npm reads a project's registries and credentials only from the `.npmrc` in its own folder.
   await copyFile('.npmrc', join(folder, '.npmrc')).catch(() => undefined);
   const args = ['install', '--no-audit', '--no-fund', '--ignore-scripts', '--loglevel=error', what];
   const { execa } = await import('execa');
@@ -122,7 +122,7 @@ function runnerOf({
       stderr: 'pipe',
       reject: false,
       buffer: false,
-      // The terminal's Ctrl-C is ours to hear, and to pass on once for every time.
+      // Ctrl-C reaches only this process, which forwards each interrupt once.
       detached: true,
     });
     const pass = (): void => void child.kill('SIGINT');
@@ -136,8 +136,8 @@ function runnerOf({
 }
 
 /**
- * A configuration as environment variables: how one release tells another what was decided. What it leaves out is empty, which counts as
- * not set: else this process's own variable would be read instead.
+ * Converts a configuration to environment variables for another release. Omitted settings are empty, which counts as unset: otherwise this process's own
+ * variables would apply.
  */
 export function asVariables(config: Config): Record<string, string> {
   return Object.fromEntries(

@@ -12,10 +12,10 @@ import { unplacedLines } from '../stack/cluster-roles.js';
 import { strayStates } from '../stack/stray-states.js';
 import { type ClusterResources, listClusterResources } from './cluster-resources.js';
 
-/** What is to leave nothing behind: one cluster of an environment, or all of it. */
+/** The cluster or environment to remove completely. */
 export interface RemovalTarget {
   readonly environment: string;
-  /** Null: everything of the environment, which only a throwaway one may lose. */
+  /** Null removes the whole environment, which is allowed only for a throwaway one. */
   readonly cluster: string | null;
   readonly clients: Clients;
   readonly stateBucket: string;
@@ -23,17 +23,14 @@ export interface RemovalTarget {
   readonly signal: AbortSignal;
 }
 
-/**
- * Removes everything that carries the tags, data included, and every record. What Terraform knows is not asked, so this
- * works after any accident. Doing it again is harmless.
- */
+/** Removes all tagged resources, including data, and all records. Does not depend on Terraform's state, so it works after any failure. Idempotent. */
 export async function removeEnvironment(target: RemovalTarget): Promise<void> {
   const remains = await listClusterResources(target, target);
-  // The things that lead here go last: killed in between, a sweep still finds the rest.
+  // Tagged resources go last, so that a sweep still finds the environment if this is killed.
   await removeSecrets(target, remains);
   await removeRecords(target);
   await removeInstances(target, remains.things);
-  // Asked again, because a volume that was attached is only free now.
+  // Listed again, because attached volumes are only free now.
   await removeResources(target, (await listClusterResources(target, target)).things);
   for (const name of remains.roles) await removeInstanceRole(target.clients.iam, name);
   for (const line of unplacedLines(remains.unplacedRoles ?? [])) target.say(line);
@@ -47,7 +44,7 @@ async function removeSecrets(
   for (const cluster of clusters) await new ClusterSecrets(clients.ssm, { environment, cluster }).deleteAll();
 }
 
-/** Side by side: each takes as long as a machine takes to shut down. */
+/** In parallel, because each waits for its instance to shut down. */
 async function removeInstances(
   { clients, signal }: RemovalTarget,
   things: readonly Resource[],
@@ -67,7 +64,7 @@ async function removeResources(
   }
 }
 
-/** Removes state, lock, journals and pins. The lease is kept for whoever holds it, and of a whole environment it goes too. */
+/** Removes state, lock, journals and pins. The lease is kept for its holder unless the whole environment is removed. */
 async function removeRecords({
   clients,
   stateBucket: bucket,
@@ -78,12 +75,12 @@ async function removeRecords({
   const below = cluster === null ? [`moult/${environment}/`] : recordsOf(environment, cluster);
   for (const prefix of below) await removeObjects(clients.s3, { bucket, prefix });
   const states = `terraform/${environment}/`;
-  // By its whole name: `consul` is the beginning of `consul-2` too.
+  // Exact names, because `consul` is also a prefix of `consul-2`.
   const names = cluster === null ? [states] : [`${states}${cluster}.tflock`];
   for (const prefix of names) await removeObjects(clients.s3, { bucket, prefix });
   if (cluster !== null) await removeObject(clients.s3, { bucket, key: `${states}${cluster}` });
   for (const { key } of await strayStates(clients.s3, { bucket, environment, cluster })) {
-    // An operator may be allowed to remove the cluster's own state only: then this one is named, and stays.
+    // The IAM policy may cover only the cluster's own state. The stray one is then reported and kept.
     await removeObject(clients.s3, { bucket, key }).catch((error: unknown) => {
       say(`s3://${bucket}/${key} stays: ${errorMessage(error)}`);
     });

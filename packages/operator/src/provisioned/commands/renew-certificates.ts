@@ -10,9 +10,9 @@ import { renewPasswords } from './renew-passwords.js';
 import { rollOut } from '../../rollout/upgrade.js';
 
 /**
- * `undo`: back to the secrets from before a renewal. `reread`: nothing is renewed, and nodes read what somebody has stored. `rpc-tls`: members
- * begin to use TLS for RPC. `authority`: another one signs their certificates. `applications-ready`: a renewal goes on that waits for applications.
- * `passwords`: only those of users that Moult has made.
+ * The mode of a rotation. `undo`: restores the previous secrets. `reread`: rotates nothing, and nodes reload the stored secrets. `rpc-tls`: enables TLS
+ * for RPC. `authority`: replaces the CA. `applications-ready`: continues a rotation that waits for applications. `passwords`: rotates only the passwords
+ * of users that Moult created.
  */
 export type Renewing =
   | 'renew'
@@ -24,8 +24,8 @@ export type Renewing =
   | 'passwords';
 
 /**
- * Renews the secrets that a cluster has for itself. They change in stages: each is written only when every node runs with the one
- * before, and the cluster has proved itself. Run again it goes on where it was stopped.
+ * Rotates a cluster's own secrets in stages. A stage is written only when every node runs with the previous one and the cluster is verified healthy.
+ * Running it again resumes it.
  */
 export async function renewCertificates(session: ClusterSession, what: Renewing): Promise<ExitCode> {
   await session.login();
@@ -52,7 +52,7 @@ export async function renewCertificates(session: ClusterSession, what: Renewing)
   return 0;
 }
 
-/** What is to be done, unless something else is under way. */
+/** Selects the rotation, and refuses if another one is unfinished. */
 function renewalFor(
   { release, config, typed }: ClusterSession,
   note: SecretsNote,
@@ -60,7 +60,7 @@ function renewalFor(
 ): Rotation {
   const { service } = release;
   const current = renewalUnderWay(service, note);
-  // Safety rule: its next stage would be taken for the end, with nodes that trust too little for what follows.
+  // Safety rule: the next stage of an unknown rotation would be mistaken for its end, leaving nodes without the trust that later stages need.
   if (current === undefined && !isSettled(note)) {
     const because = `A renewal is not finished that ${release.name} does not know: go on with the release that began it.`;
     throw CommandFailed.of('unknown-renewal', 4, because);
@@ -96,11 +96,11 @@ function lacks(what: Renewing): string {
   return 'has no secrets that this command renews';
 }
 
-/** Brings every node to what is stored before anything else is stored, until the renewal is over. */
+/** Rolls the stored secrets out to every node before writing the next stage, until the rotation is finished. */
 export async function inStages(
   first: SecretsNote,
   by: {
-    /** 0: every node has the stored secrets, and the cluster is whole. */
+    /** Returns 0 if every node has the stored secrets and the cluster is healthy. */
     readonly bring: () => Promise<ExitCode>;
     readonly write: (note: SecretsNote) => Promise<SecretsNote>;
   },

@@ -7,8 +7,8 @@ import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { accessFailure } from './access.js';
 
 /**
- * Gives the users that Moult has made in a service new passwords, and stores them. No node is replaced. Under the lease, because a run that is
- * under way logs in with the old ones. Run again it goes on where it was stopped.
+ * Rotates and stores the passwords of the users that Moult created. Replaces no node. Holds the lease, because a run in progress authenticates with the
+ * old passwords. Running it again resumes it.
  */
 export async function renewPasswords(from: ClusterSession): Promise<ExitCode> {
   const { service, name } = from.release;

@@ -22,11 +22,11 @@ import { findTerraform } from '../terraform/find-terraform.js';
 import { lockedSentence, lockHolderIn } from '../terraform/state-locked.js';
 import { Terraform } from '../terraform/terraform.js';
 
-/** What the account is set up with. */
+/** The inputs of the account setup. */
 export interface SetupParts {
   readonly cloud: CloudAccess;
   readonly region: string;
-  /** Absent: the account's own name. */
+  /** Omit for the account's default bucket name. */
   readonly stateBucket?: string;
   /** ARN of the policy that bounds the role of the default instance profile. */
   readonly permissionsBoundary?: string;
@@ -36,8 +36,8 @@ export interface SetupParts {
 }
 
 /**
- * Makes what an account needs once: the state bucket and the default instance profile. The bucket cannot hold the state
- * of its own making, so that begins in a folder and moves into the bucket; killed in between, the bucket is taken over.
+ * Creates an account's state bucket and default instance profile. The state starts in a local folder and moves into the bucket once that exists. After a
+ * kill in between, the bucket is imported.
  */
 export async function setup(parts: SetupParts): Promise<0> {
   const { cloud, region, say } = parts;
@@ -51,7 +51,7 @@ export async function setup(parts: SetupParts): Promise<0> {
     const { permissionsBoundary } = parts;
     const bounded = permissionsBoundary === undefined ? {} : { permissionsBoundary };
     const spec = { region, stateBucket: bucket, ...bounded };
-    // Role and profile are of the whole account, and the bucket is of one region: another region may have made them.
+    // The role and profile are global and the bucket is regional, so another region's setup may have created them.
     const global = state === null ? await existing(clients) : [];
     if (global.length > 0) say(`${defaultProfile} exists, and no state here knows it: it is taken over`);
     if (exists) {
@@ -70,13 +70,13 @@ export async function setup(parts: SetupParts): Promise<0> {
   }
 }
 
-/** What a run that was killed, or the setup of another region, has made beside the bucket. */
+/** The role and profile that a killed run or another region's setup has created. */
 async function existing({ iam }: Clients): Promise<readonly ('role' | 'profile')[]> {
   const found = await findProfile(iam, defaultProfile);
   return [...(found.role ? (['role'] as const) : []), ...(found.profile ? (['profile'] as const) : [])];
 }
 
-/** Rules that a bucket has already: others may have set them, and each kind has one list for everybody. */
+/** The bucket's existing configurations. Others may have set them, and S3 keeps one shared list per kind. */
 async function bucketRules(
   { s3 }: Clients,
   Bucket: string,
@@ -130,7 +130,7 @@ async function apply(
   } catch (error) {
     const holder = lockHolderIn(error);
     if (holder === undefined) throw error;
-    // A setup is noted nowhere, so nobody can prove that the one before is dead: that is for a person.
+    // A setup records no owner, so the lock cannot be proved stale. The operator must decide.
     throw CommandFailed.of(
       'state-locked',
       3,
@@ -138,7 +138,7 @@ async function apply(
       again(parts),
     );
   }
-  // What is in the bucket now must not be found in a folder again.
+  // The state is in the bucket now, so the local copy must not be used again.
   if (init === 'migrate') {
     await rm(join(folder, 'setup.tfstate'), { force: true });
     await rm(join(folder, 'setup.tfstate.backup'), { force: true });

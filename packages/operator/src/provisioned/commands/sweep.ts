@@ -15,7 +15,7 @@ export interface SweptEnvironment {
   readonly things: number;
 }
 
-/** Judges which throwaway environments have expired: all of its things say so, and none says nothing. Pure. */
+/** Finds the throwaway environments in which every resource has an expiry time that has passed. Pure. */
 export function expiredEnvironments(
   things: readonly { readonly environment: string; readonly expires: string | undefined }[],
   now: Date,
@@ -24,7 +24,7 @@ export function expiredEnvironments(
   return environments.flatMap((environment) => {
     const own = things.filter((one) => one.environment === environment);
     const ends = own.map(({ expires }) => Date.parse(expires ?? ''));
-    // Without an end, or with one that nobody can read, it is to last.
+    // A missing or unparsable expiry time means that the environment is permanent.
     if (ends.some((end) => Number.isNaN(end))) return [];
     const last = Math.max(...ends);
     return last < now.getTime()
@@ -33,12 +33,12 @@ export function expiredEnvironments(
   });
 }
 
-/** Removes every throwaway environment whose time is over. */
+/** Removes every expired throwaway environment. */
 export async function sweep(
   parts: Omit<RemovalTarget, 'environment' | 'cluster'> & { readonly now: Date; readonly dryRun: boolean },
 ): Promise<readonly SweptEnvironment[]> {
   const { clients, say, now, dryRun } = parts;
-  // A role of another region belongs to an environment there, whose things are not seen from here.
+  // Roles of other regions belong to environments whose resources are not visible here.
   const { own, unplaced } = await findClusterRoles(clients, { environment: null, cluster: null });
   const things = [...(await listResources(clients.ec2Reads, null)), ...own];
   for (const line of unplacedLines(unplaced)) say(line);
@@ -53,14 +53,14 @@ export async function sweep(
   return found;
 }
 
-/** What of a sweep is up to whoever asks for it. */
+/** The options of `sweep`. */
 interface SweepRequest {
-  /** Only says what would be removed. */
+  /** Only lists the resources to remove. */
   readonly dryRun: boolean;
   readonly answer: (found: readonly SweptEnvironment[]) => void;
 }
 
-/** Removes what throwaway environments have left behind, and the volume snapshots of upgrades that are kept no longer. */
+/** Removes expired throwaway environments and expired volume snapshots of upgrades. */
 export async function sweepAll(parts: SessionOptions, { dryRun, answer }: SweepRequest): Promise<ExitCode> {
   await using session = await openAccountSession(parts);
   const { clients, stateBucket, interrupts, say } = session;

@@ -3,7 +3,7 @@ import { type ClusterSession, clusterId } from '../session/cluster-session.js';
 import { CommandFailed } from '@moult/service';
 import { lastAnswer } from '../../program/last-answer.js';
 
-/** Ends every instance; a volume that EC2 would delete with one is told to stay first, whatever becomes of it later. */
+/** Terminates every instance. First it preserves any volume that EC2 would delete on termination, even one that is deleted later. */
 export async function terminateInstances(session: ClusterSession, signal: AbortSignal): Promise<void> {
   const { ec2, ec2Reads } = session.clients;
   const instances = await clusterInstances(ec2Reads, clusterId(session));
@@ -16,7 +16,7 @@ export async function terminateInstances(session: ClusterSession, signal: AbortS
   await Promise.all(instances.map((one) => endInstance(session, machines, { one, signal })));
 }
 
-/** Each look at what ends with an instance may be older than the change to it, but not by as much as this (ms). */
+/** Upper bound (ms) for EC2 to show a change to `DeleteOnTermination`. */
 const settledMs = 120_000;
 
 async function endInstance(

@@ -3,19 +3,19 @@ import type { ExitCode } from '@moult/service';
 import { create } from './create.js';
 import { type OpenThrowaway, openThrowaway, sayFailed, type Throwaway } from './throwaway.js';
 
-/** How a throwaway environment is treated. */
+/** The options of a throwaway environment. */
 export interface ThrowawayOptions {
   readonly keepOnFailure: boolean;
-  /** After so long (ms) a sweep may remove it, whatever became of us. */
+  /** Time (ms) after which a sweep may remove the environment, even if this process has died. */
   readonly lifeMs: number;
 }
 
-/** Creates a cluster in an environment of its own, and removes it again: everything, also when it is interrupted. */
+/** Creates a cluster in a throwaway environment and removes it completely, even if interrupted. */
 export async function testCreate(parts: SessionOptions, options: ThrowawayOptions): Promise<ExitCode> {
   return inThrowaway(parts, options, ({ session }) => create(session));
 }
 
-/** Does a command's work in a new environment that leaves nothing behind, whatever happens. */
+/** Runs `work` in a throwaway environment and removes it afterwards, unless a failed one is to be kept. */
 export async function inThrowaway(
   parts: SessionOptions,
   { keepOnFailure, lifeMs }: ThrowawayOptions,
@@ -30,7 +30,7 @@ export async function inThrowaway(
     sayFailed(throwaway.session, error);
     throw error;
   } finally {
-    // Whoever interrupts has seen enough: what they stopped has not failed.
+    // An interrupted run does not count as failed.
     if (keepOnFailure && code !== 0 && parts.interrupts.wish() === 'none') await keepAndSay(throwaway);
     else await throwaway.remove();
   }

@@ -19,14 +19,14 @@ import type { Throwaway } from './throwaway.js';
 import { type Patience, readUntilThere, writeUntilTaken } from '../rollout/trial-value.js';
 import { upgrade } from './operate.js';
 
-/** Values put in before the upgrade and looked for after it, on every member. */
+/** Values that are written before the upgrade and read on every member afterwards. */
 const values: ReadonlyMap<string, string> = new Map(
   Array.from({ length: 100 }, (_, at) => [`moult/test-upgrade/${String(at)}`, `value ${String(at)}`]),
 );
 
 /**
- * Upgrades a throwaway environment that the release before made: that one installed as it was published, with its own
- * dependencies, so that what is tested is what users have.
+ * Upgrades a throwaway environment created by the previous release. That release is installed as published, with its own dependencies, so the test
+ * covers what users have.
  */
 export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptions): Promise<ExitCode> {
   const { previous, name } = parts.release;
@@ -61,7 +61,7 @@ export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptio
   });
 }
 
-/** An upgrade that the versions in the two images rule out is refused before a cluster is paid for. */
+/** Refuses an unsupported version path between the two images before a cluster costs money. */
 async function refuseUnsupportedVersions(parts: SessionOptions, previous: ClusterRelease): Promise<void> {
   const { cloud, config, release, typed } = parts;
   const clients = newClients(cloud.client);
@@ -81,7 +81,7 @@ async function refuseUnsupportedVersions(parts: SessionOptions, previous: Cluste
   }
 }
 
-/** @throws {CommandFailed} (4) when the service does not go from one version to the other in one step. */
+/** @throws {CommandFailed} (4) if the service cannot upgrade between the versions in one step. */
 function refuseStep({
   release,
   previous,
@@ -112,7 +112,7 @@ function refuseStep({
   );
 }
 
-/** The other release logs in with the same key; it gets a file, because a key is no matter for an environment variable. */
+/** Runs the previous release's `create` with the same SSH key. The key is passed as a file, to keep it out of the environment. */
 async function createBy(
   run: (command: string, env: Readonly<Record<string, string>>) => Promise<number>,
   { session, login }: Throwaway,
@@ -123,7 +123,7 @@ async function createBy(
     await writeFile(identity, login.privateKey, { mode: 0o600 });
     const { lifetime, cloud, config } = session;
     const expires = lifetime.kind === 'throwaway' ? { MOULT_EXPIRES: lifetime.expires } : {};
-    // An image that was named by its id is the new release's; the other one has its own.
+    // An explicit image id belongs to the new release, not the previous one.
     const variables = { ...asVariables(config), MOULT_IMAGE_ID: '' };
     const env = { ...cloud.env, ...variables, ...expires, MOULT_IDENTITY_FILE: identity };
     return await run('create', { ...env, MOULT_HOME: join(folder, 'home') });

@@ -14,28 +14,28 @@ import { resourceLines, listClusterResources } from './cluster-resources.js';
 import { removeEnvironment } from './remove-environment.js';
 import { provisioningOf } from '../release/cluster-release.js';
 
-/** A throwaway environment and the key to it. */
+/** A throwaway environment and its SSH key. */
 export interface Throwaway {
   readonly session: ClusterSession;
   readonly login: LoginKey;
 }
 
-/** How to get into an environment that was kept, and how to be rid of it. */
+/** How to log in to a kept environment, and how to remove it. */
 export interface KeptEnvironment {
   readonly environment: string;
-  /** Who logs in to its machines. */
+  /** The SSH user of its instances. */
   readonly loginUser: string;
   /** File of the private key, which exists nowhere else. */
   readonly identity: string;
-  /** Commands as a person types them. */
+  /** Commands to print for the operator. */
   readonly commands: Readonly<Record<'status' | 'destroy', string>>;
 }
 
-/** A throwaway environment that is there. Whoever opened it ends it, in one of two ways. */
+/** An open throwaway environment. The caller must call `keep` or `remove`. */
 export interface OpenThrowaway extends Throwaway {
   /** Leaves everything as it is. */
   readonly keep: () => Promise<KeptEnvironment>;
-  /** Removes everything, interrupted or not. Rejects with a CommandFailed when something is left. */
+  /** Removes everything, even if interrupted. Rejects with a CommandFailed if resources are left. */
   readonly remove: (how?: Removal) => Promise<void>;
 }
 
@@ -48,8 +48,8 @@ export function throwawayName(): string {
 }
 
 /**
- * The configuration of a throwaway environment: that of the one it stands for, without what others rely on there. A record would be
- * production's, and records and reservations in a company's network have no tag by which a sweep finds them. Pure.
+ * Derives a throwaway environment's configuration, without DNS records and address reservations. A record would be production's, and neither has tags
+ * that a sweep could find. Pure.
  */
 export function throwawayConfig(from: Config, environment: string, expires: string): Config {
   const config: { -readonly [Key in keyof Config]: Config[Key] } = {
@@ -66,7 +66,7 @@ export function throwawayConfig(from: Config, environment: string, expires: stri
   return config;
 }
 
-/** Opens a new environment, which a sweep may remove after `lifeMs`, whatever becomes of us. Rejects when there is none then. */
+/** Opens a new environment, which a sweep may remove after `lifeMs` even if this process dies. Rejects if it cannot be opened. */
 export async function openThrowaway(
   parts: SessionOptions,
   lifeMs: number,
@@ -111,12 +111,12 @@ export async function openThrowaway(
   return throwaway;
 }
 
-/** Says at once what went wrong: what goes wrong while everything is removed must not take its place. */
+/** Prints the failure immediately, so that an error during cleanup cannot hide it. */
 export function sayFailed({ say }: Pick<ClusterSession, 'say'>, error: unknown): void {
   say(`it failed: ${errorMessage(error)}`);
 }
 
-/** Writes down the key: it exists nowhere else. */
+/** Saves the private key, which exists nowhere else. */
 async function keep({ session, login }: Throwaway): Promise<KeptEnvironment> {
   const { environment } = session.config;
   const folder = dirname(session.folder);
@@ -132,10 +132,10 @@ async function keep({ session, login }: Throwaway): Promise<KeptEnvironment> {
   };
 }
 
-/** Takes the environment down the way a user would, then whatever that left, and makes sure that nothing is there. */
+/** Destroys the environment as a user would, removes leftover resources, and verifies that none remain. */
 async function leaveNothing(session: ClusterSession, how: Removal): Promise<void> {
   const { environment } = session.config;
-  // Interrupted or not, what was made is removed; who cannot wait finds the sweep.
+  // Cleanup ignores interrupts. If the process is killed, a sweep removes the rest.
   const uninterrupted: ClusterSession = { ...session, interrupts: neverInterrupted() };
   const { clients, stateBucket, say } = session;
   const { second: signal } = uninterrupted.interrupts;
@@ -161,7 +161,7 @@ async function leaveNothing(session: ClusterSession, how: Removal): Promise<void
   );
 }
 
-/** EC2 shows for a while what is gone already. */
+/** How long (ms) EC2 may still list deleted resources. */
 const shownMs = 20_000;
 
 async function whatStays(session: ClusterSession): Promise<readonly string[]> {

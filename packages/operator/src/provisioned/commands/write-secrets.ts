@@ -12,21 +12,21 @@ import { allowedOperatorSecrets } from '../stack/cluster-secrets.js';
 import { isSettled, readSecretsNote, type SecretsNote, writeSecretsNote } from '../stack/secrets-note.js';
 import { withClusterLease } from '../stack/with-cluster-lease.js';
 
-/** Towards new secrets, or back to those from before the renewal. */
+/** Forward to new secrets, or back to those from before the rotation. */
 export type RenewalDirection = Parameters<Rotation['next']>[1];
 
-/** What is renewed, and how far it is as the command knows it. */
+/** A rotation and its progress as last read by the command. */
 interface Renewal {
   readonly renewal: Rotation;
   readonly note: SecretsNote;
   readonly direction: RenewalDirection;
-  /** The stage at which a person has said that applications have the files that they need for the next one. Absent: nobody has. */
+  /** The stage at which the operator confirmed that applications have the files for the next one. Omit if unconfirmed. */
   readonly readyAt?: string | null;
 }
 
 /**
- * Writes one stage after the other, until nodes have something to read or the renewal is over. Every node must have read the stage that
- * is noted. Under the lease, so that nobody replaces a node or writes a stage meanwhile.
+ * Writes stages until nodes have new secrets to load or the rotation is finished. Every node must have loaded the recorded stage. Holds the lease, so
+ * that no other command replaces a node or writes a stage.
  */
 export async function writeSecrets(from: ClusterSession, what: Renewal): Promise<SecretsNote> {
   const write = (): Promise<SecretsNote> =>
@@ -52,21 +52,21 @@ async function describe(session: ClusterSession): Promise<ClusterDescription> {
   throw new Error(`s3://${at.bucket}/${at.key} does not describe the cluster any more`);
 }
 
-/** The stage is noted before its first secret is written, and again after its last one. One that may not begin is not noted. */
+/** Records the stage before its first secret is written and after its last. A stage that fails its check is not recorded. */
 async function writeStage(
   session: ClusterSession,
   what: Renewal & { readonly description: ClusterDescription },
 ): Promise<{ readonly note: SecretsNote; readonly inUse: 'changed' | 'unchanged' }> {
   const { renewal, direction, description } = what;
   const { edition, stage: from, writing } = what.note;
-  // A stage that was begun is finished whatever is wanted now: machines may have read some of it.
+  // A started stage is finished regardless of the direction, because instances may have read part of it.
   const to = writing === null ? renewal.next(from, direction) : writing.to;
   await using opened = await openObservedCluster(session, description);
   const place = {
     description,
     reach: opened.reach,
     operators: () => allowedOperatorSecrets(secretsOf(session)),
-    // Safety rule: what was said before there were new files says nothing of them.
+    // Safety rule: a confirmation from before the new files existed does not apply to them.
     applications: from !== null && what.readyAt === from ? ('ready' as const) : ('unknown' as const),
     typed: session.typed,
     now: session.now().getTime(),
@@ -81,7 +81,7 @@ async function writeStage(
   return { note, inUse };
 }
 
-/** Whoever went on since this command looked has written a stage that not every node has read. */
+/** If another command has advanced the rotation, it has written a stage that not every node has loaded. */
 function refuseOvertaken({ typed }: ClusterSession, seen: SecretsNote, now: SecretsNote): void {
   if (JSON.stringify(seen) === JSON.stringify(now)) return;
   throw CommandFailed.of(

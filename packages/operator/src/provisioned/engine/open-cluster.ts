@@ -23,7 +23,7 @@ import { memoize } from '../../program/memoize.js';
 import { runnerClock } from '../../program/runner-clock.js';
 import { provisioningOf } from '../release/cluster-release.js';
 
-/** The way to a cluster's machines, before the first look. */
+/** The inputs for connecting to a cluster's instances. */
 export interface ClusterTarget {
   readonly clients: Clients;
   readonly description: ClusterDescription;
@@ -32,47 +32,47 @@ export interface ClusterTarget {
   readonly login: SshLogin;
   /** Whether machines are reached at their private address, or at the public one where they have one. */
   readonly reachedAt: 'private' | 'public';
-  /** Tags for whatever the engine makes; equal for every run of one plan. */
+  /** Tags for resources that the engine creates. Equal for every run of one plan. */
   readonly tags: Readonly<Record<string, string>>;
-  /** SSH sessions that are shared with everything else that is opened with them. Absent: it opens its own, and closes them. */
+  /** Shared SSH sessions. Omit to open and close separate ones. */
   readonly sshPools?: SshPools;
 }
 
-/** The same for who changes something there. */
+/** A cluster target plus the rules, journal and snapshot folder that a run needs. */
 export interface RunTarget extends ClusterTarget {
   readonly rules: ServiceRules;
-  /** One run, one journal: names it within the cluster. */
+  /** The name of the run and its journal, unique within the cluster. */
   readonly run: string;
   /** Folder for the service's own snapshots. */
   readonly snapshots: string;
 }
 
-/** A cluster that is looked at: nothing of it can be changed from here but what its members are asked to write. */
+/** A cluster opened for observation. The only possible changes are client writes to its members. */
 export interface ObservedCluster extends AsyncDisposable {
   readonly eyes: LookPorts;
   readonly reach: ClusterConnection;
 }
 
-/** A cluster as the engine touches it, and the way to a member of it for everybody else. */
+/** The engine's ports for a cluster, and a connection to its members for other callers. */
 export interface OpenCluster extends AsyncDisposable {
   readonly ports: Ports;
   readonly reach: ClusterConnection;
 }
 
-/** A volume's snapshot is the only way back once the new version has written: kept for two weeks. */
+/** Snapshots are the only way to roll back once the new version has written, so they are kept for two weeks. */
 const keepSnapshotsMs = 14 * 86_400_000;
 
-/** Getting in takes a second on a machine that runs; longer means that the member is not to be had now. */
+/** SSH to a running instance takes a second. After this timeout the member counts as unreachable. */
 const sshSessionMs = 3_000;
 
-/** Looks closer together than this are one: all members are asked side by side. */
+/** Observations within this interval are shared, because all members are queried in parallel. */
 const sameMomentMs = 300;
 
 /** SSH sessions to the machines of a cluster: each is opened when it is first needed, and kept until this is disposed. */
 export class SshPools implements AsyncDisposable {
   readonly #opened = new Map<string, SshPool>();
 
-  /** Those of one account on the machines of one cluster. */
+  /** The pool for one SSH user on one cluster. */
   to(way: ClusterTarget): SshPool {
     const key = `${clusterPrefix(way.description)} ${way.login.user}`;
     const opened = this.#opened.get(key) ?? newPool(way);
@@ -87,12 +87,12 @@ export class SshPools implements AsyncDisposable {
   }
 }
 
-/** Where everything that Moult keeps of a cluster lies in the state bucket. */
+/** The cluster's key prefix in the state bucket. */
 export function clusterPrefix(of: { readonly environment: string; readonly cluster: string }): string {
   return `moult/${of.environment}/${of.cluster}/`;
 }
 
-/** The one lease of a cluster: whoever changes anything holds it. */
+/** The cluster's lease, which every change requires. */
 export function clusterLease(
   clients: Clients,
   at: { bucket: string; prefix: string },
@@ -101,7 +101,7 @@ export function clusterLease(
   return new S3Lease(clients.s3, { ...at, name: 'lease.json' }, () => clock.now());
 }
 
-/** Joins the engine to EC2, S3, SSH and a service. The one place that knows all of them. */
+/** Connects the engine to EC2, S3, SSH and a service. Only this function knows all of them. */
 export function openCluster(access: RunTarget): OpenCluster {
   const { clients, description, stateBucket: bucket, service } = access;
   const prefix = clusterPrefix(description);
@@ -119,7 +119,7 @@ export function openCluster(access: RunTarget): OpenCluster {
   return { ports, reach, [Symbol.asyncDispose]: close };
 }
 
-/** The same without a run: for a look, and for a member that is asked as its clients ask it. */
+/** Opens a cluster without a run, for observations and client requests. */
 export function openForObservation(way: ClusterTarget): ObservedCluster {
   const { observer, reach, clock, close } = connectCluster(way);
   return {
@@ -158,7 +158,7 @@ function newPool({ clients, description, stateBucket: bucket, login, reachedAt }
   return new SshPool({ ec2Reads: clients.ec2Reads, pins, login, hostOf: hostOf(reachedAt) });
 }
 
-/** What the operator's own client needs where members ask for a login, as far as the cluster has it. */
+/** Reads the existing secrets that the operator's client needs when authentication is on. */
 async function operatorOnly({
   clients,
   description: { environment, cluster },
@@ -172,8 +172,8 @@ async function operatorOnly({
 }
 
 /**
- * The machine that has the node's volume, and no other, is its member; its API listens on loopback. A session that has ended meanwhile is
- * opened anew with the next connection.
+ * Forwards to a member's API, which listens on loopback. The member is the instance that has the node's volume. A closed session is reopened on the next
+ * connection.
  */
 async function forwarding(sshPool: SshPool, instance: string, port: number): Promise<() => Promise<Duplex>> {
   await sshPool.open(instance, sshSessionMs);

@@ -7,23 +7,23 @@ import {
   type StrategyName,
 } from '@moult/rolling-upgrade';
 
-/** What a description made by Terraform does not say of a release. */
+/** The parts of a release that Terraform's description lacks. */
 export interface ReleaseParts {
   readonly image: Image;
   /** The version every member itself must report afterwards. */
   readonly serviceVersion: string;
-  /** The version that the image runs on data of the one before. */
+  /** The version that the image runs on data of the previous version. */
   readonly convertsFrom?: string | undefined;
   readonly strategy: StrategyName;
-  /** Where somebody asked for it by name. */
+  /** Set if the instance type was given explicitly. */
   readonly instanceType?: string | undefined;
-  /** What differs from the engine's defaults. */
+  /** Overrides of the engine's defaults. */
   readonly settings?: Readonly<Record<string, unknown>>;
 }
 
 /**
- * The release the engine is to bring about.
- * @throws {z.ZodError} when a part of it is wrong, each issue naming its field.
+ * Builds the engine's target release.
+ * @throws {z.ZodError} if a part is invalid, each issue naming its field.
  */
 export function releaseOf(description: ClusterDescription, parts: ReleaseParts): Release {
   return releaseSchema.parse({
@@ -31,7 +31,7 @@ export function releaseOf(description: ClusterDescription, parts: ReleaseParts):
     release: description.release,
     template: description.launchTemplate,
     nodes: nodesOf(description),
-    // One by one: a caller may know more of an image than a release takes.
+    // Field by field, because the caller's image may have fields that a release does not accept.
     image: parts.image,
     serviceVersion: parts.serviceVersion,
     ...(parts.convertsFrom === undefined ? {} : { convertsFrom: parts.convertsFrom }),

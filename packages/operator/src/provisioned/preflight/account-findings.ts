@@ -52,8 +52,8 @@ type Parts = AccountCheck & {
 };
 
 /**
- * Asks an account, side by side, what concerns every command that makes something. Changes nothing; a question that is
- * denied is a warning. A local cloud has neither policies that IAM could simulate nor quotas that AWS knows.
+ * Runs the account checks in parallel for a command that creates resources. Changes nothing. A denied check is a warning. A local cloud has no IAM
+ * simulation and no quotas.
  */
 export async function accountFindings(parts: Parts, need: Need): Promise<readonly Finding[]> {
   const { clients, identity, cloud, now } = parts;
@@ -97,7 +97,7 @@ export async function accountFindings(parts: Parts, need: Need): Promise<readonl
   }
 }
 
-/** The least that an operator needs, put to IAM as a question. */
+/** Simulates the operator's least-privilege policy with IAM. */
 async function permissions(parts: Parts, { description }: Need): Promise<Finding> {
   const { config, image, clients, identity, hints } = parts;
   const { region, keyPair, stateBucket = defaultStateBucket(identity.account, region) } = config;
@@ -112,19 +112,19 @@ async function permissions(parts: Parts, { description }: Need): Promise<Finding
   return judgePermissions(denied, `what an operator needs: ${hints.other('policy')}`);
 }
 
-/** A key of the account's own is used in the name of who starts a machine. */
+/** A customer managed KMS key is used with the permissions of the caller that launches an instance. */
 async function diskEncryption({ clients, identity }: Parts): Promise<Finding> {
   const key = await diskKey(clients.ec2Reads);
   if (key === null) return judgeDiskKey(key, []);
   const policy = diskKeyPolicy(key?.arn ?? '*');
   const all = policy.Statement.flatMap(({ Action }) => Action);
   if (key === undefined) return judgeDiskKey(key, all);
-  // Who may not ask IAM is told all of them.
+  // If the simulation is denied, all actions are listed.
   const denied = await deniedActions(clients.iam, { arn: identity.arn, policy }).catch(() => all);
   return judgeDiskKey(key, denied);
 }
 
-/** The calls that make the cluster, put to EC2 as questions. */
+/** Dry-runs the EC2 calls that create the cluster. */
 async function wouldAllow(parts: Parts, need: Need): Promise<Finding> {
   const { clients, config } = parts;
   const { description, instanceType } = need;
@@ -158,10 +158,7 @@ function namedSubnet({ subnets: [id] = [], publicAddresses }: Parts['config']): 
   return id === undefined ? {} : { subnet: { id, publicAddress: publicAddresses === 'yes' } };
 }
 
-/**
- * The finding of one question. What refuses the command itself refuses here, in its words; anything else that fails leaves the
- * question open.
- */
+/** Runs one check. A CommandFailed becomes a refusal with the same message, and any other error a warning. */
 export async function asked(subject: string, question: () => Promise<Finding>): Promise<Finding> {
   try {
     return await question();

@@ -1,11 +1,11 @@
-/** One thing that was looked at before anything is made. */
+/** The result of one preflight check. */
 export interface Finding {
-  /** What it is about: `key pair`. */
+  /** The subject of the check, such as `key pair`. */
   readonly subject: string;
-  /** `refused`: the command would fail on it. A question that could not be asked is a warning, never more. */
+  /** `refused`: the command would fail. A check that could not run is only a warning. */
   readonly state: 'fine' | 'warning' | 'refused';
   readonly says: string;
-  /** What to do, as a command or a sentence. */
+  /** The remedy, as a command or a sentence. */
   readonly next?: string;
 }
 

@@ -4,10 +4,10 @@ import type { Finding } from './finding.js';
 /** Longest that one command usually works (ms): a cluster of five nodes with `replace`, on EC2. */
 const commandMs = 3_600_000;
 
-/** AWS refuses what is more than five minutes off; past the half somebody should look. */
+/** AWS rejects requests with more than five minutes of clock skew. Half of that is a warning. */
 const clockMs = { warning: 150_000, refused: 300_000 };
 
-/** What the SDK knows of the credentials in use. */
+/** The credentials in use, as the SDK reports them. */
 export interface CredentialsSeen {
   readonly arn: string;
   readonly account: string;
@@ -15,7 +15,7 @@ export interface CredentialsSeen {
   readonly expiration?: Date | undefined;
 }
 
-/** Whose credentials they are, and whether they outlast the command. Pure. */
+/** Reports the identity of the credentials, and whether they expire before the command finishes. Pure. */
 export function judgeCredentials(seen: CredentialsSeen, now: number): Finding {
   const subject = 'credentials';
   const who = `${seen.arn} of account ${seen.account}`;
@@ -34,7 +34,7 @@ export function judgeCredentials(seen: CredentialsSeen, now: number): Finding {
   return { subject, state: 'warning', says: ends, next: 'renew them, unless their source does' };
 }
 
-/** `aheadMs`: of AWS's clock. Pure. */
+/** Checks the clock skew. `aheadMs` is how far the local clock is ahead of AWS. Pure. */
 export function judgeClock(aheadMs: number): Finding {
   const off = Math.abs(aheadMs);
   const state = off >= clockMs.refused ? 'refused' : off >= clockMs.warning ? 'warning' : 'fine';
@@ -43,7 +43,7 @@ export function judgeClock(aheadMs: number): Finding {
   return state === 'fine' ? { subject, state, says } : { subject, state, says, next: 'set the clock' };
 }
 
-/** The simulation knows neither of session policies nor of the organisation's, so it never refuses. Pure. */
+/** Only warns, because IAM's simulation ignores session policies and organisation policies. Pure. */
 export function judgePermissions(denied: readonly string[], next: string): Finding {
   const subject = 'permissions';
   if (denied.length === 0)
@@ -53,7 +53,7 @@ export function judgePermissions(denied: readonly string[], next: string): Findi
   return { subject, state: 'warning', says: `perhaps not allowed: ${named}${more}`, next };
 }
 
-/** `wanted`: how much more is going to be used. Pure. */
+/** Checks a quota. `wanted` is the additional usage. Pure. */
 export function judgeQuota({ name, limit, used }: Quota, wanted: number): Finding {
   const says = `${String(used)} of ${String(limit)} used, ${String(wanted)} more wanted`;
   if (used + wanted <= limit) return { subject: name, state: 'fine', says };
@@ -65,7 +65,7 @@ export function judgeQuota({ name, limit, used }: Quota, wanted: number): Findin
   };
 }
 
-/** EC2's own answer counts: the command would fail on it half-way. The denial of a stand-in request is only a warning. Pure. */
+/** A denied dry run is a refusal, because the command would fail half-way. The denial of a stand-in request is only a warning. Pure. */
 export function judgeCalls(denied: readonly DeniedCall[]): Finding {
   const subject = 'what AWS would allow';
   if (denied.length === 0)
@@ -85,8 +85,8 @@ export function judgeCalls(denied: readonly DeniedCall[]): Finding {
 }
 
 /**
- * `key`: undefined where nobody may ask for it. `denied`: actions that these credentials lack on it, as far as IAM can tell without the
- * key's own policy. Pure.
+ * Checks access to the default EBS key. `key` is undefined if reading it is denied. `denied` lists the missing actions, as far as IAM can tell without
+ * the key policy. Pure.
  */
 export function judgeDiskKey(key: DiskKey | null | undefined, denied: readonly string[]): Finding {
   const subject = 'disk encryption';

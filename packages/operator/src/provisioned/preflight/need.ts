@@ -5,29 +5,26 @@ import type { Config } from '../../config/config.js';
 import { defaults } from '../session/resolve-settings.js';
 import type { ClusterId } from '../session/cluster-stores.js';
 
-/** What a command is going to make, beside what is there. */
+/** The additional capacity that a command needs. */
 export interface Need {
   readonly vpcs: number;
-  /** Instances that run beside those that are there. */
+  /** Instances in addition to the running ones. */
   readonly instances: number;
   readonly instanceType: string;
-  /** The cluster that is there; null while it is not whole. */
+  /** The existing cluster. Null if its stack is incomplete. */
   readonly description: ClusterDescription | null;
 }
 
-/** What a cluster has in the account already, whole or not. */
+/** The existing resources of a complete or partial cluster. */
 interface Has {
   readonly vpcs: number;
-  /** Instances that run, and count against the account's quota therefore. */
+  /** Running instances, which count against the account's quota. */
   readonly instances: number;
-  /** Null while its stack is not whole. */
+  /** Null if the stack is incomplete. */
   readonly description: ClusterDescription | null;
 }
 
-/**
- * What a cluster still takes of an account: a `create` that was stopped has made a part of it, which the account counts as
- * used. Changes nothing.
- */
+/** The capacity that a cluster still needs. Resources from an interrupted `create` already count as used. Changes nothing. */
 export async function needHere(
   ec2: EC2Client,
   own: ClusterId,
@@ -44,7 +41,7 @@ export async function needHere(
   });
 }
 
-/** The same of what was read. Pure. */
+/** Computes the remaining need from the existing resources. Pure. */
 export function needBeside(
   asked: Pick<Config, 'nodes' | 'instanceType' | 'subnets'>,
   { vpcs, instances, description }: Has,
@@ -52,7 +49,7 @@ export function needBeside(
   const nodes = description?.nodes.length ?? asked.nodes ?? defaults.nodes;
   return {
     vpcs: vpcs === 0 && asked.subnets === undefined && description?.network === undefined ? 1 : 0,
-    // Of a whole cluster one more: a node's new machine boots while the old one still serves.
+    // A complete cluster needs one more: a node's new instance boots while the old one still serves.
     instances: Math.max(1, nodes - instances),
     instanceType: asked.instanceType ?? description?.choices?.instanceType ?? defaults.instanceType,
     description,

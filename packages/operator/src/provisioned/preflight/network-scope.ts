@@ -4,7 +4,7 @@ import type { Config } from '../../config/config.js';
 
 type Has = Pick<ClusterDescription, 'vpcId' | 'nodes' | 'network' | 'names'>;
 
-/** What an operator's policy has to say of a VPC of others and of a hosted zone. `vpc`: where a cluster does not say it. Pure. */
+/** The policy scope for an existing VPC and a hosted zone. `vpc` applies if no cluster records one. Pure. */
 export function networkScope(
   { subnets, hostedZone, reserveAddresses }: Pick<Config, 'subnets' | 'hostedZone' | 'reserveAddresses'>,
   has: Has | null,
@@ -19,7 +19,7 @@ export function networkScope(
   };
 }
 
-/** A cluster that has reservations needs the same rights to give them up. */
+/** A cluster with reservations needs the same permissions to release them. */
 function mayReserve(asked: Config['reserveAddresses'], has: Has | null): 'yes' | 'no' {
   return asked === 'yes' || has?.network?.reservedAddresses === 'yes' ? 'yes' : 'no';
 }

@@ -1,29 +1,26 @@
 import type { ClientPort, ClusterSpec } from '@moult/cluster-stack';
 import { type Provisioning, requireCapability, type ServiceDefinition } from '@moult/service';
 
-/** One frozen release of a cluster's infrastructure: which image its machines run, and which Terraform makes the rest. */
+/** A frozen release of a cluster's infrastructure: its image and its Terraform configuration. */
 export interface ClusterRelease {
   /** `infra-v1`: name of the command and of the project. */
   readonly name: string;
-  /** Its npm package and version: what a throwaway environment installs to begin with this release. */
+  /** The npm package that a throwaway environment installs to start with this release. */
   readonly package: { readonly name: string; readonly version: string };
   readonly service: ServiceDefinition;
   /** The image is found by name and version among those that passed their tests. */
   readonly image: { readonly name: string; readonly version: string };
-  /** Name pattern of the public image that this one is baked from: `debian-12-amd64-*`, unless it is given. */
+  /** Name pattern of the public base image. Default: `debian-12-amd64-*`. */
   readonly baseImage?: string;
   /** Handed to every instance as it is; holds no secret. */
   readonly userData: string;
-  /** What its machines serve to clients on the network. Absent: nothing, and `--clients` is refused. */
+  /** The ports that instances serve to network clients. Omit if there are none: `--clients` is then refused. */
   readonly clientPorts?: readonly ClientPort[];
   /** Writes the Terraform configuration below a folder, and answers with the folder to run terraform in. */
   readonly synthesise: (spec: ClusterSpec, outdir: string) => string;
-  /**
-   * `tokens`: members of new clusters ask everybody for a token or a login. A cluster that comes from the release before stays as it is until
-   * somebody asks for it.
-   */
+  /** `tokens`: new clusters require authentication. A cluster upgraded from the previous release is unchanged until an operator enables it. */
   readonly access?: 'tokens';
-  /** What an upgrade comes from, and a rollback goes back to. */
+  /** The source of an upgrade and the target of a rollback. */
   readonly previous?: ClusterRelease;
 }
 

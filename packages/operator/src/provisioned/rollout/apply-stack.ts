@@ -36,7 +36,7 @@ import {
 import type { PlannedChange } from '../terraform/messages.js';
 import type { Runner } from '../../rollout/managed-cluster.js';
 
-/** The stack as it stands now, and what is to run on it. */
+/** The applied stack, with the image and strategy for its nodes. */
 export interface AppliedStack extends Pick<ChosenSpec, 'image' | 'strategy'> {
   readonly description: ClusterDescription;
   /** Null if the stack is new. */
@@ -48,8 +48,8 @@ export interface AppliedStack extends Pick<ChosenSpec, 'image' | 'strategy'> {
 }
 
 /**
- * Brings the stack to the release: plan, guard, apply, read back. All of it under the cluster's lease, so that nobody
- * rolls meanwhile, and what a killed run left is cleared first.
+ * Brings the stack to the release: plan, guard, apply, read back. Holds the lease, so that no rollout runs meanwhile, and first clears leftover
+ * resources of a killed run.
  */
 export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
   const applied = await withClusterLease(from, async (leased) => {
@@ -60,7 +60,7 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
     const state = await currentStackState(session);
     await sayStrays(session, state);
     const existing = state?.description ?? null;
-    // A stack that was applied to its end is all in the state; only one that was not can have left something beside it.
+    // Only an incomplete apply can have left resources outside the state.
     const kept = existing === null ? await clearOrphans(session, state) : null;
     const { chosen, holdsData } = await chooseWithKept(session, state, kept);
     for (const line of [...chosen.changes, ...chosen.cautions.map(cautionLine)]) session.say(line);
@@ -70,7 +70,7 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
     await using stack = await Stack.open(workspace, await writeConfiguration(workspace, chosen.spec));
     await stack.keepTainted(state?.taintedVolumes ?? []);
     const plan = await stack.explained(await stack.plan());
-    // What an interrupted terraform has half made may be replaced as long as there is nothing to lose.
+    // Partial resources of an interrupted apply may be replaced as long as there is no data to lose.
     if (state?.description != null || holdsData) refuseForbidden(plan.changes, chosen.spec);
     for (const line of changeLines(plan.changes, existing === null ? 'new' : 'stands')) session.say(line);
     await stack.apply(plan);
@@ -92,7 +92,7 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
   throw new DOMException('stopped after Terraform, before any machine', 'AbortError');
 }
 
-/** The same with all that belongs to a stack: the secrets that machines read when they start, and what other stacks read of it. */
+/** Applies the stack, ensures the secrets that instances read at boot, and publishes the outputs. */
 export async function applyStackWithSecrets(session: ClusterSession): Promise<AppliedStack> {
   const applied = await applyStack(session);
   await restoreSharedSecret(session, applied.description);
@@ -136,21 +136,21 @@ async function updateOutputs(session: ClusterSession, description: ClusterDescri
   }
 }
 
-/** What Terraform would do. */
+/** Terraform's plan for a stack. */
 export interface StackPlan extends Pick<ChosenSpec, 'image' | 'strategy' | 'isSshBlocked'> {
   readonly existing: ClusterDescription | null;
   readonly spec: ChosenSpec['spec'];
   readonly changes: readonly PlannedChange[];
-  /** What differs from the cluster that exists, and what may go wrong: lines for an operator. */
+  /** Changes to the existing cluster, and warnings, as lines to print. */
   readonly differs: readonly string[];
   /**
-   * Addresses of volumes whose making was interrupted. While there are any nothing is planned: Terraform would make them anew,
-   * which a lasting environment forbids it to, and `create` first keeps them as they are.
+   * Addresses of tainted volumes. While any exist, nothing is planned: Terraform would replace them, which a permanent environment forbids. `create`
+   * untaints them first.
    */
   readonly halfMade: readonly string[];
 }
 
-/** What Terraform would do, without doing it. `last`: whether its last plan counts where nothing has changed since. */
+/** Plans the stack without applying it. `last` determines whether the previous plan is reused if nothing has changed. */
 export async function planStack(from: ClusterSession, last: LastPlan = 'ignored'): Promise<StackPlan> {
   return withClusterLease(from, async (leased) => {
     const { session } = leased;
@@ -192,7 +192,7 @@ async function chooseWithKept(
   return { chosen: { ...chosen, spec, changes: [...chosen.changes, ...grownLines(spec)] }, holdsData };
 }
 
-/** The same stack with what exists of it already: volumes as large as they are, and the role by its name. */
+/** Adjusts the spec to existing resources: volume sizes and the role name. */
 async function withExisting(
   clients: Clients,
   wanted: ChosenSpec['spec'],
@@ -203,14 +203,14 @@ async function withExisting(
   const volumeSizes = await grownVolumes(clients, { ...own, ...volumes }, wanted.dataVolumeGiB);
   return {
     ...wanted,
-    // A role cannot be renamed: machines that run would lose it.
+    // A role cannot be renamed: running instances would lose it.
     roleName: state?.role ?? regionalRole(wanted),
     ...(Object.keys(volumes).length === 0 ? {} : { adopt: volumes }),
     ...(Object.keys(volumeSizes).length === 0 ? {} : { volumeSizes }),
   };
 }
 
-/** What a creation would find, and the block it would use. */
+/** The leftover resources that a creation would find, and the CIDR block that it would use. */
 function foundLines(
   kept: ReclaimedData & { readonly remove: readonly Resource[] },
   { cidr, network }: ChosenSpec['spec'],
@@ -227,7 +227,7 @@ function foundLines(
   return [...left, ...reclaimedLines(kept), block];
 }
 
-/** A member whose data is left out would be missed by those that know it: five voters do not become three by a flag. */
+/** Refuses to leave out a member that has data: the others still count it, and a flag cannot turn five voters into three. */
 function refuseStrays(spec: ChosenSpec['spec'], volumes: Readonly<Record<string, string>>): void {
   const names = new Set(planAddresses(spec).nodes.map(({ name }) => name));
   const strays = Object.keys(volumes).filter((node) => !names.has(node));

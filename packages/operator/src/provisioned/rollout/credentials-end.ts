@@ -3,7 +3,7 @@ import { credentialsWarnings } from '@moult/rolling-upgrade';
 import type { ClusterSession } from '../session/cluster-session.js';
 import { neededMs } from '../../rollout/observe-until-healthy.js';
 
-/** Warns of credentials that end before a roll would, where no look at a cluster does. */
+/** Warns if the credentials would expire during a rollout. For commands that do not observe a cluster. */
 export async function sayCredentialsEnd({
   clients,
   now,

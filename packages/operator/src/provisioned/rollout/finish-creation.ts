@@ -27,9 +27,9 @@ export async function finishCreation(
   await using opened = await openObservedCluster(session, description);
   const refusal = await enableAuthentication(session, description, opened);
   if (refusal !== null) throw CommandFailed.of('access-refused', 3, refusal, session.typed.other('status'));
-  // Made before the first machine: on volumes that were kept, members may have another one.
+  // The secret was generated before the first instance. Members on retained volumes may use another one.
   await restoreSharedSecret(session, description);
-  // Before a value is written: a look opens the SSH sessions of all members side by side.
+  // Before the test write, because an observation opens all SSH sessions in parallel.
   const summary = await describeCluster(session, description, opened);
   const { service } = session.release;
   if (service.keyValue !== undefined) {

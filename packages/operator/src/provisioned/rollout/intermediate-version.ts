@@ -2,15 +2,15 @@ import type { Refusal } from '@moult/rolling-upgrade';
 import type { CommandHints } from '../../render/command-hints.js';
 import type { ClusterRelease } from '../release/cluster-release.js';
 
-/** What an operator does about a step that is too long for the service: a sentence, and the command to begin with. */
+/** Advice for an unsupported version step: a sentence and the first command to run. */
 export interface IntermediateVersion {
   readonly sentence: string;
   readonly next: string | undefined;
 }
 
 /**
- * The image to build where nothing but the version of the service is in the way. A cluster goes to another release with the version that
- * it has, because that can be undone, and from one version to the next afterwards. Null where another version does not help.
+ * The image to build if the service version is the only blocker. A cluster first changes release at its current version, which can be rolled back, and
+ * then changes version. Null if another version does not help.
  */
 export function intermediateVersion(
   { release, typed }: { readonly release: ClusterRelease; readonly typed: CommandHints },
@@ -23,7 +23,7 @@ export function intermediateVersion(
       ? [changesRelease ? refusal.from : refusal.next]
       : [],
   );
-  // Where nodes differ, the newest one is behind nobody.
+  // If the nodes' versions differ, only the newest one downgrades no node.
   const version = versions.sort((one, other) => one.localeCompare(other, 'en', { numeric: true })).at(-1);
   if (version === undefined || versions.length < refusals.length) return null;
   const { image, service } = release;

@@ -20,7 +20,7 @@ export async function reportKeptSnapshots(
   if (line !== null) say(line);
 }
 
-/** Null where none was taken. Pure. */
+/** Formats the kept snapshots. Null if there are none. Pure. */
 export function keptLine(snapshots: readonly KeptSnapshot[], sweep: string): string | null {
   if (snapshots.length === 0) return null;
   const named = snapshots.map(({ node, id }) => `${node} ${id}`).sort();

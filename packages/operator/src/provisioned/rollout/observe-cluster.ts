@@ -3,9 +3,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import type { LookPorts, Observation, Release } from '@moult/rolling-upgrade';
 import { neededMs, observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
 
-/**
- * Looks at a cluster for a plan or for a person: with what a run does not ask every second, as it matters before a roll begins.
- */
+/** Observes a cluster for a plan or a status. Adds the checks that matter before a rollout and that a run does not poll. */
 export async function observeCluster(
   { ec2Reads }: Pick<Clients, 'ec2Reads'>,
   ports: LookPorts,

@@ -22,7 +22,7 @@ export async function openRun(
   return openCluster({ ...way, ...what, snapshots: join(session.folder, 'snapshots') });
 }
 
-/** Opens the cluster for a look at it, and for what any client of its members may do. */
+/** Opens the cluster for observations and client requests. */
 export async function openObservedCluster(
   session: ClusterSession,
   description: ClusterDescription,

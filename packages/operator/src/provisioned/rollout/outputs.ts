@@ -3,7 +3,7 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 import type { ServiceDefinition } from '@moult/service';
 import { columnLines } from '../../render/column-lines.js';
 
-/** What applications and other stacks need to know of a cluster. It holds no secret. */
+/** A cluster's outputs for applications and other stacks. Contains no secret. */
 export interface Outputs {
   readonly environment: string;
   readonly cluster: string;
@@ -14,15 +14,15 @@ export interface Outputs {
   readonly addresses: Readonly<Record<string, string>>;
   /** URLs of the service's interface; empty where it is not open to clients. */
   readonly endpoints: readonly string[];
-  /** Certificates (PEM) by which clients know the members; null where there are none. */
+  /** The CA certificates (PEM) with which clients verify the members. Null if there are none. */
   readonly authority: string | null;
-  /** Who may connect; null while nobody may. */
+  /** The allowed clients. Null if there are none. */
   readonly clients: ClusterDescription['clients'] | null;
   /** Records in a hosted zone; null where there are none. */
   readonly names: ClusterDescription['names'] | null;
 }
 
-/** What a description says to others. `authority`: as the service's secrets have it. Pure. */
+/** Builds the outputs from a description. `authority` is the CA as stored in the service's secrets. Pure. */
 export function outputsOf(
   description: ClusterDescription,
   { client }: Pick<ServiceDefinition, 'client'>,
@@ -54,13 +54,13 @@ export function isPortOpen(
   return clients?.ports.some((open) => open.port === port) === true;
 }
 
-/** Whoever may read parameters of the account reads these: a key that stands beside a certificate must not get there. */
+/** Strips private keys, because any principal that can read the account's parameters can read the outputs. */
 function certificatesOnly(pem: string): string | null {
   const found = pem.match(/-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----/gs);
   return found === null ? null : found.join('\n');
 }
 
-/** The same as parameters that other stacks read: each a string, lists with commas in between. Pure. */
+/** The outputs as SSM parameters. Lists are comma-separated. Pure. */
 export function parametersOf({
   vpcId,
   addresses,
@@ -82,7 +82,7 @@ export function parametersOf({
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== ''));
 }
 
-/** Reads what the stack and the service's secrets say. */
+/** Reads the outputs from the description and the service's secrets. */
 export async function readOutputs(
   secrets: ClusterSecrets,
   description: ClusterDescription,

@@ -4,9 +4,8 @@ import type { ClusterDescription } from '@moult/cluster-stack';
 type Template = ClusterDescription['launchTemplate'];
 
 /**
- * The version to roll to: of all that launch the same as the one Terraform made, the one most instances come from, and
- * that one itself when none does. A rollback makes a new version with old content; nodes that never left the old release
- * must not be replaced for a number. Pure.
+ * Picks the launch template version to roll to: among those identical to Terraform's, the one that most instances use, else Terraform's own. A rollback
+ * creates a new version with old content, which must not replace nodes that never left the old release. Pure.
  */
 export function pickTemplate(
   made: Template,

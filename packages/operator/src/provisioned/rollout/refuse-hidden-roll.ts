@@ -3,8 +3,8 @@ import { CommandFailed } from '@moult/service';
 import type { PlannedChange } from '../terraform/messages.js';
 
 /**
- * Where no node is to be replaced yet, Terraform may be about to change what machines are launched by: then every node is. What would refuse
- * that roll refuses it here, before anything is changed. Pure.
+ * A pending change to the launch template replaces every node, even if none is outdated yet. Applies that rollout's refusals before anything is changed.
+ * Pure.
  * @throws {CommandFailed} (4) with every reason.
  */
 export function refuseHiddenRoll(

@@ -4,7 +4,7 @@ import type { Plan } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 
 /**
- * Refuses a plan whose new machines nobody would reach, because somebody has made their subnets private.
+ * Refuses a plan whose new instances would be unreachable because their subnets were made private.
  * @throws {CommandFailed} (4) with a sentence for each.
  */
 export async function refuseUnreachable(
@@ -12,7 +12,7 @@ export async function refuseUnreachable(
   { moves }: Pick<Plan, 'moves'>,
   network?: ClusterDescription['network'],
 ): Promise<void> {
-  // There the launch asks for an address, and not the subnet.
+  // The launch itself requests a public address, regardless of the subnet.
   if (network?.publicAddresses === 'yes') return;
   const lost = await findLostAddresses(
     ec2Reads,

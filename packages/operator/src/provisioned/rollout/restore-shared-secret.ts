@@ -8,10 +8,9 @@ import { withClusterLease } from '../stack/with-cluster-lease.js';
 import { provisioningOf } from '../release/cluster-release.js';
 
 /**
- * Stores the secret that members share as they have it, if it is gone or another one: members keep it with their data, so one that was made
- * for them meanwhile is used by nobody. Safety rule: it is never made anew while machines run, because the next machine would come with
- * another one, and the others would not let it in.
- * @throws {CommandFailed} (4) when it is gone, and no member tells it.
+ * Restores the shared secret from the members if the stored one is missing or differs. Members keep it with their data, so a regenerated one is unused.
+ * Safety rule: it is never regenerated while instances run, because they would reject the next instance.
+ * @throws {CommandFailed} (4) if it is missing and no member returns it.
  */
 export async function restoreSharedSecret(
   from: ClusterSession,
@@ -22,7 +21,7 @@ export async function restoreSharedSecret(
   if ((await clusterInstances(from.clients.ec2Reads, clusterId(from))).length === 0) return;
   if ((await findWrong(from, description, sharedSecret)) === null) return;
   await withClusterLease(from, async ({ session }) => {
-    // Asked again: a renewal may have begun or ended meanwhile.
+    // Checked again, because a rotation may have started or finished meanwhile.
     const wrong = await findWrong(session, description, sharedSecret);
     if (wrong === null) return;
     const secrets = secretsOf(session).nodes;
@@ -34,7 +33,7 @@ export async function restoreSharedSecret(
   });
 }
 
-/** What members have, where something else is stored or nothing; null where nothing is to be done, or members do not tell it. */
+/** The members' secret if the stored one is missing or differs. Null if there is nothing to do, or the stored one cannot be verified. */
 async function findWrong(
   session: ClusterSession,
   description: ClusterDescription,
@@ -43,7 +42,7 @@ async function findWrong(
   const { name } = sharedSecret;
   const secrets = secretsOf(session).nodes;
   const isStored = (await secrets.list()).includes(name);
-  // While it is renewed, the next one is stored before members use it.
+  // During a rotation, the next secret is stored before members use it.
   if (isStored && !isSettled(await readSecretsNote(recordsOf(session)))) return null;
   await using opened = await openObservedCluster(session, description);
   const answer = await sharedSecret.ask(opened.reach);

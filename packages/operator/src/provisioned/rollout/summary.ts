@@ -9,7 +9,7 @@ import { sshCommand } from '../../render/ssh-command.js';
 import type { Config } from '../../config/config.js';
 import type { SshRoute } from '../../account/ssh-route.js';
 
-/** One node as an operator looks for it. */
+/** One row of the node table. */
 interface NodeLine {
   readonly node: string;
   readonly zone: string;
@@ -19,10 +19,10 @@ interface NodeLine {
   readonly address: string;
   readonly serviceAddress: string;
   readonly volume: string;
-  /** As the member itself says; null while it does not answer. */
+  /** As reported by the member. Null if it does not respond. */
   readonly version: string | null;
   readonly role: 'leader' | 'voter' | 'not a voter' | 'learner' | 'refuses' | 'silent';
-  /** Why the member says nothing of itself, as far as that is known; absent of one that answers. */
+  /** Why the member does not respond, if known. */
   readonly because?: string;
 }
 
@@ -33,11 +33,11 @@ export interface ClusterSummary {
   readonly release: string;
   readonly nodes: readonly NodeLine[];
   readonly leadership: string;
-  /** What to see to before the next roll, a sentence each. */
+  /** Problems to fix before the next rollout, a sentence each. */
   readonly warnings?: readonly string[];
-  /** Members ask everybody for a login. Absent: they do not, or nobody could find out. */
+  /** Set if members require authentication. Absent if they do not, or if it is unknown. */
   readonly login?: 'asked';
-  /** The command that logs in on the first node, with the key that let us in; absent while nobody could. */
+  /** The SSH command for the first node, with the key in use. Absent if the node cannot be logged in to. */
   readonly connect?: string;
 }
 
@@ -85,7 +85,7 @@ function noLeadership({ service }: Observation): string {
     : 'no member answers';
 }
 
-/** Settings, alarms and learners with which a roll is refused. */
+/** Settings, alarms and learners that block a rollout. */
 function unsafeOf({ service }: Observation): readonly string[] {
   return service.unsafe.map(
     ({ node, setting, value, because }) =>
@@ -93,7 +93,7 @@ function unsafeOf({ service }: Observation): readonly string[] {
   );
 }
 
-/** What the machines were launched by, whatever Terraform was applied for since; null without a machine. */
+/** The releases that launched the instances, regardless of later applies. Null without instances. */
 function releasesOf(instances: readonly ClusterInstance[]): string | null {
   const releases = new Set(instances.flatMap(({ tags }) => tagOf(tags, tagKeys.release) ?? []));
   return releases.size === 0 ? null : [...releases].sort().join(' and ');
@@ -126,7 +126,7 @@ function nodeLine(
   };
 }
 
-/** What the machine did to a login comes first: a member behind it cannot be asked either. */
+/** An SSH failure takes precedence, because it also makes the member unreachable. */
 function whySilent(
   answer: MemberSeen['answer'] | undefined,
   guests: Observation['guests'],

@@ -3,25 +3,19 @@ import type { Clock } from '@moult/rolling-upgrade';
 import { lastAnswer } from '../../program/last-answer.js';
 import type { ClusterValues } from '../../rollout/members.js';
 
-/**
- * How long (ms) the members are given. On a busy host a machine lets its operator in seconds after it was asked, and an
- * election stands between a write and its answer for as long as it takes.
- */
+/** Timeout (ms) for the members. On a busy host an SSH login takes seconds, and an election delays a write until it ends. */
 const limitMs = 45_000;
 
-/** At most so long between two attempts (ms). */
+/** Maximum delay between attempts (ms). */
 const againMs = 500;
 
-/** By whose time it is tried again, and what ends that early: nothing is in hand then that has to be finished. */
+/** The clock for retries, and a signal that stops them. Stopping leaves no work unfinished. */
 export interface Patience {
   readonly clock: Clock;
   readonly stop: AbortSignal;
 }
 
-/**
- * Writes values, again until the members have taken them: the same values twice are what they are once. Rejects with
- * what stood in the way when the time is over.
- */
+/** Writes values, retrying until the members accept them. The writes are idempotent. Rejects with the last error on timeout. */
 export async function writeUntilTaken(
   members: Pick<ClusterValues, 'write'>,
   values: ReadonlyMap<string, string>,
@@ -34,7 +28,7 @@ export async function writeUntilTaken(
   );
 }
 
-/** Reads values on every member, again until all are there. Gives what is still missing when the time is over. */
+/** Reads values on every member, retrying until all are present. Returns those still missing on timeout. */
 export async function readUntilThere(
   members: Pick<ClusterValues, 'missing'>,
   values: ReadonlyMap<string, string>,
@@ -47,7 +41,7 @@ export async function readUntilThere(
   );
 }
 
-/** A member that cannot be asked, or refuses a write during an election, is asked again. */
+/** Retries a member that is unreachable or rejects a write during an election. */
 function patiently({ clock, stop }: Patience): PollOptions {
   return {
     what: 'a value on every member',

@@ -3,7 +3,7 @@ import type { ClusterDescription, ExistingNetwork } from '@moult/cluster-stack';
 import { CommandFailed } from '@moult/service';
 import type { EC2Client } from '@aws-sdk/client-ec2';
 
-/** What machines of any service may call, where the service does not say. */
+/** The AWS APIs that instances call if the service lists none. */
 const called: readonly CalledService[] = ['ec2', 'ssm'];
 
 /** The account of the instances, and the AWS APIs that they call when they boot. */
@@ -13,9 +13,9 @@ export interface RouteNeeds {
 }
 
 /**
- * Looks for a way from subnets of others to AWS, where machines read their secrets and find their peers. Gives a caution where none is
- * found and there may be one that nobody sees from here: the first new machine shows it, before a node is out.
- * @throws {CommandFailed} (4) when machines of a new cluster could not start.
+ * Checks that existing subnets can reach AWS, where instances read their secrets and find their peers. Only warns if a route may exist that is not
+ * visible here: the first new instance reveals it before any node is down.
+ * @throws {CommandFailed} (4) if a new cluster's instances could not start.
  */
 export async function checkAwsRoute(
   ec2: EC2Client,

@@ -4,11 +4,11 @@ import ipaddr from 'ipaddr.js';
 
 /** A subnet as far as its addresses matter. */
 interface SubnetSpace extends Pick<SubnetFound, 'id' | 'block'> {
-  /** Blocks in it that somebody has set aside. */
+  /** The subnet's CIDR reservations. */
   readonly reserved: readonly string[];
 }
 
-/** Where nodes lived, by what their volumes say. */
+/** The nodes' previous placements, from their volumes' tags. */
 export interface NodePlacements {
   readonly places: Readonly<
     Record<string, { readonly volume: string; readonly subnet: string; readonly address: string }>
@@ -17,7 +17,7 @@ export interface NodePlacements {
   readonly hold: 'data' | 'nothing';
 }
 
-/** What addresses are chosen by. */
+/** The inputs for choosing addresses. */
 export interface AddressRequest {
   readonly nodes: readonly { readonly name: string; readonly subnet: string }[];
   readonly subnets: readonly SubnetSpace[];
@@ -26,7 +26,7 @@ export interface AddressRequest {
   readonly whose: { readonly environment: string; readonly cluster: string };
 }
 
-/** A service address for each node, and those that data needs and somebody else has. */
+/** A service address for each node, and the addresses that existing data needs but that are taken. */
 export interface ChosenAddresses {
   /** By node; a node is missing where its subnet is full. */
   readonly addresses: Readonly<Record<string, string>>;
@@ -37,12 +37,12 @@ export interface ChosenAddresses {
 const awsFirst = 4;
 
 /**
- * Chooses service addresses in subnets of others: those that nodes had before, else free ones. From the end of a subnet, because people
- * assign fixed addresses from its start. Pure.
+ * Chooses service addresses in existing subnets: the nodes' previous ones, else free ones. Starts at the end of a subnet, because fixed addresses are
+ * usually assigned from its start. Pure.
  */
 export function chooseAddresses(wish: AddressRequest): ChosenAddresses {
   const { nodes, subnets, uses } = wish;
-  // First those that have one: a node that comes anew must not be given it.
+  // Previous addresses first, so that a new node cannot get one.
   const { addresses: before, taken } = keptAddresses(wish);
   const addresses = { ...before };
   const stuck = new Set(taken.map(({ node }) => node));
@@ -73,7 +73,7 @@ export function chooseHolderAddresses(
   );
 }
 
-/** The addresses that nodes had in their subnets, and those of them that data needs and somebody else has. */
+/** The nodes' previous addresses, and those that their data needs but another interface has taken. */
 function keptAddresses({ nodes, uses, kept, whose }: AddressRequest): ChosenAddresses {
   const addresses: Record<string, string> = {};
   const taken: AddressTaken[] = [];

@@ -11,7 +11,7 @@ import type { ClusterRelease } from '../release/cluster-release.js';
 export interface ChosenImage {
   readonly image: Image;
   readonly serviceVersion: string;
-  /** The version that runs from it on data of the one before; absent where it has one version only. */
+  /** The version that the image runs on data of the previous version. Absent if it has only one version. */
   readonly convertsFrom?: string;
   /** `x86_64`, `arm64`; absent where EC2 does not say. */
   readonly architecture?: string;

@@ -9,22 +9,22 @@ import { movedBlock } from './resolve-settings.js';
 import { checkAwsRoute, type RouteNeeds } from './aws-route.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
 
-/** What volumes of before know of where their nodes lived. */
+/** The previous placement of nodes, as recorded on retained volumes. */
 export interface KnownPlacement {
-  /** The VPC's block that their data knows; null when there is no data. */
+  /** The CIDR block that their data refers to. Null if there is no data. */
   readonly block: string | null;
-  /** In a VPC of others: subnets and addresses. */
+  /** Subnets and addresses in an existing VPC. */
   readonly places?: NodePlacements;
 }
 
-/** Where a cluster lives, and what an operator should know of it. */
+/** A cluster's network, and warnings about it. */
 interface Place extends Pick<ClusterSpec, 'cidr' | 'network'> {
   readonly cautions: readonly string[];
 }
 
 /**
- * Where a cluster lives: in a VPC of others, or in a block for one of its own. Changes nothing.
- * @throws {CommandFailed} (4) when it cannot live there.
+ * Places a cluster in an existing VPC, or chooses a CIDR block for its own. Changes nothing.
+ * @throws {CommandFailed} (4) if the placement is impossible.
  */
 export async function choosePlacement(
   context: PlacementContext,

@@ -24,7 +24,7 @@ export interface PlacementContext {
   readonly hints: CommandHints;
 }
 
-/** What is known of a cluster before its network is found. */
+/** The known facts about a cluster before its network is resolved. */
 export interface NetworkRequest {
   readonly has: ClusterDescription | null;
   readonly kept: NodePlacements | null;
@@ -32,9 +32,9 @@ export interface NetworkRequest {
 }
 
 /**
- * The VPC of others that a cluster is to live in: the one it has, else that of the subnets which were asked for, or which its kept data
- * knows. Undefined when it gets one of its own. Changes nothing.
- * @throws {CommandFailed} (4) when it cannot live there.
+ * Resolves the existing VPC for a cluster: its current one, else that of the configured subnets or of its retained data. Undefined if it gets its own
+ * VPC. Changes nothing.
+ * @throws {CommandFailed} (4) if the VPC cannot be used.
  */
 export async function findNetwork(
   context: PlacementContext,

@@ -1,7 +1,7 @@
 import { type Clients, findInstanceType, type InstanceTypeFound, unfit, zonesWith } from '@moult/aws';
 import { CommandFailed } from '@moult/service';
 
-/** What EC2 says of an instance type; `unknown` where it may not be asked. */
+/** EC2's description of an instance type. `unknown` if the lookup failed. */
 export interface TypeSeen {
   readonly type: InstanceTypeFound | null | 'unknown';
   /** Zones of the region that have it. */
@@ -9,8 +9,8 @@ export interface TypeSeen {
 }
 
 /**
- * Asks EC2 about instance types, once about each. An operator's policy may be older than these questions: what is not answered is a
- * warning, and never a reason to stop. A local cloud has every type everywhere.
+ * Looks up instance types in EC2, once each. A failure is only a warning, because the operator's IAM policy may predate these calls. A local cloud has
+ * every type in every zone.
  */
 export function instanceTypeLookup(
   { ec2Reads }: Pick<Clients, 'ec2Reads'>,
@@ -37,12 +37,12 @@ export function instanceTypeLookup(
   };
 }
 
-/** What the machines of a cluster are to be. */
+/** The requirements for a cluster's instances. */
 export interface InstanceTypeRequest {
   readonly name: string;
   /** Null: the first three that are available and have the type. */
   readonly zones: readonly string[] | null;
-  /** Of the image; null where nobody says. */
+  /** The image's architecture. Null if unknown. */
   readonly architecture: string | null;
 }
 

@@ -1,12 +1,12 @@
 import { type Clients, listResources, listVpcs, type Resource } from '@moult/aws';
 import type { Lifetime } from '@moult/cluster-stack';
 
-/** What of a thing says how long its environment is to live. */
+/** The fields of a resource that determine its environment's lifetime. */
 type Dated = Pick<Resource, 'kind' | 'expires'>;
 
 /**
- * How long the environment of a cluster is to live, by the tags of what exists: whatever is asked for now makes nothing
- * that is to last a throwaway one. Without a network, which a `destroy` removes, the data that was kept tells.
+ * Determines an environment's lifetime from the tags of existing resources, so that no flag can make a permanent one throwaway. After a `destroy` has
+ * removed the network, the retained data decides.
  */
 export async function lifetimeOf(
   { ec2Reads }: Pick<Clients, 'ec2Reads'>,
@@ -24,7 +24,7 @@ export async function lifetimeOf(
   );
 }
 
-/** To last as soon as one thing is to last: what it holds is not to be lost by the end of another. Pure. */
+/** Permanent if any deciding resource is permanent, so that another one's expiry cannot delete its data. Pure. */
 export function lifetimeBy(things: readonly Dated[], asked: string | undefined): Lifetime {
   const network = things.filter(({ kind }) => kind === 'vpc');
   const deciding = network.length > 0 ? network : things;

@@ -39,7 +39,7 @@ export interface SessionOptions {
   /** Given for a new throwaway environment; else the environment's own tags say what it is. */
   readonly lifetime?: Lifetime;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Given: used instead of looking for a key. */
+  /** If set, used instead of searching for a key. */
   readonly auth?: SshAuth;
   readonly say: (line: string) => void;
   readonly onEvent?: (event: RunEvent) => void;

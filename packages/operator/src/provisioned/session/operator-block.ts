@@ -4,15 +4,15 @@ import type { Config } from '../../config/config.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
 
 /**
- * The one block that may open SSH: the address this machine, or what its SSH goes by, is seen with. `ask` says which that is, or rejects with the reason why only
- * the operator can know; whoever asks more than once gives one that remembers.
+ * The CIDR block that may open SSH: the address that AWS sees for this machine or its bastion. `ask` returns that address, or rejects with the reason
+ * why the operator must supply it. Memoize `ask` for repeated calls.
  */
 export async function operatorBlock(
   { kind, via }: Pick<CloudAccess, 'kind'> & Pick<Config, 'via'>,
   cidr: string,
   ask: () => Promise<string>,
 ): Promise<string> {
-  // The host of a local cloud stands in the VPC itself, at the first address of its block.
+  // The host of a local cloud is in the VPC, at the first address of its block.
   if (kind === 'local' && via === undefined) return `${firstAddress(cidr)}/32`;
   let because = 'The address with which AWS sees this machine could not be determined';
   const answer = await ask().catch((error: unknown) => {

@@ -2,18 +2,15 @@ import type { ClientPort, ClusterClients, ClusterDescription } from '@moult/clus
 import type { Config } from '../../config/config.js';
 import { sources } from '../../config/sources.js';
 
-/** What clients a cluster has, and what is asked of them. */
+/** A cluster's current and requested clients. */
 export interface ClientsRequest {
   readonly asked: Config['clients'];
   readonly has: Pick<ClusterDescription, 'clients' | 'securityGroupId'> | null;
-  /** What the machines of the release serve to clients; absent: nothing. */
+  /** The ports that the release serves to clients. Undefined if there are none. */
   readonly ports: readonly ClientPort[] | undefined;
 }
 
-/**
- * Who may connect to the members from now on: whom a flag names, else whom the cluster lets in already, on the ports of the release that
- * it becomes. Undefined while nobody ever might. Pure.
- */
+/** Resolves the allowed clients: those of the flag, else the current ones, on the target release's ports. Undefined if clients were never allowed. Pure. */
 export function clientsOf({ asked, has, ports = [] }: ClientsRequest): ClusterClients | undefined {
   const before = has?.clients;
   if (asked === undefined) {
@@ -22,24 +19,24 @@ export function clientsOf({ asked, has, ports = [] }: ClientsRequest): ClusterCl
     return { ports, from: before.from };
   }
   if (asked.includes('none')) return before && { ports: [], from: [] };
-  // They may connect in any case, and EC2 refuses a rule that it has already.
+  // These groups are always allowed, and EC2 rejects a duplicate rule.
   const known = new Set(['group', has?.securityGroupId, before?.securityGroupId]);
   return { ports, from: [...new Set(asked)].filter((one) => !known.has(one)) };
 }
 
-/** Why a release cannot let anybody in; none when it can. Pure. */
+/** Why a release cannot accept clients. Empty if it can. Pure. */
 export function clientRefusals({ asked, ports = [] }: ClientsRequest, release: string): readonly string[] {
   if (asked === undefined || asked.includes('none') || ports.length > 0) return [];
   return [`${release} serves no clients on the network, which ${sources.clients.flag} asks for.`];
 }
 
-/** The same clients in words: `machines with the clients' group, sg-1`. Pure. */
+/** Formats the clients: `machines with the clients' group, sg-1`. Pure. */
 export function clientsText(clients: ClusterClients | undefined): string {
   if (clients === undefined || isClosed(clients)) return 'nobody';
   return ["machines with the clients' group", ...clients.from].join(', ');
 }
 
-/** What an operator has to do so that applications reach the cluster, a line each. Pure. */
+/** The steps that let applications reach the cluster, a line each. Pure. */
 export function clientLines({
   clients,
   securityGroupId,

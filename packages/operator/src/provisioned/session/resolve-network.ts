@@ -4,7 +4,7 @@ import { sources } from '../../config/sources.js';
 
 type Has = Pick<ClusterDescription, 'environment' | 'cluster' | 'vpcId' | 'nodes' | 'network' | 'names'>;
 
-/** The VPC of others that a cluster uses, as its stack is told of it; undefined when it has one of its own. Pure. */
+/** The existing VPC that a cluster uses, as input for its stack. Undefined if it has its own VPC. Pure. */
 export function networkOf({
   vpcId,
   nodes,
@@ -43,12 +43,12 @@ export function networkRefusals(asked: Config, has: Has | null): readonly string
   return [`${has.environment} uses ${own.join(', ')} and cannot be moved to ${subnets.join(', ')}: ${stays}`];
 }
 
-/** Name of a cluster in a hosted zone where nobody gives it another. Pure. */
+/** The default name of a cluster in a hosted zone. Pure. */
 export function usualDomain({ cluster, environment }: Pick<Has, 'cluster' | 'environment'>): string {
   return `${cluster}.${environment}`;
 }
 
-/** The records that lead to a cluster from now on; undefined where there are to be none. Pure. */
+/** Resolves the cluster's DNS records. Undefined if it should have none. Pure. */
 export function namesOf(
   { hostedZone, domain }: Pick<Config, 'hostedZone' | 'domain'>,
   has: Pick<Has, 'names'> | null,
@@ -60,13 +60,13 @@ export function namesOf(
   return { zoneId, domain: domain ?? was?.domain ?? usual };
 }
 
-/** A name needs a zone that it stands in. Pure. */
+/** Refuses a domain without a hosted zone. Pure. */
 export function nameRefusals(asked: Config, has: Has | null): readonly string[] {
   if (asked.domain === undefined || namesOf(asked, has, '') !== undefined) return [];
   return [`${sources.domain.flag} needs ${sources.hostedZone.flag}: the zone that the name is to stand in.`];
 }
 
-/** What of network and names would be otherwise than it is, as pairs for an operator. Pure. */
+/** The current and requested network and DNS settings, for printing changes. Pure. */
 export function networkPairs(
   asked: Config,
   has: Has | null,

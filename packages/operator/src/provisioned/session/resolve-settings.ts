@@ -5,7 +5,7 @@ import { sources, typedIn } from '../../config/sources.js';
 import { clientRefusals, clientsOf, clientsText } from './resolve-clients.js';
 import { nameRefusals, networkPairs, networkRefusals } from './resolve-network.js';
 
-/** What a cluster is made with where nobody says anything else. */
+/** The default settings of a new cluster. */
 export const defaults: Pick<ResolvedSettings, 'nodes' | 'instanceType' | 'strategy' | 'dataVolumeGiB'> = {
   nodes: 3,
   instanceType: 't3.small',
@@ -13,7 +13,7 @@ export const defaults: Pick<ResolvedSettings, 'nodes' | 'instanceType' | 'strate
   dataVolumeGiB: 8,
 };
 
-/** What holds for a cluster from now on: what was asked for, else what it has, else the default. */
+/** A cluster's effective settings: the requested value, else the current one, else the default. */
 export interface ResolvedSettings {
   readonly nodes: 3 | 5;
   readonly instanceType: string;
@@ -23,34 +23,34 @@ export interface ResolvedSettings {
   /** Null: to be chosen, because there is no cluster yet. */
   readonly zones: readonly string[] | null;
   readonly operator: { readonly cidr: string | null; readonly from: 'given' | 'seen' };
-  /** Absent: nobody but the members may connect to them, and nobody ever might. */
+  /** Absent if clients were never allowed, so that only members may connect. */
   readonly clients?: ClusterClients;
   /** Null: the image of the release, found by name and version. */
   readonly imageId: string | null;
 }
 
-/** What is settled, what changes by it, and why it cannot be. Each is a sentence or a line for an operator. */
+/** The resolved settings, with their changes and refusals as lines to print. */
 export interface SettingsResolution {
   readonly settled: ResolvedSettings;
   readonly changes: readonly string[];
   readonly refusals: readonly string[];
 }
 
-/** The cluster that exists, and what is seen from here. */
+/** The existing cluster and the command's context. */
 export interface ExistingCluster {
   readonly has: ClusterDescription | null;
   readonly release: string;
-  /** What the release serves to clients; absent: nothing. */
+  /** The ports that the release serves to clients. Omit if there are none. */
   readonly clientPorts?: readonly ClientPort[] | undefined;
-  /** The block this machine is seen with; null when nobody asked, or nobody knows. */
+  /** This machine's CIDR block as AWS sees it. Null if it is unknown or was not looked up. */
   readonly seenFrom: string | null;
-  /** ISO 8601: the end of the environment by what exists of it, else the one asked for; null when it is to last. */
+  /** The environment's expiry time (ISO 8601), from its resources or else the flag. Null if it is permanent. */
   readonly expires: string | null;
 }
 
 /**
- * Settles what a command works with. A flag that was forgotten changes nothing of a cluster that exists; one that differs
- * is a change to be shown, or refused where the cluster cannot follow. Pure.
+ * Resolves a command's settings. An omitted flag leaves an existing cluster unchanged. A differing one is reported as a change, or refused if the
+ * cluster cannot apply it. Pure.
  */
 export function resolveSettings(asked: Config, standing: ExistingCluster): SettingsResolution {
   const { has } = standing;
@@ -74,21 +74,21 @@ export function resolveSettings(asked: Config, standing: ExistingCluster): Setti
   };
 }
 
-/** Whether the block of the operator has to be found out: nobody gave one, now or before. */
+/** Whether the operator's CIDR block must be detected, because none was given now or earlier. */
 export function followsOperator(asked: Config, has: ClusterDescription | null): boolean {
   return asked.operatorCidr === undefined && has?.choices?.operatorFrom !== 'given';
 }
 
 /**
- * Whether SSH to a cluster is open to another block than the one it is to be open to: then nobody gets in before Terraform
- * has run. Where nobody knows, who could get in can get in still. Pure.
+ * Whether SSH is open to another CIDR block than the required one, and so blocked until Terraform has run. If either block is unknown, access is assumed
+ * to be unchanged. Pure.
  */
 export function isClosedTo(operatorCidr: string | null, has: ClusterDescription | null): boolean {
   const open = has?.choices?.operatorCidr;
   return open !== undefined && operatorCidr !== null && operatorCidr !== open;
 }
 
-/** Why a network stays where it is. */
+/** The message that refuses a change of CIDR block. */
 export function movedBlock(environment: string, from: string, to: string): string {
   return `${environment} has the block ${from} and cannot be moved to ${to}: its nodes keep their addresses.`;
 }
@@ -106,7 +106,7 @@ function operatorOf(asked: Config, { has, seenFrom }: ExistingCluster): Resolved
   if (asked.operatorCidr !== undefined) return { cidr: asked.operatorCidr, from: 'given' };
   const was = has?.choices;
   if (was?.operatorFrom === 'given') return { cidr: was.operatorCidr, from: 'given' };
-  // Where it cannot be found out, who could get in can get in still.
+  // If detection fails, the previous block keeps its access.
   return { cidr: seenFrom ?? was?.operatorCidr ?? null, from: 'seen' };
 }
 
@@ -143,7 +143,7 @@ function refusalsOf(asked: Config, settled: ResolvedSettings, standing: Existing
     ...malformed('cidr', asked.cidr),
     ...malformed('operatorCidr', asked.operatorCidr),
     ...(has === null ? [] : shapeRefusals(asked, settled, has)),
-    // What exists decides, be it data alone: a flag makes nothing a throwaway thing that was to last.
+    // Existing resources decide, even data alone: a flag cannot make a permanent environment throwaway.
     ...(asked.expires !== undefined && asked.expires !== expires
       ? [
           `This environment ${expires === null ? 'is permanent' : `ends at ${expires}`}, which ${sources.expires.flag} does not change.`,

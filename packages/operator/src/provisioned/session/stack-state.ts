@@ -6,30 +6,30 @@ import { z } from 'zod';
 import { type TerraformState, terraformStateSchema } from './terraform-state-schema.js';
 import { readObject } from './read-object.js';
 
-/** What Terraform's state says of a cluster, read from its object without starting terraform. */
+/** A cluster's Terraform state, read from S3 without starting Terraform. */
 export interface StackState {
-  /** Null while the stack is not whole: never applied to its end, or taken down in part. */
+  /** Null if the stack is incomplete: never fully applied, or partly destroyed. */
   readonly description: ClusterDescription | null;
-  /** What the stack last said of the cluster, whole or not. */
+  /** The stack's last description, even if it is incomplete. */
   readonly lastKnown: ClusterDescription | null;
   /** Ids of everything the state holds. */
   readonly ids: ReadonlySet<string>;
   /** Addresses in the state by id: `aws_ebs_volume.data_…` by `vol-…`. */
   readonly addresses: ReadonlyMap<string, string>;
-  /** Addresses of volumes whose making was interrupted: they exist, and Terraform would make them anew. */
+  /** Addresses of volumes whose creation was interrupted. They exist, and Terraform would replace them. */
   readonly taintedVolumes: readonly string[];
   /** Names of the instance role and of its profile; null where the state has none. */
   readonly role: string | null;
   readonly profile: string | null;
   /** A digest of its attributes for every resource, by address. Only the deprecated `stackChanges` compares them. */
   readonly digests: ReadonlyMap<string, string>;
-  /** A digest of the whole object: another one after every write, because Terraform counts them in it. */
+  /** A digest of the whole object. It changes with every write, because the state has a serial number. */
   readonly revision: string;
-  /** Everything that Terraform reads again before it plans. */
+  /** The resources that Terraform refreshes before it plans. */
   readonly resources: readonly StateResource[];
 }
 
-/** One thing that Terraform keeps in its state. */
+/** One resource in Terraform's state. */
 export interface StateResource {
   /** `aws_vpc`; `data.aws_ami` for what Terraform only reads. */
   readonly type: string;
@@ -102,12 +102,12 @@ export function volumesIn(state: Pick<StackState, 'addresses'> | null): Readonly
   );
 }
 
-/** Outputs outlive what they speak of: a volume that was taken out of the state is not there any more. */
+/** Outputs outlive their resources, so each described resource must still be in the state. */
 function isWhole(
   { nodes, vpcId, launchTemplate, network }: ClusterDescription,
   addresses: ReadonlyMap<string, string>,
 ): boolean {
-  // A VPC of others is in no state of ours.
+  // An existing VPC is not in Moult's state.
   const around =
     network === undefined
       ? [vpcId, ...nodes.map(({ subnetId }) => subnetId)]

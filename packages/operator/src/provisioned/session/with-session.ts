@@ -13,24 +13,24 @@ import { typedOptions } from './typed-options.js';
 import { say } from '../../program/say.js';
 import { withNext } from '../../account/with-next.js';
 
-/** What every command of a release is given. */
+/** The inputs of every command of a release. */
 export interface Invocation {
   readonly release: ClusterRelease;
-  /** The command that was typed. */
+  /** The command's name. */
   readonly command: string;
   readonly environment: NodeJS.ProcessEnv;
   readonly options: Readonly<Record<string, unknown>>;
-  /** What stands after the command and is no option. */
+  /** The positional arguments. */
   readonly operands?: readonly string[];
-  /** What was typed after the command, to the letter. */
+  /** The arguments after the command, verbatim. */
   readonly args: readonly string[];
   /** The names of the built-in services. */
   readonly serviceNames?: readonly string[];
   /** Settings that the command fixes itself. */
   readonly fixed?: Readonly<Partial<Config>>;
-  /** `to-last`: it changes things for minutes, and must not lose its credentials half-way. */
+  /** `to-last`: the command makes changes for minutes, so its credentials must not expire half-way. */
   readonly credentials?: 'to-last';
-  /** `unsaid`: Ctrl-C is the ordinary end, so nobody is told what it does. */
+  /** `unsaid`: Ctrl-C is the normal way to exit, so no notice is printed. */
   readonly interrupts?: 'unsaid';
 }
 
@@ -41,18 +41,18 @@ export async function withSession<Code extends number>(
 ): Promise<Code> {
   return withSessionOptions(invocation, async (parts) => {
     await using session = await openSession(parts);
-    // Awaited, here and below: what is in use is closed when the function returns.
+    // Awaited here and below, because resources are disposed when the function returns.
     return await work(session);
   });
 }
 
-/** The same for commands that make an environment of their own. */
+/** Like `withSession`, but opens no session, for commands that create their own environment. */
 export async function withSessionOptions<Code extends number>(
   invocation: Invocation,
   work: (parts: SessionOptions) => Promise<Code>,
 ): Promise<Code> {
   const { release, command, environment } = invocation;
-  // Set by the targets of a workspace, where commands are typed through Nx.
+  // Set by workspace targets, where commands run through Nx.
   const through = environment['MOULT_NX'] === undefined ? 'bin' : 'nx';
   const [scope] = /^@[^/]+\//.exec(release.package.name) ?? [];
   const starter = variable(environment, 'MOULT_COMMAND');

@@ -1,8 +1,8 @@
 import type { PlannedChange } from '../terraform/messages.js';
 
 /**
- * `terraform: 12 to add, 1 to change`, and a line for everything that is there already and would not stay as it is. Where the stack
- * stands, what would be made is named too: somebody may have removed it, and not by mistake. Pure.
+ * Formats a plan: `terraform: 12 to add, 1 to change`, and a line per changed resource. An existing stack also lists creations, because the resource may
+ * have been removed on purpose. Pure.
  */
 export function changeLines(
   changes: readonly PlannedChange[],

@@ -19,27 +19,27 @@ import {
 import { namesOf, usualDomain } from '../session/resolve-network.js';
 import { provisioningOf } from '../release/cluster-release.js';
 
-/** What a command works with: the stack to be, the image in it, and what differs from the cluster that exists. */
+/** The target stack, its image, and the changes to the existing cluster. */
 export interface ChosenSpec {
   readonly spec: ClusterSpec;
   readonly image: ChosenImage;
   readonly strategy: StrategyName;
   /** Lines for an operator. */
   readonly changes: readonly string[];
-  /** What may go wrong, a sentence each. */
+  /** Warnings, a sentence each. */
   readonly cautions: readonly string[];
-  /** Whether nobody gets in from here before Terraform has run. */
+  /** Whether SSH from this machine is blocked until Terraform has run. */
   readonly isSshBlocked: boolean;
 }
 
 /**
- * Chooses what Terraform is told: what was asked for, what exists already, and what nobody chose. Changes nothing.
- * @throws {CommandFailed} with every reason why the cluster cannot be so.
+ * Builds Terraform's input from the flags, the existing cluster and the defaults. Changes nothing.
+ * @throws {CommandFailed} with every reason why the settings are refused.
  */
 export async function chooseSpec(
   session: ClusterSession,
   existing: ClusterDescription | null,
-  /** What kept volumes know of where their nodes lived. */
+  /** The previous placement recorded on retained volumes. */
   kept: KnownPlacement = { block: null },
 ): Promise<ChosenSpec> {
   const { config, release, lifetime, stateBucket } = session;
@@ -97,7 +97,7 @@ export async function chooseSpec(
   };
 }
 
-/** Subnets of others are where they are; else the zones of the cluster, null while it has none. */
+/** The zones of the existing subnets, else those of the cluster. Null if it has none yet. */
 function zonesIn(
   { network }: Pick<ClusterSpec, 'network'>,
   { zones }: ResolvedSettings,
@@ -105,7 +105,7 @@ function zonesIn(
   return network === undefined ? zones : Object.keys(network.subnets);
 }
 
-/** Who may open SSH where nobody said so. To a private address nobody comes from the address that the internet sees. */
+/** The default CIDR block for SSH. This machine's public address cannot reach private addresses. */
 async function newOperator(
   session: ClusterSession,
   { cidr, network }: Pick<ClusterSpec, 'cidr' | 'network'>,
@@ -126,42 +126,42 @@ function namesIn(session: ClusterSession, existing: ClusterDescription | null): 
   return names === undefined ? {} : { names };
 }
 
-/** Absent where nobody ever might connect: an older release's stack does not know the field. */
+/** Omitted if clients were never allowed: an older release's stack does not know the field. */
 function clientsIn({ clients }: ResolvedSettings): Pick<ClusterSpec, 'clients'> {
   return clients === undefined ? {} : { clients };
 }
 
-/** Absent where nobody gave one: an older release's stack does not know the field. */
+/** Omitted unless configured: an older release's stack does not know the field. */
 function boundaryOf({ permissionsBoundary }: Config): Pick<ClusterSpec, 'permissionsBoundary'> {
   return permissionsBoundary === undefined ? {} : { permissionsBoundary };
 }
 
-/** Whether SSH to a cluster is open to another block than the one this command is typed from, or asks for. */
+/** Whether SSH to a cluster is open to another CIDR block than the detected or requested one. */
 export async function isLockedOut(session: ClusterSession, has: ClusterDescription): Promise<boolean> {
   const { config, release } = session;
   const standing = { has, release: release.name, seenFrom: await seenFrom(session, has), expires: null };
   return isClosedTo(resolveSettings(config, standing).settled.operator.cidr, has);
 }
 
-/** The block this machine is seen with, where that matters and there is a cluster already; null when nobody knows. */
+/** This machine's CIDR block as AWS sees it, if an existing cluster follows it. Null if unknown. */
 async function seenFrom(
   session: ClusterSession,
   existing: ClusterDescription | null,
 ): Promise<string | null> {
   if (existing === null || !followsOperator(session.config, existing)) return null;
   const { via, publicAddresses } = session.config;
-  // Safety rule: who forgets the bastion must not shut it out. From the address that the internet sees, nobody reaches a private one.
+  // Safety rule: omitting `--via` must not lock the bastion out. This machine's public address cannot reach private addresses.
   if (via === undefined && existing.network?.publicAddresses === 'no' && publicAddresses !== 'yes')
     return null;
   return operatorBlock(placeOf(session), existing.cidr, session.seenAs).catch(() => null);
 }
 
-/** What decides with which address the operator comes. */
+/** The settings that determine the operator's source address. */
 function placeOf({ cloud, config }: ClusterSession): Parameters<typeof operatorBlock>[0] {
   return { kind: cloud.kind, ...(config.via === undefined ? {} : { via: config.via }) };
 }
 
-/** What a stack cannot be made of, in words that name the flag. */
+/** Refuses an invalid spec, with messages that name the flag. */
 function refuseMalformed(spec: ClusterSpec): void {
   const { error } = clusterSpecSchema.safeParse(spec);
   if (error === undefined) return;
@@ -173,7 +173,7 @@ function refuseMalformed(spec: ClusterSpec): void {
   throw CommandFailed.of('invalid-input', 1, sentences);
 }
 
-/** A type that is new to the cluster is looked at first; one that its machines have has shown that it fits. */
+/** Checks an instance type that is new to the cluster. One that is in use is known to fit. */
 async function chooseZones(
   session: ClusterSession,
   fitting: InstanceTypeRequest,

@@ -18,13 +18,12 @@ import { findClusterRoles, unplacedLines } from './cluster-roles.js';
 export interface ReclaimedData {
   readonly volumes: Readonly<Record<string, string>>;
   readonly block: string | null;
-  /** Where its nodes lived, if that was in a VPC of others. */
+  /** The nodes' previous placements in an existing VPC. */
   readonly places?: NodePlacements;
 }
 
 /**
- * Finds what a killed terraform made and never noted, and what a destroy has kept: what nobody uses, and the data volumes
- * that are to be taken over. Changes nothing.
+ * Finds resources that a killed Terraform never recorded or that a destroy retained: unused ones to remove, and data volumes to import. Changes nothing.
  * @throws {CommandFailed} (4) if instances run and the state is lost, or another cluster uses the same resource names.
  */
 export async function findReclaimable(
@@ -50,7 +49,7 @@ export async function findReclaimable(
   return { ...known, volumes: verdict.adopt, remove: verdict.remove };
 }
 
-/** The same, with what nobody uses removed. Called under the lease. */
+/** Like `findReclaimable`, but removes the unused resources. Call it under the lease. */
 export async function clearOrphans(
   session: ClusterSession,
   state: StackState | null,
@@ -66,7 +65,7 @@ export async function clearOrphans(
   return kept;
 }
 
-/** What is taken over, and where it comes back to. Pure. */
+/** Lines that name the imported volumes and their CIDR block. Pure. */
 export function reclaimedLines({ volumes, block }: ReclaimedData): readonly string[] {
   const lines = Object.entries(volumes).map(
     ([node, volume]) => `${volume} of ${node} exists and is taken over`,
@@ -79,8 +78,8 @@ export function reclaimedLines({ volumes, block }: ReclaimedData): readonly stri
 }
 
 /**
- * A role or a profile that no state knows stands in the way of the next of its name. Only those of this region are looked at:
- * the same cluster in another region has a role too, and its machines read their secrets through it.
+ * Removes a role or profile that is not in the state, because it blocks a new one with its name. Only this region's are considered: a cluster of the
+ * same name in another region reads its secrets through its own role.
  */
 async function clearRole(session: ClusterSession, state: StackState | null): Promise<void> {
   const { clients, say } = session;

@@ -45,7 +45,7 @@ async function expiryCautions(
   ];
 }
 
-/** A sentence where the members' certificates end soon or have ended, with the command that renews them. Pure. */
+/** A warning, with the rotation command, if the members' certificates expire soon or have expired. Pure. */
 export function membersLines(end: string | null, now: number, renew: string): readonly string[] {
   if (end === null || Date.parse(end) - now > renewalDays * 86_400_000) return [];
   return [
@@ -53,7 +53,7 @@ export function membersLines(end: string | null, now: number, renew: string): re
   ];
 }
 
-/** A sentence for each that ends soon or has ended, with the command that issues it anew. Pure. */
+/** A warning, with the command to reissue it, for each grant that expires soon or has expired. Pure. */
 export function endingLines(
   grants: readonly AccessGrant[],
   now: number,

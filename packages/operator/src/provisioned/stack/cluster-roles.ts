@@ -3,11 +3,11 @@ import { type Clients, type InstanceRoleFound, listInstanceRoles } from '@moult/
 /** Roles of clusters, by the region that a command works in: IAM is one for all regions. */
 export interface ClusterRoles {
   readonly own: readonly InstanceRoleFound[];
-  /** Names of those of which nobody can tell the region: they may be in use elsewhere, so they are left alone. */
+  /** Roles whose region is unknown. They may be in use elsewhere, so they are not removed. */
   readonly unplaced: readonly string[];
 }
 
-/** Finds the roles of one cluster, of all of an environment (`cluster` null), or of everybody (`environment` null too). */
+/** Finds the roles of one cluster, of an environment (`cluster` null), or of all environments (`environment` null too). */
 export async function findClusterRoles(
   { iam, ec2Reads }: Pick<Clients, 'iam' | 'ec2Reads'>,
   of: { readonly environment: string | null; readonly cluster: string | null },
@@ -24,7 +24,7 @@ export async function findClusterRoles(
   };
 }
 
-/** What is said of roles that are left alone. Pure. */
+/** A line for each role that is kept because its region is unknown. Pure. */
 export function unplacedLines(names: readonly string[]): readonly string[] {
   return names.map(
     (name) => `role ${name} is left as it is: its policy does not say in which region its cluster lives`,

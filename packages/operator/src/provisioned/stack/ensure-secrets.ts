@@ -37,10 +37,7 @@ export async function ensureSecrets(from: ClusterSession, description: ClusterDe
   });
 }
 
-/**
- * The same for a cluster that has lost a secret without which no command can look at its members: they would all count as silent. One that
- * has lost nothing stays as it is.
- */
+/** Restores a lost secret that commands need to query the members, which would otherwise all appear unreachable. Does nothing if none is lost. */
 export async function restoreSecrets(
   session: ClusterSession,
   description: ClusterDescription,

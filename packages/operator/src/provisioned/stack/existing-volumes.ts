@@ -4,10 +4,7 @@ import { type Clients, tagKeys, tagOf } from '@moult/aws';
 import { type ClusterSpec, planAddresses } from '@moult/cluster-stack';
 import type { NodePlacements } from '../session/choose-addresses.js';
 
-/**
- * Volumes, by node, that are larger than a cluster's are to be: somebody has grown them, and EC2 shrinks none. Terraform is
- * told their sizes, or it would plan what is refused.
- */
+/** The sizes, by node, of volumes that were grown beyond the configured size. EC2 cannot shrink a volume, so Terraform must be given the actual sizes. */
 export async function grownVolumes(
   { ec2Reads }: Pick<Clients, 'ec2Reads'>,
   volumes: Readonly<Record<string, string>>,
@@ -23,7 +20,7 @@ export async function grownVolumes(
   );
 }
 
-/** The same for an operator. Pure. */
+/** A line for each grown volume. Pure. */
 export function grownLines({
   volumeSizes = {},
   dataVolumeGiB,
@@ -35,8 +32,8 @@ export function grownLines({
 }
 
 /**
- * Writes on data volumes in which block their nodes live now. Terraform leaves the tags of what exists alone, and a blank volume may come
- * from a cluster that lived elsewhere, or from a creation that was killed and had chosen another block. `own`: those in Terraform's state.
+ * Tags data volumes with the current CIDR block. Terraform leaves existing tags alone, and a blank volume may come from another network or from a killed
+ * creation that chose another block. `own` lists the volumes in Terraform's state.
  */
 export async function tagVolumesWithBlock(
   { ec2Reads }: Pick<Clients, 'ec2Reads'>,
@@ -49,7 +46,7 @@ export async function tagVolumesWithBlock(
   await ec2Reads.send(new CreateTagsCommand({ Resources, Tags: [{ Key: tagKeys.block, Value: cidr }] }));
 }
 
-/** By a filter: one that is gone is then left out, and Terraform says what becomes of it. */
+/** Uses a filter, so that a missing volume is omitted and left for Terraform to report. */
 async function volumesAmong(ec2: Clients['ec2Reads'], ids: readonly string[]): Promise<readonly Volume[]> {
   if (ids.length === 0) return [];
   const which = { Filters: [{ Name: 'volume-id', Values: [...ids] }] };
@@ -57,7 +54,7 @@ async function volumesAmong(ec2: Clients['ec2Reads'], ids: readonly string[]): P
   return Volumes;
 }
 
-/** The same in a VPC of others, where a volume has to know the subnet and the address of its node. */
+/** In an existing VPC, tags each data volume with its node's subnet and address. */
 export async function tagVolumesWithPlacements(
   { ec2Reads }: Pick<Clients, 'ec2Reads'>,
   spec: ClusterSpec,

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { type HeldLock, isStaleLock, noteOwner, readOwner } from './terraform-owner.js';
 import { readObject } from '../session/read-object.js';
 
-/** Where notes are kept, and of whose state. */
+/** The locations of the owner record and of the state that it refers to. */
 export interface LockRecordOptions {
   readonly s3: S3Client;
   readonly records: { readonly bucket: string; readonly prefix: string };
@@ -14,12 +14,12 @@ export interface LockRecordOptions {
   readonly holder: string;
   /** By the clock of this host, which a terraform started here reads too. */
   readonly now: () => Date;
-  /** How often a working terraform's lock is looked for (ms); {@link lookMs} unless given. */
+  /** Poll interval (ms) for the lock of a running Terraform. Default: {@link lookMs}. */
   readonly everyMs?: number;
   readonly stateOf?: (process: Owner) => OwnerState;
 }
 
-/** A lock that nobody saw in somebody's hands has to be taken by a person, so it is looked for often: one small read each. */
+/** A lock whose holder was never observed must be removed by hand, so polling is frequent. Each poll is one small read. */
 const lookMs = 500;
 
 /** A terraform that was started; `killedAt` by the clock of `startedAt` (ms). */
@@ -31,8 +31,8 @@ interface Running {
 }
 
 /**
- * Who is noted to work on a stack, and which lock they were seen to hold. Those of before stay noted until it is known that
- * they do not any more, and so does their lock: a run that dies before it has met that lock must not take the proof with it.
+ * Records the processes that work on a stack, and the lock they were observed to hold. Earlier processes and their lock stay recorded until they are
+ * known to be done: a run that dies before it encounters that lock must not erase the proof.
  */
 export class LockRecord {
   readonly #at: LockRecordOptions;
@@ -40,9 +40,9 @@ export class LockRecord {
   #earlier: readonly Owner[];
   #lock: HeldLock | null;
   #running: Running | undefined;
-  /** The look after the lock of the terraform that was started last. */
+  /** The lock watcher of the most recently started Terraform. */
   #watched: Promise<void> = Promise.resolve();
-  /** One write after the other: of two at once either could be the one that stays. */
+  /** Serialises writes: of two concurrent ones, either could win. */
   #written: Promise<void> = Promise.resolve();
 
   private constructor(
@@ -54,7 +54,7 @@ export class LockRecord {
     this.#lock = before.lock;
   }
 
-  /** Notes this process beside whoever may still be there. */
+  /** Records this process, along with earlier ones that may still be alive. */
   static async begin(at: LockRecordOptions): Promise<LockRecord> {
     const { stateOf = ownerState } = at;
     const before = await readOwner(at.s3, at.records);
@@ -66,7 +66,7 @@ export class LockRecord {
     return notes;
   }
 
-  /** A terraform was started; one that takes the lock is watched until it was seen with it. Rejects when it is not noted. */
+  /** Records a started Terraform. One that takes the lock is watched until the lock is observed. Rejects if the record cannot be written. */
   async add(pid: number, does: 'takes-lock' | 'takes-none'): Promise<void> {
     const running = {
       terraform: ownerOf(pid),
@@ -80,8 +80,8 @@ export class LockRecord {
   }
 
   /**
-   * The terraform that was started last has ended. One that was killed may have left its lock, and stays noted; any other
-   * has given its lock back, or was refused for a lock that is somebody else's.
+   * Marks the most recent Terraform as exited. A killed one may have left its lock, and stays recorded. Any other has released its lock, or was refused
+   * because another process holds it.
    */
   ended(how: 'by-itself' | 'killed'): void {
     if (how === 'killed' && this.#running !== undefined) this.#running.killedAt = this.#at.now().getTime();
@@ -89,7 +89,7 @@ export class LockRecord {
     if (how === 'killed') this.#earlier = [...this.#earlier, ...this.#own];
     else if (this.#lock !== null && this.#lock.by === this.#running?.terraform) {
       this.#lock = null;
-      // Not waited for: whoever writes next writes the same, and says when nothing can be written.
+      // Not awaited: the next write has the same content, and reports any failure.
       void this.#write().catch(() => undefined);
     }
   }
@@ -99,12 +99,12 @@ export class LockRecord {
     return isStaleLock(this.#lock, id, this.#at.stateOf);
   }
 
-  /** Terraform held the lock, so whoever is noted from before does not. */
+  /** Terraform held the lock, so no earlier process does. */
   alone(): void {
     this.#earlier = [];
   }
 
-  /** Nobody is at work any more, but for who was killed or is noted from before. */
+  /** Clears the record, except for killed and earlier processes. */
   async end(): Promise<void> {
     this.#running?.ended.abort();
     await this.#watched;
@@ -113,19 +113,18 @@ export class LockRecord {
   }
 
   /**
-   * Looks until the lock is there, and once more when its terraform was killed: it may have taken the lock since the last look.
-   * One that is older than the terraform is somebody else's. One that somebody takes in the second between the start of ours
-   * and its own try is taken for ours until ours is refused, and has ended.
+   * Polls until the lock appears, and once more if Terraform was killed, because it may have taken the lock since the last poll. A lock older than the
+   * process is foreign. A foreign lock taken in the second before our Terraform's attempt counts as ours until ours is refused and exits.
    */
   async #watch(running: Running): Promise<void> {
     const { terraform: by, startedAt, ended } = running;
     const everyMs = this.#at.everyMs ?? lookMs;
-    // Its bound is the end of the terraform that it watches, which has a deadline.
+    // Bounded by the watched Terraform, which has a deadline.
     for (let isLast = false; !isLast;) {
       isLast = ended.signal.aborted;
-      // A look that fails is made again: what is lost by it is a proof, and a person can still judge.
+      // A failed read is retried. At worst the proof is lost, and the operator decides.
       const lock = await readLock(this.#at.s3, this.#at.state).catch(() => null);
-      // What one that ended by itself has held, it has given back.
+      // A Terraform that exited by itself has released its lock.
       if (ended.signal.aborted && running.killedAt === undefined) return;
       if (lock !== null && lock.takenAt >= startedAt && lock.takenAt <= (running.killedAt ?? Infinity)) {
         this.#lock = { id: lock.id, by };
@@ -149,14 +148,14 @@ export class LockRecord {
 /** A lock of Terraform's S3 backend as it lies beside its state. */
 interface StateLock {
   readonly id: string;
-  /** When it was taken, by the clock of who took it; milliseconds since the epoch. */
+  /** When it was taken, by the holder's clock, in milliseconds since the epoch. */
   readonly takenAt: number;
 }
 
 /** The fields of Terraform's lock file (`statemgr.LockInfo`) that are used. */
 const lockSchema = z.object({ ID: z.string().min(1), Created: z.string() });
 
-/** Reads the lock of a state; null while nobody holds one, or none that can be read. */
+/** Reads the lock of a state. Null if there is none or it cannot be parsed. */
 async function readLock(
   s3: S3Client,
   state: { readonly bucket: string; readonly key: string },

@@ -2,7 +2,7 @@ import type { Resource } from '@moult/aws';
 import type { NodePlacements } from '../session/choose-addresses.js';
 import { CommandFailed } from '@moult/service';
 
-/** What is done with things that carry the cluster's tags and that no state knows. */
+/** The action for resources that have the cluster's tags but are not in the state. */
 export type OrphanVerdict =
   | { readonly kind: 'none' }
   | { readonly kind: 'lost-state'; readonly instances: readonly string[] }
@@ -14,7 +14,7 @@ export type OrphanVerdict =
       readonly remove: readonly Resource[];
     };
 
-/** Kinds that Terraform makes; instances and snapshots are the engine's, and in no state. */
+/** The kinds that Terraform creates. Instances and snapshots belong to the engine and are not in the state. */
 const terraforms = new Set<Resource['kind']>([
   'network-interface',
   'volume',
@@ -27,9 +27,8 @@ const terraforms = new Set<Resource['kind']>([
 ]);
 
 /**
- * Judges what a killed run may have left. Volumes are never removed here: whoever finds a volume of a node takes it over,
- * blank or not. While an instance of the cluster exists, nothing is removed at all: then the state was lost, and what it
- * knew is in use. Pure.
+ * Classifies the leftover resources of a killed run. A node's volume is always imported, blank or not, and never removed. While the cluster has an
+ * instance, nothing is removed: the state was lost and the resources are in use. Pure.
  */
 export function judgeOrphans(things: readonly Resource[], known: ReadonlySet<string>): OrphanVerdict {
   const orphans = things.filter(
@@ -60,7 +59,7 @@ export function blockOfData(things: readonly Resource[]): string | null {
   return [...blocks][0] ?? null;
 }
 
-/** Where nodes lived in a VPC of others, by their volumes; null when no volume says so. Pure. */
+/** The nodes' previous placements in an existing VPC. Null if no volume records one. Pure. */
 export function placementsOf(things: readonly Resource[]): NodePlacements | null {
   const volumes = things.filter(({ kind, node, place }) => kind === 'volume' && node !== undefined && place);
   if (volumes.length === 0) return null;

@@ -11,10 +11,10 @@ import { planFile } from '../terraform/terraform.js';
 import { resourceDigest } from './resource-digest.js';
 import { Stack, type Workspace, writeConfiguration } from './stack.js';
 
-/** `counts`: Terraform is not started while everything is as it was when it planned last; `ignored`: it plans in any case. */
+/** `counts`: reuses the last plan if nothing has changed since. `ignored`: always plans. */
 export type LastPlan = 'counts' | 'ignored';
 
-/** What Terraform planned last, and all that it followed from. */
+/** Terraform's last plan and the digests of its inputs. */
 interface KeptPlan {
   /** Digest of configuration, provider lock, state and settings. */
   readonly inputs: string;
@@ -60,7 +60,7 @@ export async function plannedChanges(
   }: { readonly spec: ClusterSpec; readonly state: StackState | null; readonly last: LastPlan },
 ): Promise<readonly PlannedChange[]> {
   const folder = await writeConfiguration(workspace, spec);
-  // What a stack lacks that is not whole may exist all the same, and Terraform looks for it.
+  // Resources missing from an incomplete stack may still exist, and Terraform looks them up.
   const whole = state?.description == null ? null : state;
   const inputs = (): Promise<string> => inputsDigest(workspace, folder, whole);
   const resources = async (): Promise<string | null> =>
@@ -68,13 +68,13 @@ export async function plannedChanges(
   const kept = last === 'counts' && whole !== null ? await readKept(workspace.folder) : null;
   const isSameInput = kept !== null && kept.inputs === (await inputs());
   const asking = resources();
-  // What a lock means, Terraform says.
+  // If the state is locked, Terraform runs and reports it.
   if (isSameInput && kept.resources === (await asking) && !(await isLocked(workspace))) {
     workspace.runner.say('terraform: not started, because nothing has changed since its last plan');
     return kept.changes;
   }
   await using stack = await Stack.open(workspace, folder);
-  // Safety rule: asked before Terraform reads and again after it. What changed in between it may have seen or not.
+  // Safety rule: the digest is taken before and after Terraform's refresh, which may or may not have seen a change in between.
   const before = await asking;
   const plan = await stack.plan();
   const [{ changes }, after] = await Promise.all([stack.explained(plan), resources()]);
@@ -105,12 +105,12 @@ function digestOf(bytes: string | Buffer): string {
   return createHash('sha256').update(bytes).digest('hex');
 }
 
-/** Whether somebody holds the lock of the state, dead or alive. */
+/** Whether the state is locked, even by a dead process. */
 async function isLocked({ records, state: { bucket, key } }: Workspace): Promise<boolean> {
   return (await listObjects(records.s3, { bucket, prefix: `${key}.tflock` })).length > 0;
 }
 
-/** It is of use on this machine alone: what it is compared with is here too. */
+/** The cached plan is local, like the inputs that it is compared with. */
 function keptAt(folder: string): string {
   return join(folder, 'last-plan.json');
 }

@@ -1,6 +1,6 @@
 import type { TerraformMessage } from '../terraform/messages.js';
 
-/** A line now and then while terraform works: a person wants to see that it goes on, not each of forty resources. */
+/** Interval between progress lines: enough to show activity without listing each of forty resources. */
 const everyMs = 5_000;
 
 /** Says how far an apply is. */

@@ -4,8 +4,8 @@ import { forbiddenChanges } from '../terraform/guard.js';
 import type { PlannedChange } from '../terraform/messages.js';
 
 /**
- * Refuses a plan that a living cluster would not survive.
- * @throws {CommandFailed} (4) naming every resource at stake.
+ * Refuses a plan that would break a running cluster.
+ * @throws {CommandFailed} (4) naming every affected resource.
  */
 export function refuseForbidden(changes: readonly PlannedChange[], spec: Pick<ClusterSpec, 'network'>): void {
   const forbidden = forbiddenChanges(changes, spec);

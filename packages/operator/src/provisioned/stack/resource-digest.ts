@@ -27,7 +27,7 @@ import type { StateResource } from '../session/stack-state.js';
 
 type Reads = Pick<Clients, 'ec2Reads' | 'iam'>;
 
-/** What may be asked about resources, by their ids. */
+/** The AWS requests that describe resources by id. */
 type Question = (clients: Reads, ids: readonly string[]) => readonly Promise<object>[];
 
 const vpcAttributes: readonly VpcAttributeName[] = [
@@ -92,7 +92,7 @@ const questions = {
 } as const satisfies Record<string, Question>;
 
 /**
- * What the AWS provider asks when it reads a resource of this type again, and the attribute that has the id: its `Read` functions in
+ * For each resource type, the requests of the AWS provider's refresh and the attribute with the id. See the `Read` functions in
  * https://github.com/hashicorp/terraform-provider-aws/tree/v5.100.0/internal/service. A test compares the requests of both.
  */
 const asked: Readonly<Record<string, readonly [keyof typeof questions, attribute: string]>> = {
@@ -115,8 +115,8 @@ const asked: Readonly<Record<string, readonly [keyof typeof questions, attribute
 };
 
 /**
- * A digest of everything that AWS says of resources when Terraform reads them: while it is the same, Terraform sees the same. Null where
- * that cannot be told: a resource is gone or of another type, or AWS does not answer.
+ * A digest of the AWS responses that Terraform's refresh would get. While it is unchanged, Terraform sees no drift. Null if a resource is missing or of
+ * an unknown type, or if a request fails.
  */
 export async function resourceDigest(
   clients: Reads,
@@ -149,10 +149,10 @@ async function inlinePolicies(iam: Reads['iam'], RoleName: string): Promise<obje
   return { IsTruncated, policies: await Promise.all(policies) };
 }
 
-/** What changes though nobody changes the resource, and is no attribute of it in Terraform. */
+/** Fields that change without a change to the resource, and are not Terraform attributes. */
 const unrelated: ReadonlySet<string> = new Set(['$metadata', 'AvailableIpAddressCount', 'RoleLastUsed']);
 
-/** The same value for the same answer: AWS gives tags, rules and fields in any order. Throws when there is more than was asked for. */
+/** Normalises a response, because AWS returns tags, rules and fields in any order. Throws if the response is truncated. */
 function comparable(value: unknown): unknown {
   if (Array.isArray(value)) return sorted(value.map((one) => comparable(one)));
   if (typeof value !== 'object' || value === null || value instanceof Date) return value;

@@ -6,7 +6,7 @@ import type { RunRecords } from '../../rollout/current-run.js';
 import type { CommandHints } from '../../render/command-hints.js';
 import { readObject } from '../session/read-object.js';
 
-/** What is noted of a cluster's secrets beside the secrets themselves: how often they changed, and where a renewal stands. */
+/** Metadata of a cluster's secrets: how often they changed, and the progress of a rotation. */
 export interface SecretsNote {
   /** 0 for the secrets that the cluster was created with. A machine that was launched for an earlier edition is replaced. */
   readonly edition: number;
@@ -25,7 +25,7 @@ const schema: z.ZodType<SecretsNote> = z.object({
   writing: z.object({ to: z.string().nullable() }).nullable(),
 });
 
-/** Reads the note. Throws an Error that names the object when it is damaged: to guess would be to replace machines. */
+/** Reads the note. Throws an Error that names the object if it is corrupt, because a guess could replace instances. */
 export async function readSecretsNote(records: RunRecords): Promise<SecretsNote> {
   const { Bucket, Key } = objectOf(records);
   const name = `s3://${Bucket}/${Key}`;

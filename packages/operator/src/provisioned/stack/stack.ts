@@ -43,13 +43,13 @@ export class Stack implements AsyncDisposable {
     this.#notes = notes;
   }
 
-  /** Initialises terraform in the folder of a configuration, and notes who works here. Called under the lease. */
+  /** Initialises Terraform in a configuration folder, and records this process as the owner. Call it under the lease. */
   static async open(workspace: Workspace, folder: string): Promise<Stack> {
     const { records, state, runner } = workspace;
     const { holder, now, say } = runner;
     const notes = await LockRecord.begin({ s3: records.s3, records: records.place, state, holder, now });
     const progress = new Progress(say, () => performance.now());
-    // Its provider starts for some ten seconds, in which nothing else is said.
+    // The provider takes about ten seconds to start, without any output.
     say('terraform: planning');
     const terraform = terraformOn(workspace, folder, { notes, progress });
     const stack = new Stack(runner, terraform, notes, progress);
@@ -77,19 +77,19 @@ export class Stack implements AsyncDisposable {
     return this.#terraform.workedMs;
   }
 
-  /** The same plan with before and after of what it changes in place. */
+  /** Adds the before and after values of in-place updates to a plan. */
   async explained(plan: SavedPlan): Promise<SavedPlan> {
     return this.#terraform.explained(plan);
   }
 
-  /** A saved plan; takes the lock of a run that is proved to be dead first. */
+  /** Creates a saved plan. Removes a provably stale lock first. */
   async plan(options: { readonly destroy?: boolean } = {}): Promise<SavedPlan> {
     const plan = await this.#unlocked(() => this.#terraform.plan(options));
     this.#notes.alone();
     return plan;
   }
 
-  /** Does what needs the lock; that of a run that is proved to be dead is taken first. */
+  /** Runs `work`, which needs the state lock. Removes a provably stale lock and retries. */
   async #unlocked<Value>(work: () => Promise<Value>): Promise<Value> {
     try {
       return await work();
@@ -103,11 +103,11 @@ export class Stack implements AsyncDisposable {
 
   /** Applies a plan that has passed the guard. */
   async apply(plan: SavedPlan): Promise<void> {
-    // A choice that is told in an output alone is read back by the next command, so it has to be written too.
+    // The next command reads choices back from the outputs, so a change to outputs alone is applied too.
     if (plan.changes.length > 0 || plan.outputs.length > 0) await this.#carryOut(plan);
   }
 
-  /** Carries a plan out that leaves nothing behind to describe. */
+  /** Applies a destroy plan. */
   async destroy(plan: SavedPlan): Promise<void> {
     if (plan.changes.length > 0) await this.#carryOut(plan);
   }
@@ -119,7 +119,7 @@ export class Stack implements AsyncDisposable {
     );
   }
 
-  /** Keeps volumes whose making was interrupted: they exist, and nothing is ever gained by making one anew. */
+  /** Untaints volumes whose creation was interrupted: they exist, and replacing them gains nothing. */
   async keepTainted(addresses: readonly string[]): Promise<void> {
     await this.#unlocked(() => this.#terraform.untaint(addresses));
   }
@@ -165,7 +165,7 @@ function terraformOn(
     backend: cloud.backend,
     ...(cloud.kind === 'aws' && account !== undefined ? { account } : {}),
     onMessage: (message) => progress.hear(message),
-    // Terraform takes seconds to reach the state; one that nobody could prove dead later is stopped before.
+    // Terraform takes seconds to reach the state. If it cannot be recorded, and so never proved dead, it is stopped before that.
     onProcess: (pid, does) => void notes.add(pid, does).catch((error: unknown) => unnoted.abort(error)),
     onEnd: (how) => notes.ended(how),
     mayStart: still,

@@ -32,7 +32,7 @@ export async function strayStates(
   });
 }
 
-/** The same as lines for an operator; `state`: the one that counts. What may not be read is named without its contents. */
+/** A warning for each stray state. `state` is the cluster's own. An unreadable stray state is named without its contents. */
 export async function strayLines(
   s3: S3Client,
   at: { readonly bucket: string; readonly environment: string; readonly cluster: string },

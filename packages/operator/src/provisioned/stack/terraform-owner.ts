@@ -24,7 +24,7 @@ const schema = z.object({
   lock: z.object({ id: z.string(), by: z.string() }).nullish(),
 });
 
-/** Notes who works on a stack. Nobody, once the work is done: only a note of the dead proves that they are. */
+/** Records the processes that work on a stack, or none once the work is done. Only a recorded process can be proved dead. */
 export async function noteOwner(
   s3: S3Client,
   at: { readonly bucket: string; readonly prefix: string },
@@ -55,10 +55,7 @@ export async function readOwner(
   };
 }
 
-/**
- * What is known of those who worked on a stack. Dead only when every process of the note is; one of another host is
- * `unknown`, since nobody can prove from here that it is.
- */
+/** The liveness of a stack's recorded processes. Dead only if all are. A process on another host is `unknown`, because it cannot be checked from here. */
 export function stateOfOwner(
   owner: Pick<TerraformOwner, 'processes'> | null,
   stateOf: (process: Owner) => OwnerState = ownerState,
@@ -70,8 +67,8 @@ export function stateOfOwner(
 }
 
 /**
- * Whether a lock is the very one that a terraform of Moult's was seen to hold, and that terraform is dead. Time and host tell
- * nothing: a person may have run terraform by hand on this host since, and theirs is a living lock. Pure but for `stateOf`.
+ * Whether a lock is the one that Moult's Terraform was observed to hold, and that process is dead. Time and host prove nothing: a manual Terraform run
+ * on this host may hold a live lock. Pure except for `stateOf`.
  */
 export function isStaleLock(
   noted: HeldLock | null,

@@ -17,7 +17,7 @@ export interface LeasedSession {
   /** Its clients send nothing once the lease was lost. */
   readonly session: ClusterSession;
   readonly signals: TerraformSignals;
-  /** Rejects when the lease was lost: for what goes past the clients. */
+  /** Rejects if the lease was lost. For work that bypasses the clients. */
   readonly still: () => Promise<void>;
 }
 

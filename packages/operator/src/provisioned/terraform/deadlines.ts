@@ -1,13 +1,10 @@
-/** What terraform is started for. `record`: everything that only reads or writes its state. */
+/** The kinds of Terraform invocation. `record`: any that only reads or writes the state. */
 export type TerraformWork = 'init' | 'plan' | 'apply' | 'record';
 
-/** How long each may take (ms); then it is interrupted as by a person. */
+/** The timeout (ms) of each kind, after which Terraform gets SIGINT. */
 export type Deadlines = Readonly<Record<TerraformWork, number>>;
 
-/**
- * Far above anything that was ever seen, so that none is passed by a slow day; what is still there then waits for something
- * that does not come, and an operator wants to be told so before the morning.
- */
+/** Far above any observed duration, so that only a hung Terraform exceeds them, and the operator learns of it in time. */
 export const deadlines: Deadlines = {
   // Loads the provider, some 150 MB, over whatever line an operator has at home.
   init: 15 * 60_000,

@@ -30,7 +30,7 @@ const planSchema = z.object({
 /** What differs, by address, in what `terraform show -json` prints of a plan: of things that are changed in place. Pure. */
 export function differencesIn(text: string): ReadonlyMap<string, readonly Difference[]> {
   const parsed = planSchema.safeParse(JSON.parse(text));
-  // Of another form than ever seen, it is worth no refusal: what is changed is known without it.
+  // An unknown format is not an error: the changes are known without the details.
   const changes = parsed.success ? parsed.data.resource_changes : [];
   const updates = changes.filter(({ change }) => change.actions.join() === 'update');
   return new Map(updates.map(({ address, change }) => [address, differencesOf(change)]));
@@ -41,7 +41,7 @@ function differencesOf(
 ): Difference[] {
   const marked = (value: unknown): readonly string[] =>
     leaves(value).flatMap(([path, is]) => (is === true ? [path] : []));
-  // What is known only afterwards follows from the rest.
+  // Values that are known only after the apply follow from the others.
   const unknown = marked(change.after_unknown);
   const secret = [...marked(change.before_sensitive), ...marked(change.after_sensitive)];
   const [before, after] = [new Map(leaves(change.before)), new Map(leaves(change.after))];
@@ -76,9 +76,9 @@ function secretSaid(was: unknown, is: unknown): Pick<Difference, 'before' | 'aft
 
 /** Long enough for an ARN or a block, too short for a script. */
 const longest = 100;
-/** What two long texts have in common is shown for so many characters before they differ: it tells the place. */
+/** The number of common characters shown as context before the first difference. */
 const lead = 20;
-/** Said of a value that is not there. */
+/** The text for a missing value. */
 const none = 'none';
 
 /** Two different values, so that a reader sees the difference: of long ones, the place where it begins. */
@@ -106,7 +106,7 @@ function said(text: string | undefined, from: number): string {
   return `${from > 0 ? '…' : ''}${visible(part)}${from + longest < text.length ? '…' : ''}`;
 }
 
-/** What nobody sees, or takes for a space. */
+/** Characters that are invisible or look like a space. */
 const unseen = /(?! )[\p{Cc}\p{Cf}\p{Cs}\p{Z}]/gu;
 
 /** As it is; in quotes, with what cannot be seen spelled out, where a line break or a space at the end would be lost. */

@@ -33,7 +33,7 @@ function timeOfLock(text: string): number {
 /** Who holds the lock and since when: `ada@ops-1 since 2026-01-02 03:04:05 UTC, 12 min ago`. Pure. */
 export function lockedBy({ who, since }: Pick<LockHolder, 'who' | 'since'>, now?: Date): string {
   const at = timeOfLock(since);
-  // Of another form than ever seen, it is worth more as it stands than not at all.
+  // A time in an unknown format is printed unchanged.
   if (Number.isNaN(at)) return `${who} since ${since}`;
   const ago = now === undefined ? '' : `, ${spanText(now.getTime() - at)} ago`;
   return `${who} since ${dateTimeText(at)}${ago}`;

@@ -8,8 +8,8 @@ export interface Forbidden {
 }
 
 /**
- * What a node cannot do without. Terraform deletes and replaces as it sees fit, and a changed argument is enough; so
- * whatever holds a node's data or its address, or carries its packets, is out of bounds while the cluster lives.
+ * Resource types that hold a node's data or address, or carry its traffic. One changed argument can make Terraform replace a resource, so these are
+ * protected while the cluster exists.
  */
 const needed: Readonly<Record<string, string>> = {
   aws_ebs_volume: 'it holds the data of a node',
@@ -24,8 +24,8 @@ const needed: Readonly<Record<string, string>> = {
 };
 
 /**
- * Every deletion and replacement in a plan that a living cluster would not survive. `destroy` alone does not ask. `spec`: what the stack is
- * to be; in a VPC of others, network interfaces hold the addresses, and a reservation may be given up.
+ * The deletions and replacements in a plan that would break a running cluster. Only `destroy` skips this check. `spec` is the target stack: in an
+ * existing VPC, network interfaces hold the addresses, so a reservation may be released.
  */
 export function forbiddenChanges(
   changes: readonly PlannedChange[],

@@ -27,27 +27,23 @@ export type LoggedEnd =
   | { readonly kind: 'cancelled' }
   /** The deadline passed, and it ended when it was interrupted or had to be killed. */
   | { readonly kind: 'overdue'; readonly by: 'interrupt' | 'kill' }
-  /** By us, when it did not end within the grace, or by somebody else: nothing is known of what it saved. */
+  /** Killed after the grace period or by another process. It is unknown what it saved. */
   | { readonly kind: 'killed' }
   | { readonly kind: 'failed'; readonly because: string };
 
-/**
- * An interrupt lets terraform finish the call in hand and save its state. Calls last minutes at most; a terraform
- * that is still there after two was asked in vain.
- */
+/** On an interrupt, Terraform finishes the current call and saves its state. Calls last minutes at most, so after two it counts as hung. */
 const defaultGraceMs = 120_000;
 
-/** How often the file is looked at while the process lives. */
+/** Poll interval (ms) for the log file while the process runs. */
 const tailMs = 100;
 
 /** Part of util-linux: has the kernel interrupt a process when the one that started it dies. */
 const setpriv = '/usr/bin/setpriv';
 
 /**
- * Runs a process that must outlive us for a moment when we are killed. It writes into a file, because a broken pipe would
- * kill it in the middle of its work, and it is interrupted by the kernel when we die (on Linux), so that it saves what it
- * did and gives its lock back. It is in a process group of its own: the terminal's Ctrl-C reaches us alone, and we pass
- * on the first one only, since terraform drops everything at the second.
+ * Runs a process that must briefly outlive this one after a kill. It writes to a file, because a broken pipe would kill it mid-work. On Linux the kernel
+ * interrupts it when this process dies, so that it saves its state and releases its lock. It has its own process group, and only the first Ctrl-C is
+ * forwarded, because Terraform aborts on a second one.
  */
 export async function runLogged(what: LoggedProcess): Promise<LoggedEnd> {
   // Late, because commands that start no program need not load it.

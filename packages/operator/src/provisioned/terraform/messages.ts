@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Difference } from './differences.js';
 
-/** What Terraform wants to do with one resource. */
+/** A planned change to one resource. */
 export interface PlannedChange {
   /** `aws_ebs_volume.data_consul-1_8A3F`. */
   readonly address: string;
@@ -18,7 +18,7 @@ export interface PlannedChange {
     | 'noop';
   /** Terraform's own reason for a replacement or deletion, where it gives one. */
   readonly reason?: string;
-  /** Of what is changed in place: every attribute with before and after, where somebody asked for them. */
+  /** The before and after values of an in-place update, if they were requested. */
   readonly differences?: readonly Difference[];
 }
 
@@ -78,7 +78,7 @@ const line = z.discriminatedUnion('type', [
   }),
 ]);
 
-/** Reads one line; a line that is not Terraform's, or of a kind nobody needs, is `other` and never an error. */
+/** Parses one line. A line that is not Terraform's, or of an unused type, is `other` and never an error. */
 export function readMessage(text: string): TerraformMessage {
   const parsed = line.safeParse(json(text));
   if (!parsed.success) return { kind: 'other', text };

@@ -12,17 +12,17 @@ export interface TerraformSettings {
   readonly env: Readonly<Record<string, string>>;
   /** `key=value` for `terraform init -backend-config`. */
   readonly backend: readonly string[];
-  /** The one AWS account to work in; absent: any. */
+  /** The only allowed AWS account. Omit to allow any. */
   readonly account?: string;
   readonly onMessage: (message: TerraformMessage) => void;
-  /** Told the process id of every terraform, and whether it takes the lock of the state, right after its start. */
+  /** Called right after each start with the process id, and whether it takes the state lock. */
   readonly onProcess?: (pid: number, does: 'takes-lock' | 'takes-none') => void;
-  /** Told how every terraform ended; one that was killed has left its lock. */
+  /** Called when a Terraform exits. A killed one has left its lock. */
   readonly onEnd?: (how: 'by-itself' | 'killed') => void;
   readonly signals: TerraformSignals;
-  /** Asked before every start; what it rejects with, the call rejects with, and terraform is not started. */
+  /** Called before every start. If it rejects, Terraform is not started and the call rejects. */
   readonly mayStart?: () => Promise<void>;
-  /** What differs from {@link deadlines}. */
+  /** Overrides of {@link deadlines}. */
   readonly deadlines?: Partial<Deadlines>;
   /** How long an interrupted terraform may take to end (ms); two minutes unless given. */
   readonly graceMs?: number;
@@ -30,8 +30,8 @@ export interface TerraformSettings {
 
 /** Each of them interrupts a terraform that runs; it is waited for until it has saved what it did. */
 export interface TerraformSignals {
-  /** For what changes nothing and may be left at any moment. */
+  /** For read-only commands, which are safe to interrupt at any time. */
   readonly leave: AbortSignal;
-  /** For an apply: what is half done is hardest to understand, so it is only left when somebody insists. */
+  /** For an apply. A partial apply is hard to diagnose, so only a repeated interrupt stops it. */
   readonly stop: AbortSignal;
 }

@@ -48,7 +48,7 @@ export interface SavedPlan {
 /** Name of the file that a plan is saved in, beside the configuration. */
 export const planFile = 'tfplan';
 
-/** Commands that let others work on the state meanwhile: a lock that is seen beside them is somebody else's. */
+/** Commands that do not lock the state. A lock observed while they run belongs to another process. */
 const lockless: ReadonlySet<string> = new Set(['init', 'force-unlock', 'show']);
 
 /** Terraform in one folder. Each call starts the AWS provider, which takes seconds: `calls` says how many there were. */
@@ -136,7 +136,7 @@ export class Terraform {
     };
   }
 
-  /** The same plan with what differs in each thing that is changed in place: there Terraform says only that it is. */
+  /** Adds the attribute differences of in-place updates, which the plan's messages omit. */
   async explained(plan: SavedPlan): Promise<SavedPlan> {
     if (!plan.changes.some(({ action }) => action === 'update')) return plan;
     const lines = await this.#plainly('plan', ['show', '-json', '-no-color', plan.file]);
@@ -154,12 +154,12 @@ export class Terraform {
     await this.#run('apply', ['-input=false', plan.file]);
   }
 
-  /** Takes the lock of a holder that is known to be dead. */
+  /** Removes the lock of a holder that is known to be dead. */
   async unlock(lockId: string): Promise<void> {
     await this.#plainly('record', ['force-unlock', '-force', '-no-color', lockId]);
   }
 
-  /** Takes resources as they are that Terraform would make anew because their making was interrupted. */
+  /** Keeps resources that Terraform would replace because their creation was interrupted. */
   async untaint(addresses: readonly string[]): Promise<void> {
     for (const address of addresses)
       await this.#initialised(() => this.#plainly('record', ['untaint', '-no-color', address]));
@@ -174,7 +174,7 @@ export class Terraform {
     return this.#settings.backend.map((setting) => `-backend-config=${setting}`);
   }
 
-  /** Commands that speak no JSON line by line, and what they print. Most write the state, so only who insists stops them. */
+  /** Runs a command without streamed JSON and returns its output. Most write the state, so only the `stop` signal interrupts them. */
   async #plainly(work: TerraformWork, args: readonly string[]): Promise<readonly string[]> {
     const lines: string[] = [];
     const onLine = (line: string): void => void lines.push(line);
@@ -260,7 +260,7 @@ export class Terraform {
       ...childEnvironment('terraform', process.env),
       TF_IN_AUTOMATION: '1',
       CHECKPOINT_DISABLE: '1',
-      // Also against a workspace that somebody selected in the folder: Moult reads the state of this one.
+      // Overrides a workspace selected in the folder: Moult reads the default workspace's state.
       TF_WORKSPACE: 'default',
       ...this.#settings.env,
     };

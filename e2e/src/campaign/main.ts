@@ -18,7 +18,7 @@ interface Flags {
   readonly runs: number;
 }
 
-/** A number from 1 on, as somebody typed it. */
+/** Parses a positive integer argument. */
 function counted(text: string): number {
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
   throw new InvalidArgumentError('It must be a number from 1 on.');

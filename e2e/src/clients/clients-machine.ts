@@ -21,7 +21,7 @@ import { type ClusterSession, type SshRouteRequest, sshRoute } from '@moult/cli'
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { ClientCredentials, ClusterConnection, WorkloadConnection } from '@moult/service';
 
-/** A machine in the clients' group, as whoever works from it gets in. */
+/** The addresses and host keys of an instance in the clients' security group. */
 interface ClientsPlace {
   readonly addresses: { readonly private: string; readonly public: string | null };
   readonly hostKeys: readonly HostKey[];

@@ -25,7 +25,7 @@ const priority = -10;
 /** To get in at every member of a cluster that was just proved (ms). */
 const connectMs = 20_000;
 
-// They end when they have been heard, or when nobody is left to hear them.
+// Exits when the parent disconnects, after reading the result or by dying.
 process.once('disconnect', () => process.exit());
 process.on('message', (message: ToClients) => {
   if (message.kind === 'begin') begin(message.order).catch(giveUp);
@@ -89,8 +89,8 @@ async function getIn(ask: () => Promise<Answer<unknown>>, limit: AbortSignal): P
 }
 
 /**
- * Not everybody may go before others; where that is refused clients share the host as everything does. Where the scheduler weighs
- * sessions against each other, as Linux may (sched(7), "The autogroup feature"), it is the session's weight that counts.
+ * Raises the process's priority if permitted. Otherwise clients share the host like any process. Where Linux schedules by session (sched(7), "The
+ * autogroup feature"), the session's weight counts.
  */
 function beforeOthers(): void {
   const ways = [() => setPriority(priority), () => writeFileSync('/proc/self/autogroup', String(priority))];

@@ -31,7 +31,7 @@ export interface ClientsOrder {
   readonly seed: number;
   /** Below it all keys lie, absent when the clients begin. */
   readonly prefix: string;
-  /** Null: nobody asks how busy the host is. */
+  /** Null if the host's load is not measured. */
   readonly host: HostOrder | null;
 }
 

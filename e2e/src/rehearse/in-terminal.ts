@@ -9,7 +9,7 @@ import { rehearse } from './rehearse.js';
 import type { RehearsalRequest } from '../request/request.js';
 import type { RehearsalResult } from './result.js';
 
-/** Rehearses for whoever sits at a terminal: shows how it goes, listens to Ctrl-C, and leaves the report on disk. */
+/** Runs a rehearsal in a terminal: shows progress, handles Ctrl-C, and writes the report to disk. */
 export async function rehearseInTerminal(request: RehearsalRequest): Promise<RehearsalResult> {
   const scenario = scenarios.find(({ name }) => name === request.scenario);
   const service = await loadRehearsal(request.service);
@@ -28,7 +28,7 @@ export async function rehearseInTerminal(request: RehearsalRequest): Promise<Reh
   return { ...(await rehearse({ request, service, scenario, show, interrupts, folder })), log };
 }
 
-/** `20261122-181500`: sorts by time, in the zone of nobody. */
+/** A sortable UTC timestamp: `20261122-181500`. */
 function stamp(now: Date): string {
   return now.toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-');
 }

@@ -8,7 +8,7 @@ import type { RehearsalResult } from './result.js';
 /** What the command needs of its surroundings. */
 export interface ProgramParts {
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Taken where nobody gives one. */
+  /** The default seed. */
   readonly seed: number;
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;

@@ -18,7 +18,7 @@ export interface RehearsalRequest {
   readonly speedDecides: boolean;
   readonly cloud: 'local' | 'aws';
   readonly region: string;
-  /** On AWS: nobody is asked before things are made that cost money. */
+  /** On AWS: skips the confirmation prompt before billable resources are created. */
   readonly yes: boolean;
   /** On AWS: nothing is rehearsed, and what killed rehearsals left is removed. */
   readonly cleanUp: boolean;
@@ -64,10 +64,10 @@ const schema = z.object({
   verbose: z.boolean().exactOptional(),
 });
 
-/** Where the local cloud is taken to lie, and AWS where nobody names a region. */
+/** The region of the local cloud, and the default on AWS. */
 const usualRegion = 'us-east-1';
 
-/** What stands in for flags that nobody typed. */
+/** Defaults for omitted flags. */
 export interface RequestDefaults {
   /** Drawn. */
   readonly seed: number;
@@ -156,7 +156,7 @@ export function commandOf(request: RehearsalRequest): string {
     ...(request.maxOutage === undefined ? [] : [`--max-outage ${request.maxOutage}`]),
     ...(request.speedDecides ? ['--speed-decides'] : []),
     ...(cloud === 'aws' ? ['--cloud aws'] : []),
-    // On AWS always: where it is left out, the environment of whoever types it decides.
+    // Always on AWS, where the caller's environment would otherwise decide.
     ...(cloud === 'aws' || region !== usualRegion ? [`--region ${region}`] : []),
   ];
   return `${rehearseAs(process.env)} ${flags.join(' ')}`;

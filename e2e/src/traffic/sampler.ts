@@ -68,7 +68,7 @@ export class Sampler {
     for (const quorumProbe of this.#probes) this.#look(quorumProbe);
     const { everyMs } = this.#settings;
     const now = this.#clock.now();
-    // Rounds that were missed while this process was held up are gone: nobody can ask about the past.
+    // Rounds missed while this process was stalled are skipped: the past cannot be sampled.
     this.#rounds = Math.max(this.#rounds + 1, Math.floor((now - this.#from) / everyMs));
     const wait = Math.max(0, this.#from + this.#rounds * everyMs - now);
     this.#forget = this.#clock.after(wait, () => {

@@ -36,8 +36,8 @@ interface Track {
 }
 
 /**
- * Open-loop clients: an operation is sent when the schedule says so, however long those before it take, so that an outage is
- * seen in full by everyone who would have asked meanwhile. It stops by itself, and holds no more than its settings say.
+ * Open-loop clients: operations are sent on schedule, however long earlier ones take, so that an outage is measured in full. The settings bound its
+ * duration and memory.
  */
 export class Traffic {
   readonly #settings: TrafficSettings;
@@ -138,7 +138,7 @@ export class Traffic {
     const { targets, inPlace } = this.#parts;
     const names = client.group === 'all' ? null : new Set(inPlace());
     const those = targets.filter(({ member }) => names?.has(member) !== false);
-    // When nobody is in place (a cluster of one), the member itself is asked all the same.
+    // If no member is in place (a cluster of one), the member being replaced is queried anyway.
     const among = those.length === 0 ? targets : those;
     const target = among[(turn + number) % among.length];
     if (target === undefined) throw new Error('traffic needs a member to ask');

@@ -17,7 +17,7 @@ import { stackActions } from './stack-actions.js';
 export interface PolicyScope {
   /** `aws` unless given: GovCloud, China and the sovereign clouds have others. */
   readonly partition?: string;
-  /** Twelve digits, or `*` where nobody knows them. */
+  /** Twelve digits, or `*` if unknown. */
   readonly account: string;
   readonly region: string;
   readonly environment: string;
@@ -27,7 +27,7 @@ export interface PolicyScope {
   readonly image: string;
   /** Name of the EC2 key pair. */
   readonly keyPair: string;
-  /** Of a cluster in a VPC of others: ids of the VPC, `*` where nobody knows it, and of its subnets. */
+  /** For a cluster in an existing VPC: the ids of the VPC (`*` if unknown) and its subnets. */
   readonly network?: {
     readonly vpc: string;
     readonly subnets: readonly string[];
@@ -83,7 +83,7 @@ function thingStatements(scope: PolicyScope): readonly Statement[] {
   const all = [thing(scope, '*'), thing(scope, 'snapshot')];
   return [
     allow('Own', used, all, owned),
-    // Whoever makes something with tags needs this too; on what is there already the call bears no such key.
+    // Needed to tag resources on creation. Calls on existing resources lack this condition key.
     allow('Tag', ['ec2:CreateTags'], [thing({ ...scope, account: '*' }, '*')], {
       Null: { 'ec2:CreateAction': 'false' },
     }),

@@ -31,7 +31,7 @@ const recordSchema: z.ZodType<RunRecord> = z.object({
 /** What stands there after a cluster was taken down: nothing, and yet something that a pointer read before is not. */
 const noneSchema = z.object({ none: z.string() });
 
-/** A record as it was read; what is written next depends on nobody having written in between. */
+/** A record as it was read. The next write is conditional on its ETag. */
 export interface CurrentRun {
   readonly record: RunRecord | null;
   readonly etag: string | null;

@@ -8,7 +8,7 @@ export const serverSecretNames = {
   authority: 'https-ca',
   /** Key and certificate of one server towards clients. */
   pair: (node: string): string => `https-${node}`,
-  /** `deny`: who has no token is refused. `allow`: tokens count, and nobody needs one. `off`: there are none. */
+  /** `deny`: requests without a token are refused. `allow`: tokens apply but are optional. `off`: there are no tokens. */
   mode: 'acl-mode',
   /** How servers call each other, as `RpcTls` says it. */
   rpcTls: 'rpc-tls',
@@ -30,10 +30,7 @@ export const operatorSecretNames = {
   application: (name: string): string => `application-${name}`,
 } as const;
 
-/**
- * Whether servers are told to ask for tokens, as `mode` says it; `off` where they were never told anything. Rejects when what they were told is
- * gone. `operators`: absent for whoever may not read there.
- */
+/** Reads the servers' ACL mode, or `off` if it was never set. Rejects if the secret was lost. Omit `operators` if the caller cannot read that store. */
 export async function readAccessMode(
   servers: Pick<AccessStore, 'list' | 'read'>,
   operators?: Pick<AccessStore, 'list'>,
@@ -115,7 +112,7 @@ export async function ensureAccessSecrets(
     const made = await certificates.issue(signing, server);
     await stores.servers.ensure(pair(server.name), () => made);
   }
-  // Last: whoever finds it finds the others.
+  // Written last, so that its presence implies the others.
   await stores.servers.ensure(authority, () => certificateOf(signing));
 }
 
@@ -126,8 +123,8 @@ const valuesByHand: Readonly<Record<string, string>> = {
 };
 
 /**
- * Safety rule: servers would begin to let in whoever has no token, or would come with one that nobody knows. The authority is made after all
- * `names`, first for operators and last for servers: where either has it, what is missing was there.
+ * Safety rule: regenerated secrets would allow anonymous access, or give servers an unknown token. The CA is created after all `names`, first for
+ * operators and last for servers, so if either has it, a missing secret was lost.
  */
 function refuseLost(
   names: readonly string[],
@@ -150,8 +147,8 @@ function refuseLost(
 }
 
 /**
- * Gives every server a new key and certificate, and the authority a new end. Its key stays, so whoever trusts it as it was accepts the new
- * certificates, and the other way round: servers may read them in any order. Killed anywhere, it is called again.
+ * Issues a new key and certificate to every server, and extends the CA's expiry. The CA keeps its key, so old and new certificates trust each other and
+ * servers may load them in any order. Safe to repeat after a kill.
  */
 export async function renewCertificates(
   stores: { readonly servers: AccessStore; readonly operators: AccessStore },

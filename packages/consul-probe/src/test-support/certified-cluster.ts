@@ -21,7 +21,7 @@ type Direction = 'forward' | 'back';
 
 class Killed extends Error {}
 
-/** Secrets with everything that can still be read of them, and somebody who is called after every write. */
+/** A secret store that keeps every readable version, and calls `onWrite` after each write. */
 export class Store {
   readonly path = '/moult/prod/consul';
   readonly versions: Map<string, readonly string[]>;
@@ -167,7 +167,7 @@ export class CertifiedCluster {
     this.#look();
   }
 
-  /** The stages in their order, as the command takes them; somebody does what it asks for. */
+  /** Runs the stages in order, as the command does, and issues access when a stage requires it. */
   async replace(direction: Direction): Promise<void> {
     do {
       this.everyServerStarts();
@@ -187,7 +187,7 @@ export class CertifiedCluster {
     this.everyServerStarts();
   }
 
-  /** Killed at the nth write, it is begun again where it was noted to be; `meanwhile`, somebody does something else. */
+  /** Kills the replacement at the nth write, runs `meanwhile`, and resumes from the recorded stage. */
   async killed(write: number, then: Direction, meanwhile?: () => Promise<void>): Promise<void> {
     this.killedAt = write;
     await this.replace('forward').catch(async (error: unknown) => {

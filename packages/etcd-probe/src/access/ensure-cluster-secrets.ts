@@ -11,7 +11,7 @@ import type { RenewableSecrets } from '../secrets/renew-etcd-secrets.js';
 
 /** What is made for a cluster. */
 interface ClusterSecretsSpec extends Pick<EtcdSecretsSpec, 'nodes' | 'validity'> {
-  /** Whether members of a new cluster are to ask everybody for a login. One that exists stays as it is. */
+  /** Whether a new cluster requires authentication. An existing one is unchanged. */
   readonly login: 'wanted' | 'not-wanted';
 }
 
@@ -31,7 +31,7 @@ export async function ensureClusterSecrets(
 ): Promise<void> {
   const { nodes, operators } = stores;
   const [present, known] = [await nodes.list(), await operators.list()];
-  // The authority is made last: a cluster that has one stands, also if somebody has removed all certificates to get new ones.
+  // The CA is created last, so a cluster that has one is not new, even if all certificates were removed to get new ones.
   const isNew = isNewSet(present) && !known.includes(authorities);
   if (isNew && login === 'wanted') await operators.ensure(rootPassword, newPassword);
   const isLost = !isNewSet(present) && !present.includes(operator);

@@ -36,7 +36,7 @@ export async function issueAccess(
   { reach, nodes, secrets, operators }: EtcdAccessPlace,
   { name, prefix, days }: EtcdAccessWanted,
 ): Promise<EtcdAccessIssued | EtcdAccessRefusal> {
-  // Members have their names in their certificates, and whoever has those would be this application.
+  // Members' certificates have their names as common name, so they would authenticate as this application.
   if (['root', 'operator', ...nodes.map((node) => node.name)].includes(name)) return { kind: 'name-taken' };
   const auth = await authOf(reach);
   const isAsked = await auth.isOn();

@@ -17,7 +17,7 @@ export interface EtcdReach extends Omit<ClusterConnection, 'forward'> {
 /** Where members listen to their clients. */
 export const clientPort = 2379;
 
-/** The way to the member that embodies a node now. Whoever answers must have a certificate with the node's name. */
+/** A transport to a node's current member. The server's certificate must have the node's name. */
 export async function transportTo(
   reach: Pick<EtcdReach, 'forward'>,
   node: string,

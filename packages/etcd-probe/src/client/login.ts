@@ -8,7 +8,7 @@ import { EtcdRefused, grpcCodes } from './refusal.js';
 export interface Credentials {
   readonly name: string;
   readonly password: string;
-  /** Tried where the first one is refused: the two are exchanged just now, or somebody was stopped while he did that. Absent: none. */
+  /** Tried if `password` is refused, because a rotation is in progress or was interrupted. Omit if there is none. */
   readonly nextPassword?: string;
 }
 
@@ -17,9 +17,9 @@ export interface Credentials {
  * members check passwords slowly on purpose (bcrypt). The token is in no property and in no error.
  */
 export interface Login {
-  /** Whether members are asked as somebody. Absent: always. */
+  /** Whether requests are authenticated. Default: always. */
   isUsed?(): boolean;
-  /** Calls with a token, which is empty for nobody; once more with a new one when the member says that the first is no good, which it does before it does anything. */
+  /** Calls with a token, which is empty for anonymous access. Retries once with a new token if the member rejects it, which it does before acting. */
   with<T>(transport: Transport, signal: AbortSignal, call: (token: string) => Promise<T>): Promise<T>;
 }
 
@@ -33,10 +33,10 @@ const maxTokenBytes = 65_536;
 const defaultPatienceMs = 500;
 
 /**
- * Logs in when first needed. Tokens end on their own after five minutes without use, and on a member with its restart:
+ * Logs in on first use. Tokens expire after five minutes without use, and on a member when it restarts:
  * https://etcd.io/docs/v3.5/learning/design-auth-v3/
- * Whoever asks first logs in for all, over its own member; who waits for it longer than `patienceMs`, or sees it fail, logs in
- * over its own, so that a member that is down is silent alone.
+ * The first caller logs in for all, through its own member. If that fails or exceeds `patienceMs`, each waiting caller logs in through its own, so that
+ * one failed member does not make the others appear unreachable.
  */
 export function newLogin(
   credentials: Credentials,
@@ -69,7 +69,7 @@ export function newLogin(
         return await call(used);
       } catch (error) {
         if (!isTokenRefused(error)) throw error;
-        // Somebody else may have fetched a new one meanwhile.
+        // Another call may have fetched a new token meanwhile.
         if (given === used) given = null;
         return await call(await token(transport, signal));
       }

@@ -28,7 +28,7 @@ export type ClusterReason =
   | AskedTwice
   | UnequalHashes;
 
-/** Members whose data is not the same at one revision: one of them is wrong, and nobody can say which. */
+/** Members whose data differs at one revision. It is unknown which of them is wrong. */
 export interface UnequalHashes {
   readonly kind: 'unequal-hashes';
   readonly revision: number;

@@ -19,7 +19,7 @@ export const operatorSecretNames = {
   authorities: 'authorities',
   /** What an unfinished renewal is to put in their place. */
   nextAuthorities: 'authorities-next',
-  /** Password of the user `root`. It exists where members are to ask everybody for a login. */
+  /** Password of the user `root`. Exists if the cluster is to require authentication. */
   rootPassword: 'root-password',
   /** Password of the user `operator`, as whom people log in. */
   operatorPassword: 'operator-password',

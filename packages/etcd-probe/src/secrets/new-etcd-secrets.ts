@@ -11,12 +11,12 @@ export interface NamedNode {
 export const etcdSecretNames = {
   /** The authority whose certificates make a peer. */
   peerAuthority: 'peer-ca',
-  /** Another one, for servers and clients: whoever may be a client must not be able to pass for a peer. */
+  /** A separate CA for servers and clients, so that a client cannot impersonate a peer. */
   clientAuthority: 'client-ca',
   /** Key and certificate of one node towards its peers, and towards clients. */
   peer: (node: string): string => `peer-${node}`,
   server: (node: string): string => `server-${node}`,
-  /** Key and certificate of whoever operates the cluster. */
+  /** The operator's key and certificate. */
   operator: 'operator',
 } as const;
 
@@ -28,7 +28,7 @@ export interface EtcdSecretsSpec {
   readonly applications?: AccessTrust;
 }
 
-/** Whoever operates a cluster. */
+/** The subject of the operator's certificate. */
 export const operatorSubject: Subject = { name: null, dns: [], ips: [], uses: ['client'] };
 
 /** How members and applications know each other. */

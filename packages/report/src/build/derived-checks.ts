@@ -20,9 +20,9 @@ const kept: readonly (readonly [Fact, string])[] = [
   ['nodeId', 'every node kept its node id'],
 ];
 
-/** What follows from the facts themselves, whoever gathered them. A fact that nobody looked at makes no check. */
+/** Derives checks from the facts, regardless of their source. An unobserved fact yields no check. */
 export function derivedChecks({ plan, rows, quorum, run }: DerivedFrom): readonly Check[] {
-  // A node that joins was nobody before, so it has nothing to keep.
+  // A joining node is new, so it has nothing to keep.
   const joining = new Set(plan.moves.filter(({ change }) => change === 'join').map(({ node }) => node));
   const returning = rows.filter(({ node }) => !joining.has(node));
   return [

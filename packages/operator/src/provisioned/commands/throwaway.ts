@@ -42,7 +42,7 @@ export interface OpenThrowaway extends Throwaway {
 /** `destroy`, the default, runs the command of that name first. `by-tags` does not start Terraform, which saves about 20 s. */
 type Removal = 'destroy' | 'by-tags';
 
-/** A name that no other environment has. */
+/** Generates a unique environment name. */
 export function throwawayName(): string {
   return `test-${randomBytes(4).toString('hex')}`;
 }

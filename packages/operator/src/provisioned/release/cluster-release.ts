@@ -16,7 +16,7 @@ export interface ClusterRelease {
   readonly userData: string;
   /** The ports that instances serve to network clients. Omit if there are none: `--clients` is then refused. */
   readonly clientPorts?: readonly ClientPort[];
-  /** Writes the Terraform configuration below a folder, and answers with the folder to run terraform in. */
+  /** Writes the Terraform configuration below `outdir`, and returns the folder to run Terraform in. */
   readonly synthesise: (spec: ClusterSpec, outdir: string) => string;
   /** `tokens`: new clusters require authentication. A cluster upgraded from the previous release is unchanged until an operator enables it. */
   readonly access?: 'tokens';

@@ -5,7 +5,7 @@ import { recoveryCommand } from '../../rollout/recovery-command.js';
 import type { ClusterRelease } from '../release/cluster-release.js';
 import { intermediateVersion } from './intermediate-version.js';
 
-/** What to do first about a refused plan of `release`, for a cluster that runs the release `current`. Pure. */
+/** Advice for a refused plan of `release`, for a cluster that runs the release `current`. Pure. */
 export function adviseRefusal(
   {
     release,

@@ -90,7 +90,7 @@ export async function readOutputs(
 ): Promise<Outputs> {
   const name = service.client?.served?.authority;
 
-  // A cluster of the release before may not have it yet.
+  // A cluster of the previous release may not have it yet.
   const isThere = name !== undefined && (await secrets.list()).includes(name);
   const authority = isThere ? ((await secrets.read([name])).get(name) ?? null) : null;
   return outputsOf(description, service, authority);

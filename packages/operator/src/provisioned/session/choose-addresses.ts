@@ -2,7 +2,7 @@ import type { AddressTaken, AddressUse, SubnetFound } from '@moult/aws';
 import { addressAt } from '@moult/cluster-stack';
 import ipaddr from 'ipaddr.js';
 
-/** A subnet as far as its addresses matter. */
+/** The fields of a subnet that are needed to choose addresses. */
 interface SubnetSpace extends Pick<SubnetFound, 'id' | 'block'> {
   /** The subnet's CIDR reservations. */
   readonly reserved: readonly string[];
@@ -13,7 +13,7 @@ export interface NodePlacements {
   readonly places: Readonly<
     Record<string, { readonly volume: string; readonly subnet: string; readonly address: string }>
   >;
-  /** `data`: members know each other by these addresses, and no others will do. */
+  /** `data`: members identify each other by these addresses, so they cannot change. */
   readonly hold: 'data' | 'nothing';
 }
 

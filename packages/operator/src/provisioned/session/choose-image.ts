@@ -13,9 +13,9 @@ export interface ChosenImage {
   readonly serviceVersion: string;
   /** The version that the image runs on data of the previous version. Absent if it has only one version. */
   readonly convertsFrom?: string;
-  /** `x86_64`, `arm64`; absent where EC2 does not say. */
+  /** `x86_64` or `arm64`. Absent if EC2 does not report it. */
   readonly architecture?: string;
-  /** Name of its root device, where EC2 tells it. */
+  /** The name of its root device, if EC2 reports it. */
   readonly rootDevice?: string;
   /** Set if the image routes its service address to every CIDR block of the VPC. */
   readonly routesAllBlocks?: true;

@@ -51,7 +51,7 @@ export async function choosePlacement(
   return { cidr: has?.cidr ?? network.blocks[0] ?? '', network, cautions };
 }
 
-/** The block that the environment has, else the one asked for, else a free one. */
+/** The environment's existing CIDR block, else the requested one, else a free one. */
 async function chooseBlock(
   context: PlacementContext,
   existing: ClusterDescription | null,
@@ -69,7 +69,7 @@ async function chooseBlock(
   }
   const used = vpcs.flatMap(({ id, blocks }) => blocks.map((block) => ({ id, block })));
   if (config.cidr === undefined) {
-    // Machines of a local cloud have their addresses on this one, beside its VPN and other clouds.
+    // A local cloud's addresses are routed on this machine, so they must not overlap its VPN or other clouds.
     const here = cloud === 'local' ? await machineBlocks() : [];
     const free = freeBlock([...used.map(({ block }) => block), ...here], Math.floor(Math.random() * 256));
     if (free !== null) return free;
@@ -85,7 +85,7 @@ async function chooseBlock(
   );
 }
 
-/** The cloud's package is loaded only where there is one: on AWS a command starts the faster without it. */
+/** Imports the local cloud lazily, so that commands on AWS start faster. */
 async function machineBlocks(): Promise<readonly string[]> {
   const { blocksOfThisMachine } = await import('@moult/local-cloud');
   return blocksOfThisMachine();

@@ -95,7 +95,7 @@ async function newNetwork(
   };
 }
 
-/** Why a node cannot have its address, a sentence each. Pure. */
+/** A message for each node whose address is taken. Pure. */
 export function takenSentences(taken: readonly AddressTaken[]): readonly string[] {
   return taken.map(
     ({ node, address, by }) =>
@@ -103,7 +103,7 @@ export function takenSentences(taken: readonly AddressTaken[]): readonly string[
   );
 }
 
-/** Subnets in the order in which nodes go to them; null when the cluster gets a VPC of its own. */
+/** The subnets in the order in which nodes are assigned to them. Null if the cluster gets its own VPC. */
 function subnetsFor(
   { config, hints }: PlacementContext,
   kept: NodePlacements | null,
@@ -129,7 +129,7 @@ function subnetsFor(
   );
 }
 
-/** The subnets, which are three in three zones of one VPC. */
+/** Looks up the subnets, and checks that they are in three zones of one VPC. */
 async function subnetsHere(
   ec2: EC2Client,
   ids: readonly string[],

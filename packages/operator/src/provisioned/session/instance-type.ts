@@ -47,8 +47,8 @@ export interface InstanceTypeRequest {
 }
 
 /**
- * The zones of a cluster whose machines are of a type, before anything is made: neither can be changed afterwards.
- * @throws {CommandFailed} when the type does not fit, or its zones are too few. Pure.
+ * Chooses and checks the zones for an instance type before anything is created, because zones cannot be changed later. Pure.
+ * @throws {CommandFailed} if the type is unsuitable, or too few zones offer it.
  */
 export function zonesForType(
   { name, zones, architecture }: InstanceTypeRequest,

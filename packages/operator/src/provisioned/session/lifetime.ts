@@ -34,7 +34,7 @@ export function lifetimeBy(things: readonly Dated[], asked: string | undefined):
   return expires === undefined ? { kind: 'lasting' } : { kind: 'throwaway', expires };
 }
 
-/** By time, later ones greater. */
+/** Compares two timestamps in ascending order. */
 function order(one: string, other: string): number {
   return Date.parse(one) - Date.parse(other);
 }

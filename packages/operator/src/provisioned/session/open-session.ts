@@ -31,12 +31,12 @@ import { memoize } from '../../program/memoize.js';
 import { refuseOtherService } from './cluster-owner.js';
 import { SshPools } from '../engine/open-cluster.js';
 
-/** What a session is opened with. */
+/** The options for opening a session. */
 export interface SessionOptions {
   readonly config: Config;
   readonly release: ClusterRelease;
   readonly cloud: CloudAccess;
-  /** Given for a new throwaway environment; else the environment's own tags say what it is. */
+  /** Set for a new throwaway environment. Otherwise the environment's tags decide. */
   readonly lifetime?: Lifetime;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** If set, used instead of searching for a key. */
@@ -45,7 +45,7 @@ export interface SessionOptions {
   readonly onEvent?: (event: RunEvent) => void;
   readonly interrupts: Interrupts;
   readonly typed: CommandHints;
-  /** Everything of Moult's on this machine lies below it. Default `.moult` in the working folder. */
+  /** The root of Moult's local files. Default: `.moult` in the working folder. */
   readonly home?: string;
 }
 

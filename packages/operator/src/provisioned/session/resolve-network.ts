@@ -21,7 +21,7 @@ export function networkOf({
   };
 }
 
-/** Why a cluster cannot have the network that is asked for, a sentence each. Pure. */
+/** Why the requested network is refused, a sentence each. Pure. */
 export function networkRefusals(asked: Config, has: Has | null): readonly string[] {
   const { subnets, cidr } = asked;
   if (subnets !== undefined && cidr !== undefined)

@@ -93,7 +93,7 @@ export function movedBlock(environment: string, from: string, to: string): strin
   return `${environment} has the block ${from} and cannot be moved to ${to}: its nodes keep their addresses.`;
 }
 
-/** The zones of a cluster, in the order in which its nodes went to them. */
+/** A cluster's zones, in the order of its nodes. */
 export function zonesOf({ nodes }: ClusterDescription): readonly string[] {
   return [...new Set(nodes.map(({ zone }) => zone))];
 }
@@ -110,7 +110,7 @@ function operatorOf(asked: Config, { has, seenFrom }: ExistingCluster): Resolved
   return { cidr: seenFrom ?? was?.operatorCidr ?? null, from: 'seen' };
 }
 
-/** An image that was named belongs to its release: another release has its own. */
+/** An explicit image id applies only to the release that it was given for. */
 function imageOf(asked: Config, { has, release }: ExistingCluster): string | null {
   if (asked.imageId !== undefined) return asked.imageId === 'by-name' ? null : asked.imageId;
   return has?.choices?.imageFrom === 'id' && has.release === release ? has.imageId : null;

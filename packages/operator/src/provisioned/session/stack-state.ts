@@ -31,7 +31,7 @@ export interface StackState {
 
 /** One resource in Terraform's state. */
 export interface StateResource {
-  /** `aws_vpc`; `data.aws_ami` for what Terraform only reads. */
+  /** `aws_vpc`, or `data.aws_ami` for a data source. */
   readonly type: string;
   /** By Terraform's own names, such as `route_table_id`. */
   readonly attributes: Readonly<Record<string, unknown>>;

@@ -59,7 +59,7 @@ export async function withSessionOptions<Code extends number>(
   const typed = commandHints(release.name, command, through, { ...typedOptions(invocation), scope, starter });
   const config = await configOf(invocation);
   refuseReservedName(config, invocation);
-  // Logs and Terraform's working files; everything that counts is in the state bucket.
+  // For logs and Terraform's working files. All durable state is in the state bucket.
   const home = pathVariable(environment, 'MOULT_HOME') ?? '.moult';
   using interrupts = onSignals(invocation.interrupts === 'unsaid' ? () => undefined : say);
   const found = await cloudFor(config, environment);

@@ -14,7 +14,7 @@ import { blockOfData, judgeOrphans, placementsOf } from './orphans.js';
 import { refuseNameClash } from './refuse-name-clash.js';
 import { findClusterRoles, unplacedLines } from './cluster-roles.js';
 
-/** Data volumes by node that are taken over, and the VPC block that the cluster's data knows, if there is any. */
+/** The data volumes to import, by node, and the CIDR block that their data refers to, if any. */
 export interface ReclaimedData {
   readonly volumes: Readonly<Record<string, string>>;
   readonly block: string | null;
@@ -84,7 +84,7 @@ export function reclaimedLines({ volumes, block }: ReclaimedData): readonly stri
 async function clearRole(session: ClusterSession, state: StackState | null): Promise<void> {
   const { clients, say } = session;
   const { own, unplaced } = await findClusterRoles(clients, clusterId(session));
-  // One that the state knows is of this region, whatever its policy says.
+  // A role in the state belongs to this region, regardless of its policy.
   const known = new Set([state?.role, state?.profile]);
   for (const line of unplacedLines(unplaced.filter((name) => !known.has(name)))) say(line);
   for (const name of [...own.map((one) => one.name), ...unplaced.filter((one) => known.has(one))]) {

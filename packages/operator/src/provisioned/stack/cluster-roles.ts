@@ -1,6 +1,6 @@
 import { type Clients, type InstanceRoleFound, listInstanceRoles } from '@moult/aws';
 
-/** Roles of clusters, by the region that a command works in: IAM is one for all regions. */
+/** Cluster roles, classified by the command's region, because IAM is global. */
 export interface ClusterRoles {
   readonly own: readonly InstanceRoleFound[];
   /** Roles whose region is unknown. They may be in use elsewhere, so they are not removed. */

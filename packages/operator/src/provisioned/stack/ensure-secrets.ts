@@ -8,10 +8,7 @@ import { withClusterLease } from './with-cluster-lease.js';
 import { provisioningOf } from '../release/cluster-release.js';
 import type { ClusterStores } from '../session/cluster-stores.js';
 
-/**
- * Makes sure that the cluster has the secrets that the release needs, before machines start that read them. Under the lease, because nothing
- * may be added while a renewal changes them.
- */
+/** Ensures that the release's secrets exist before instances read them at boot. Holds the lease, because nothing may be added during a rotation. */
 export async function ensureSecrets(from: ClusterSession, description: ClusterDescription): Promise<void> {
   await withClusterLease(from, async ({ session }) => {
     const { access } = session.release;

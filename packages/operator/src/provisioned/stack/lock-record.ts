@@ -12,7 +12,7 @@ export interface LockRecordOptions {
   readonly records: { readonly bucket: string; readonly prefix: string };
   readonly state: { readonly bucket: string; readonly key: string };
   readonly holder: string;
-  /** By the clock of this host, which a terraform started here reads too. */
+  /** This host's clock, which a Terraform started here also uses. */
   readonly now: () => Date;
   /** Poll interval (ms) for the lock of a running Terraform. Default: {@link lookMs}. */
   readonly everyMs?: number;
@@ -94,7 +94,7 @@ export class LockRecord {
     }
   }
 
-  /** Whether a lock is that of a terraform that has ended for certain. */
+  /** Whether a lock belongs to a Terraform that is known to be dead. */
   isStale(id: string): boolean {
     return isStaleLock(this.#lock, id, this.#at.stateOf);
   }
@@ -145,7 +145,7 @@ export class LockRecord {
   }
 }
 
-/** A lock of Terraform's S3 backend as it lies beside its state. */
+/** The S3 backend's lock file, stored beside the state. */
 interface StateLock {
   readonly id: string;
   /** When it was taken, by the holder's clock, in milliseconds since the epoch. */

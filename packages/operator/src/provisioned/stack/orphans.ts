@@ -8,7 +8,7 @@ export type OrphanVerdict =
   | { readonly kind: 'lost-state'; readonly instances: readonly string[] }
   | {
       readonly kind: 'clean';
-      /** Data volumes by node, to be taken over. */
+      /** Data volumes to import, by node. */
       readonly adopt: Readonly<Record<string, string>>;
       /** In the order in which they can be removed. */
       readonly remove: readonly Resource[];
@@ -43,7 +43,7 @@ export function judgeOrphans(things: readonly Resource[], known: ReadonlySet<str
   return { kind: 'clean', adopt: volumesByNode(volumes), remove };
 }
 
-/** The VPC block that the cluster's data knows its members by; null when there is no data. Pure. */
+/** The CIDR block of the member addresses in the cluster's data. Null if there is no data. Pure. */
 export function blockOfData(things: readonly Resource[]): string | null {
   const data = things.filter(
     ({ kind, node, initialised }) => kind === 'volume' && node !== undefined && initialised,
@@ -72,7 +72,7 @@ export function placementsOf(things: readonly Resource[]): NodePlacements | null
   return { places: Object.fromEntries(places), hold };
 }
 
-/** One volume per node; of several, one that holds data, and never a guess between two of those. */
+/** Picks one volume per node, preferring one with data. Throws if two have data. */
 function volumesByNode(volumes: readonly Resource[]): Record<string, string> {
   const chosen: Record<string, string> = {};
   for (const { id, node = '', initialised } of volumes) {

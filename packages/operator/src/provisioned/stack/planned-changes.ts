@@ -18,7 +18,7 @@ export type LastPlan = 'counts' | 'ignored';
 interface KeptPlan {
   /** Digest of configuration, provider lock, state and settings. */
   readonly inputs: string;
-  /** Digest of what AWS said of the resources. */
+  /** Digest of AWS's descriptions of the resources. */
   readonly resources: string;
   readonly changes: readonly PlannedChange[];
 }

@@ -3,7 +3,7 @@ import type { TerraformMessage } from '../terraform/messages.js';
 /** Interval between progress lines: enough to show activity without listing each of forty resources. */
 const everyMs = 5_000;
 
-/** Says how far an apply is. */
+/** Prints the progress of an apply. */
 export class Progress {
   readonly #say: (line: string) => void;
   readonly #now: () => number;
@@ -11,13 +11,13 @@ export class Progress {
   #finished = 0;
   #since = 0;
 
-  /** `now` in milliseconds, from wherever. */
+  /** `now` returns milliseconds from any origin. */
   constructor(say: (line: string) => void, now: () => number) {
     this.#say = say;
     this.#now = now;
   }
 
-  /** An apply of so many changes begins. */
+  /** Starts an apply of `planned` changes. */
   begin(planned: number): void {
     this.#planned = planned;
     this.#finished = 0;

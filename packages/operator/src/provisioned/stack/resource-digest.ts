@@ -129,14 +129,14 @@ export async function resourceDigest(
     if (question === undefined || typeof id !== 'string') return null;
     ids.set(question, (ids.get(question) ?? new Set()).add(id));
   }
-  // In an order of their own, not in that of the state.
+  // Sorted, so that the order in the state does not matter.
   const all = [...ids].sort(([one], [other]) => one.localeCompare(other));
   const answers = all.flatMap(([question, its]) => questions[question](clients, [...its].sort()));
   try {
     const whole = (await Promise.all(answers)).map((answer) => comparable(answer));
     return createHash('sha256').update(JSON.stringify(whole)).digest('hex');
   } catch {
-    // Terraform asks again, and says what is wrong.
+    // Terraform repeats the request and reports the error.
     return null;
   }
 }

@@ -10,13 +10,13 @@ import { readObject } from '../session/read-object.js';
 export interface SecretsNote {
   /** 0 for the secrets that the cluster was created with. A machine that was launched for an earlier edition is replaced. */
   readonly edition: number;
-  /** The stage that is stored, by the service's own name; null when no renewal is under way. */
+  /** The stored stage, as the service names it. Null if no rotation is in progress. */
   readonly stage: string | null;
   /** The stage that is being written; machines may have read some of it. */
   readonly writing: { readonly to: string | null } | null;
 }
 
-/** What a cluster without a note has. */
+/** The default for a cluster without a note. */
 export const neverRenewed: SecretsNote = { edition: 0, stage: null, writing: null };
 
 const schema: z.ZodType<SecretsNote> = z.object({
@@ -41,7 +41,7 @@ export async function writeSecretsNote(records: RunRecords, note: SecretsNote): 
   await records.s3.send(new PutObjectCommand({ ...objectOf(records), Body: JSON.stringify(note) }));
 }
 
-/** Whether no renewal is under way. */
+/** Whether no rotation is in progress. */
 export function isSettled({ stage, writing }: SecretsNote): boolean {
   return stage === null && writing === null;
 }
@@ -61,8 +61,8 @@ export function renewalCautions(
 }
 
 /**
- * User data of machines that are launched for an edition of the secrets: they differ from those before, so their launch template has
- * another version, and every node is replaced. Nothing reads the line. Pure.
+ * The user data for an edition of the secrets. The added line is never read: it only creates a new launch template version, so that every node is
+ * replaced. Pure.
  */
 export function userDataOf(userData: string, { edition }: Pick<SecretsNote, 'edition'>): string {
   if (edition === 0) return userData;

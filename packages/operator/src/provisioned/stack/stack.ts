@@ -141,7 +141,7 @@ export class Stack implements AsyncDisposable {
   }
 }
 
-/** Writes the Terraform configuration of a cluster, and gives its folder. */
+/** Writes a cluster's Terraform configuration, and returns its folder. */
 export async function writeConfiguration(
   { folder, synthesise }: Workspace,
   spec: ClusterSpec,

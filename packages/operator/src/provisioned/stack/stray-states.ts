@@ -2,7 +2,7 @@ import type { S3Client } from '@aws-sdk/client-s3';
 import { listObjects } from '@moult/aws';
 import { readStackState, type StackState } from '../session/stack-state.js';
 
-/** A state of a cluster's stack that belongs to another workspace of Terraform than the one Moult works in. */
+/** A state of the cluster's stack in a Terraform workspace that Moult does not use. */
 export interface StrayState {
   readonly key: string;
   readonly workspace: string;
@@ -12,8 +12,8 @@ export interface StrayState {
 const workspaces = 'env:/';
 
 /**
- * Finds such states. A run with `TF_WORKSPACE` in its environment could once make one, and with it a second network and
- * second data volumes, which no machine ever used. `cluster`: null for all of an environment.
+ * Finds stray states. A run with `TF_WORKSPACE` set could once create one, along with an unused second network and data volumes. `cluster` is null for a
+ * whole environment.
  */
 export async function strayStates(
   s3: S3Client,
@@ -42,7 +42,7 @@ export async function strayLines(
   return Promise.all(
     strays.map(async (stray) => {
       const its = await readStackState(s3, { bucket: at.bucket, key: stray.key }).catch(() => null);
-      // Without a state of its own the cluster takes over, or removes, whatever bears its tags.
+      // Without its own state, the cluster imports or removes every resource with its tags.
       const unused = state === null ? [] : [...(its?.ids ?? [])].filter((id) => !state.ids.has(id));
       return strayLine(`s3://${at.bucket}/${stray.key}`, stray.workspace, unused);
     }),

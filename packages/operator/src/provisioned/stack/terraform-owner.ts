@@ -4,7 +4,7 @@ import { type Owner, type OwnerState, ownerState, ownerText, parseOwner } from '
 import { z } from 'zod';
 import { readObject } from '../session/read-object.js';
 
-/** Who ran terraform on a stack last: the runner, and terraform itself once it was started. */
+/** The processes that last worked on a stack: the runner, and Terraform once it was started. */
 export interface TerraformOwner {
   readonly holder: string;
   readonly processes: readonly Owner[];
@@ -12,7 +12,7 @@ export interface TerraformOwner {
   readonly lock: HeldLock | null;
 }
 
-/** A lock of the state and the terraform that took it. Every lock has an id of its own, so this stays true for ever. */
+/** A state lock and the Terraform process that took it. Lock ids are unique, so the pairing never becomes wrong. */
 export interface HeldLock {
   readonly id: string;
   readonly by: Owner;
@@ -38,7 +38,7 @@ export async function noteOwner(
   await s3.send(new PutObjectCommand({ Bucket: at.bucket, Key: `${at.prefix}terraform.json`, Body }));
 }
 
-/** Reads the note; null when there is none, or none that can be read: then nothing is proved. */
+/** Reads the owner record. Null if it is missing or unparsable, which proves nothing. */
 export async function readOwner(
   s3: S3Client,
   at: { readonly bucket: string; readonly prefix: string },

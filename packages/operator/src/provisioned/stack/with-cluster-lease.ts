@@ -39,7 +39,7 @@ export async function withClusterLease<Value>(
   };
   return withLease(lease, who, ({ lost, still }) =>
     work({
-      // Safety rule: a shared session would be opened anew by clients that know nothing of the lease.
+      // Safety rule: a shared SSH session would be reopened by clients that do not check the lease.
       session: { ...session, clients: gated(session.clients, still), sshPools: undefined },
       signals: {
         leave: AbortSignal.any([interrupts.first, lost]),

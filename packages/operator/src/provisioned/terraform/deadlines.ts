@@ -6,11 +6,11 @@ export type Deadlines = Readonly<Record<TerraformWork, number>>;
 
 /** Far above any observed duration, so that only a hung Terraform exceeds them, and the operator learns of it in time. */
 export const deadlines: Deadlines = {
-  // Loads the provider, some 150 MB, over whatever line an operator has at home.
+  // Downloads the provider, about 150 MB, possibly over a slow connection.
   init: 15 * 60_000,
-  // Reads every resource again: forty calls, and the provider tries a throttled one up to 25 times.
+  // Refreshes every resource: forty calls, and the provider tries a throttled one up to 25 times.
   plan: 15 * 60_000,
-  // The provider itself gives a subnet or a gateway up to 20 minutes to go, and they go one after the other.
+  // The provider waits up to 20 minutes for the deletion of a subnet or a gateway, and deletes them in sequence.
   apply: 60 * 60_000,
   // A few objects of S3; moving a state is two of them.
   record: 5 * 60_000,

@@ -27,7 +27,7 @@ const planSchema = z.object({
     .default([]),
 });
 
-/** What differs, by address, in what `terraform show -json` prints of a plan: of things that are changed in place. Pure. */
+/** The attribute differences of in-place updates, by address, from the output of `terraform show -json`. Pure. */
 export function differencesIn(text: string): ReadonlyMap<string, readonly Difference[]> {
   const parsed = planSchema.safeParse(JSON.parse(text));
   // An unknown format is not an error: the changes are known without the details.
@@ -61,7 +61,7 @@ function readable(attribute: string, value: unknown): unknown {
     : value;
 }
 
-/** Every value that is neither list nor object, with its path. What is empty counts as absent, as Terraform takes it. */
+/** Every scalar with its path. Empty values count as absent, as in Terraform. */
 function leaves(value: unknown, path = ''): readonly (readonly [path: string, value: unknown])[] {
   if (value === null || value === undefined || value === '') return [];
   if (typeof value !== 'object') return [[path, value]];
@@ -81,7 +81,7 @@ const lead = 20;
 /** The text for a missing value. */
 const none = 'none';
 
-/** Two different values, so that a reader sees the difference: of long ones, the place where it begins. */
+/** Formats two different values. Long ones are cut to where they first differ. */
 function bothSaid(was: unknown, is: unknown): Pick<Difference, 'before' | 'after'> {
   const [before, after] = [textOf(was), textOf(is)];
   if (before === undefined || after === undefined) return { before: said(before, 0), after: said(after, 0) };
@@ -109,7 +109,7 @@ function said(text: string | undefined, from: number): string {
 /** Characters that are invisible or look like a space. */
 const unseen = /(?! )[\p{Cc}\p{Cf}\p{Cs}\p{Z}]/gu;
 
-/** As it is; in quotes, with what cannot be seen spelled out, where a line break or a space at the end would be lost. */
+/** Quotes and escapes a text if it has invisible characters or surrounding spaces, or could be mistaken for `none`. */
 function visible(text: string): string {
   if (text.search(unseen) === -1 && text === text.trim() && text !== none) return text;
   return JSON.stringify(text).replaceAll(unseen, (char) => {

@@ -39,7 +39,7 @@ export function lockedBy({ who, since }: Pick<LockHolder, 'who' | 'since'>, now?
   return `${who} since ${dateTimeText(at)}${ago}`;
 }
 
-/** Turns the first error into a sentence that names the resource at fault. `log` is where everything else stands. */
+/** Turns the first error into a sentence that names the resource at fault. `log` is the path of the full output. */
 export function explain(diagnostics: readonly Diagnostic[], log: string): Explanation {
   const error = diagnostics.find(({ severity }) => severity === 'error');
   if (error === undefined)

@@ -26,10 +26,7 @@ export function findTerraform(environment: Readonly<Record<string, string | unde
 
 const versionSchema = z.object({ terraform_version: z.string() });
 
-/**
- * Why a terraform that failed cannot do our work at all: there is none, or it is too old to know what it was told, and says
- * something else. Null when it is neither.
- */
+/** Explains a failure if Terraform is missing or too old, which its own error does not make clear. Null otherwise. */
 export async function whyUnusable(
   binary: string,
   env: Readonly<Record<string, string>>,

@@ -2,15 +2,15 @@ import { createHash } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Beside what `terraform init` makes, so that it is removed with it. */
+/** Stored with the files of `terraform init`, so that it is removed with them. */
 const noteFile = '.terraform/moult-init';
 
-/** What `terraform init` leaves: which providers it chose, and the backend with its settings. */
+/** The files of `terraform init`: the selected providers and the backend settings. */
 const made = ['.terraform.lock.hcl', '.terraform/terraform.tfstate'];
 
 /**
- * What a folder was initialised with. To do it again takes Terraform seconds, in which it reads the whole provider. `told`: everything that
- * `init` depends on beside the folder.
+ * Records the inputs of `terraform init` in order to skip a repeat, which takes seconds to read the provider. `told` lists the inputs outside the
+ * folder.
  */
 export class InitNote {
   readonly #folder: string;
@@ -21,13 +21,13 @@ export class InitNote {
     this.#told = told;
   }
 
-  /** Whether `init` would do again what it has done. */
+  /** Whether the folder is initialised with the current inputs. */
   async isCurrent(): Promise<boolean> {
     const noted = await this.#read(noteFile);
     return noted !== null && noted === (await this.#digest());
   }
 
-  /** Notes that it was initialised now. */
+  /** Records that the folder was just initialised. */
   async write(): Promise<void> {
     const digest = await this.#digest();
     if (digest !== null) await writeFile(join(this.#folder, noteFile), digest);

@@ -4,18 +4,18 @@ import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Result } from 'execa';
 
-/** A process that writes into a file, and who listens to it. */
+/** A process that writes to a log file, and its listeners. */
 export interface LoggedProcess {
   readonly command: readonly [string, ...string[]];
   readonly folder: string;
-  /** Everything it gets: nothing of this process's own environment is added. */
+  /** The complete environment. Nothing is inherited from this process. */
   readonly env: Readonly<Record<string, string>>;
   readonly log: string;
   readonly onStart: (pid: number) => void;
   readonly onLine: (line: string) => void;
   /** Interrupts it. */
   readonly signal: AbortSignal;
-  /** Interrupted when it has lasted so long (ms). */
+  /** Timeout (ms), after which the process is interrupted. */
   readonly deadlineMs: number;
   /** How long an interrupted process may take to end (ms); two minutes unless given. */
   readonly graceMs?: number;
@@ -64,7 +64,7 @@ export async function runLogged(what: LoggedProcess): Promise<LoggedEnd> {
     stderr: output,
     detached: true,
     reject: false,
-    // One signal for both, and no `timeout` beside it: terraform drops everything at a second interrupt.
+    // One signal for both, and no separate `timeout`: Terraform aborts on a second interrupt.
     cancelSignal: AbortSignal.any([what.signal, deadline]),
     killSignal: 'SIGINT',
     forceKillAfterDelay: what.graceMs ?? defaultGraceMs,
@@ -82,7 +82,7 @@ export async function runLogged(what: LoggedProcess): Promise<LoggedEnd> {
   return endOf(ended, { binary, deadline });
 }
 
-/** How a process ended, as far as it is told here. */
+/** The used fields of execa's result. */
 type Ended = Pick<Result, 'exitCode' | 'signal' | 'isCanceled' | 'cause' | 'originalMessage'>;
 
 function endOf(
@@ -105,7 +105,7 @@ function bound(command: readonly [string, ...string[]]): readonly [string, ...st
   return [setpriv, '--pdeathsig', 'INT', '--', ...command];
 }
 
-/** Gives the lines of a file that grows, each once it is complete. */
+/** Emits each complete line of a growing file. */
 class Tail {
   readonly #file: FileHandle;
   readonly #onLine: (line: string) => void;

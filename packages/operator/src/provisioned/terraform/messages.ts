@@ -122,7 +122,7 @@ function json(text: string): unknown {
   }
 }
 
-/** What Terraform says of a failure. An error that came before its machine-readable output is read from the text, else from `shortMessage`. Pure. */
+/** The diagnostics of a failure. An error from before the JSON output began is read from the plain text, else from `shortMessage`. Pure. */
 export function diagnosticsOf(
   messages: readonly TerraformMessage[],
   shortMessage: string | undefined,
@@ -131,7 +131,7 @@ export function diagnosticsOf(
     message.kind === 'diagnostic' ? [message.diagnostic] : [],
   );
   if (diagnostics.some(({ severity }) => severity === 'error')) return diagnostics;
-  // Errors before the JSON view is up come as plain text, "Error: …"; a line of JSON that is not used is no sentence.
+  // Errors before the JSON output begins are plain text, "Error: …". Unused JSON lines are skipped.
   const text = messages
     .flatMap((message) => (message.kind === 'other' && !message.text.startsWith('{"') ? [message.text] : []))
     .join('\n');
@@ -143,7 +143,7 @@ export function plain(summary: string): Diagnostic {
   return { severity: 'error', summary, detail: '' };
 }
 
-/** The error in what Terraform printed for people. Pure. */
+/** Extracts the error from Terraform's human-readable output. Pure. */
 export function plainError(text: string): Diagnostic {
   const summary =
     /Error: (.+)/.exec(text)?.[1] ??

@@ -1,14 +1,14 @@
 import type { Deadlines } from './deadlines.js';
 import type { TerraformMessage } from './messages.js';
 
-/** How terraform is run: where, with what, and who listens. */
+/** The settings for running Terraform. */
 export interface TerraformSettings {
   readonly binary: string;
   /** Folder that holds the configuration. */
   readonly folder: string;
   /** Everything terraform printed, whole, for the operator. */
   readonly log: string;
-  /** Given in addition to what Terraform needs of the process's own environment. */
+  /** Added to the variables that Terraform inherits from this process. */
   readonly env: Readonly<Record<string, string>>;
   /** `key=value` for `terraform init -backend-config`. */
   readonly backend: readonly string[];
@@ -28,7 +28,7 @@ export interface TerraformSettings {
   readonly graceMs?: number;
 }
 
-/** Each of them interrupts a terraform that runs; it is waited for until it has saved what it did. */
+/** Each signal interrupts a running Terraform, which is awaited until it has saved its state. */
 export interface TerraformSignals {
   /** For read-only commands, which are safe to interrupt at any time. */
   readonly leave: AbortSignal;

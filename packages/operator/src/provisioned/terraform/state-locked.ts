@@ -2,13 +2,13 @@ import { shellWord } from '../../render/shell-word.js';
 import { lockedBy, type LockHolder, lockHolder } from './explain.js';
 import { TerraformFailed } from './terraform.js';
 
-/** Who holds the lock that terraform was refused for; undefined when it failed of anything else. */
+/** The holder of the lock that blocked Terraform. Undefined for any other failure. */
 export function lockHolderIn(error: unknown): LockHolder | undefined {
   if (!(error instanceof TerraformFailed)) return undefined;
   return error.diagnostics.flatMap((one) => lockHolder(one) ?? [])[0];
 }
 
-/** Who holds the lock, and what a person does who knows that nothing runs there any more. Pure. */
+/** Names the lock's holder, and the command that removes a stale lock. Pure. */
 export function lockedSentence(
   holder: LockHolder,
   at: { readonly folder: string; readonly now: Date },

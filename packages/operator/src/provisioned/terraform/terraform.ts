@@ -41,7 +41,7 @@ export interface SavedPlan {
   readonly file: string;
   /** Without reads and no-ops: empty means that nothing is to be done. */
   readonly changes: readonly PlannedChange[];
-  /** Outputs that say something else afterwards, also when no resource changes. */
+  /** The outputs that would change, even if no resource does. */
   readonly outputs: readonly string[];
 }
 
@@ -56,7 +56,7 @@ export class Terraform {
   readonly #settings: TerraformSettings;
   #calls = 0;
   #workedMs = 0;
-  /** Set while it is only noted that the folder is initialised, and Terraform has not seen it yet. */
+  /** Set while `init` was skipped on the strength of the note, and no command has confirmed it yet. */
   #initialiseAgain: (() => Promise<void>) | undefined;
 
   constructor(settings: TerraformSettings) {
@@ -78,7 +78,7 @@ export class Terraform {
     return this.#settings.folder;
   }
 
-  /** Initialises the folder, unless it was initialised with the same before. */
+  /** Initialises the folder, unless it was already initialised with the same inputs. */
   async init(): Promise<void> {
     const { binary, folder, account, backend, env } = this.#settings;
     await bindAccount(folder, account ?? null);
@@ -91,7 +91,7 @@ export class Terraform {
     else await initialise();
   }
 
-  /** Does what needs the folder initialised. Where it is not after all, because a provider was removed, Terraform says so. */
+  /** Runs `work`. If Terraform asks for the skipped `init`, for example after a provider was removed, initialises and retries. */
   async #initialised<Value>(work: () => Promise<Value>): Promise<Value> {
     const again = this.#initialiseAgain;
     this.#initialiseAgain = undefined;
@@ -107,12 +107,12 @@ export class Terraform {
   /** Initialises, and moves the state from where it was to where the configuration says. */
   async migrate(): Promise<void> {
     await bindAccount(this.#settings.folder, this.#settings.account ?? null);
-    // Terraform refuses to speak JSON here.
+    // Terraform does not support JSON output here.
     const args = ['-no-color', '-input=false', '-migrate-state', '-force-copy', ...this.#backend()];
     await this.#fit(() => this.#plainly('init', ['init', ...args]));
   }
 
-  /** Does what comes first. When that fails because there is no terraform, or one that is too old, it says so. */
+  /** Runs the first command, and explains a failure caused by a missing or outdated Terraform. */
   async #fit(work: () => Promise<unknown>): Promise<void> {
     try {
       await work();
@@ -198,7 +198,7 @@ export class Terraform {
     return messages;
   }
 
-  /** Gives why it failed, or null when it did not. Throws when it was stopped. */
+  /** Returns the reason for a failure, or null on success. Throws if Terraform was stopped. */
   async #start(
     work: TerraformWork,
     args: readonly string[],
@@ -281,10 +281,7 @@ const keepsLock = 'its lock remains, and the next command removes it';
 /** Terraform merges files of this name into the configuration beside them, which stays as its release froze it. */
 const accountFile = 'account_override.tf.json';
 
-/**
- * Has the AWS provider refuse every account but one, whatever credentials Terraform finds; null lets it work in any, as a local
- * cloud needs it.
- */
+/** Restricts the AWS provider to one account, whichever credentials Terraform finds. Null allows any, as a local cloud requires. */
 async function bindAccount(folder: string, account: string | null): Promise<void> {
   if (account === null) {
     await rm(join(folder, accountFile), { force: true });

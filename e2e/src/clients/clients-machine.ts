@@ -33,15 +33,15 @@ export interface Application {
   readonly credentials: ClientCredentials;
 }
 
-/** It ends when it is disposed of, and what let us in with it. */
+/** Disposing it terminates the instance and removes its SSH security group. */
 export interface ClientsMachine extends AsyncDisposable {
   readonly place: ClientsPlace;
 }
 
-/** A machine boots within this, also on a busy host (ms). */
+/** Timeout for booting (ms), sufficient on a busy host. */
 const bootMs = 120_000;
 
-/** Launches a machine that the cluster knows as one of its clients, and as nothing else. */
+/** Launches an instance that has only a client's access to the cluster. */
 export async function launchClientsMachine(
   { clients, config, lifetime }: ClusterSession,
   description: ClusterDescription,
@@ -90,7 +90,7 @@ async function addressesOf(ec2: EC2Client, id: string): Promise<ClientsPlace['ad
   return { private: machine?.PrivateIpAddress ?? '', public: machine?.PublicIpAddress ?? null };
 }
 
-/** Who may open SSH to the members may do so here. */
+/** Creates a security group that allows SSH from the same CIDR block as the members do. */
 async function sshGroup(
   ec2: EC2Client,
   { environment, vpcId, choices }: ClusterDescription,
@@ -109,7 +109,7 @@ async function sshGroup(
   return made.GroupId ?? '';
 }
 
-/** A member that runs takes a connection at once. Whose machine is gone never answers, and TCP itself would ask for minutes (ms). */
+/** Connect timeout (ms). A running member accepts at once, and TCP would retry a terminated instance for minutes. */
 const connectMs = 3_000;
 
 /** Adds the application's route to the operator's connection. */
@@ -129,7 +129,7 @@ export function withApplication(
   };
 }
 
-/** Connections to the service addresses that begin on that machine, over one session to it, which goes the way of an operator's. */
+/** Dials the service addresses from the clients' instance, over one SSH session that takes the operator's route. */
 function connectionsFrom(
   { addresses, hostKeys }: ClientsPlace,
   asked: SshRouteRequest,

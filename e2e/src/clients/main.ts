@@ -16,13 +16,13 @@ import { LiveWatch } from '../watch/live-status.js';
 import { withApplication } from './clients-machine.js';
 import type { ClientsOrder, FromClients, ToClients } from './messages.js';
 
-/** Between two words of how it goes (ms): for a display, and for who waits for a member to be back. */
+/** Interval between status messages (ms), for the display and for callers that wait for a member to return. */
 const pulseMs = 100;
 
-/** Of nice(2): clients stand for machines elsewhere, which no work on this host keeps from hearing an answer. */
+/** The nice(2) value. Clients simulate remote machines, which load on this host would not delay. */
 const priority = -10;
 
-/** To get in at every member of a cluster that was just proved (ms). */
+/** Timeout (ms) for connecting to every member of a cluster that was just verified. */
 const connectMs = 20_000;
 
 // Exits when the parent disconnects, after reading the result or by dying.
@@ -31,7 +31,7 @@ process.on('message', (message: ToClients) => {
   if (message.kind === 'begin') begin(message.order).catch(giveUp);
 });
 
-/** Puts clients and a watcher to work until the word comes to stop. */
+/** Runs the clients and the sampler until the stop message arrives. */
 async function begin({ way, seed, prefix, host: measured }: ClientsOrder): Promise<void> {
   beforeOthers();
   const service = await loadRehearsal(way.listedAs);
@@ -64,8 +64,10 @@ async function begin({ way, seed, prefix, host: measured }: ClientsOrder): Promi
   tell({ kind: 'ended', watched: { record, samples, host: seen ?? nothingMeasured } });
 }
 
-/** Clients have their connections before their schedule begins: how long it takes to get in is no outage. `key`: one that they may read.
- * Rejects when one gets none. */
+/**
+ * Connects the clients before their schedule starts, so that connecting does not count as an outage. `key` is any key that they may read. Rejects if one
+ * cannot connect.
+ */
 async function connected(
   targets: readonly KvTarget[],
   probes: readonly QuorumProbe[],
@@ -78,7 +80,7 @@ async function connected(
   ]);
 }
 
-/** A client's own patience with one connection may be shorter than a busy host takes for the first one. */
+/** Retries, because a client's own timeout may be too short for the first connection on a busy host. */
 async function getIn(ask: () => Promise<Answer<unknown>>, limit: AbortSignal): Promise<void> {
   for (;;) {
     const answer = await ask();

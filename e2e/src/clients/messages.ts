@@ -6,14 +6,14 @@ import type { TrafficRecord } from '../traffic/traffic.js';
 import type { Application } from './clients-machine.js';
 import type { LiveStatus } from '../watch/live-status.js';
 
-/** Everything clients did and members said meanwhile, and how busy the host was. */
+/** The clients' operations, the members' samples, and the host's load. */
 export interface ClientsResult {
   readonly record: TrafficRecord;
   readonly samples: readonly QuorumSample[];
   readonly host: HostSeen;
 }
 
-/** How the clients' process finds a cluster: what the engine knows of it, without what only one process can hold. */
+/** The serialisable part of a cluster target, for the clients' process. */
 export interface ClusterRoute extends Omit<ClusterTarget, 'clients' | 'login' | 'reachedAt' | 'service'> {
   readonly asked: SshRouteRequest;
   /** Name of the service. */
@@ -25,25 +25,25 @@ export interface ClusterRoute extends Omit<ClusterTarget, 'clients' | 'login' | 
   readonly client: CloudAccess['client'];
 }
 
-/** What clients are to do. */
+/** The instructions for the clients. */
 export interface ClientsOrder {
   readonly way: ClusterRoute;
   readonly seed: number;
-  /** Below it all keys lie, absent when the clients begin. */
+  /** The prefix of all keys. None of them exists at the start. */
   readonly prefix: string;
   /** Null if the host's load is not measured. */
   readonly host: HostOrder | null;
 }
 
-/** What the clients' process is told. */
+/** Messages to the clients' process. */
 export type ToClients =
   | { readonly kind: 'begin'; readonly order: ClientsOrder }
   | { readonly kind: 'in-place'; readonly nodes: readonly string[] }
-  /** Which node's machine a container is, by its id. */
+  /** Maps container ids to nodes. */
   | { readonly kind: 'machines'; readonly containers: ReadonlyMap<string, string> }
   | { readonly kind: 'stop' };
 
-/** What it says. */
+/** Messages from the clients' process. */
 export type FromClients =
   | { readonly kind: 'begun' }
   | { readonly kind: 'pulse'; readonly live: LiveStatus }

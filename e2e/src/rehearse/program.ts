@@ -5,7 +5,7 @@ import { notStarted, type Output, outputOf, refusal } from './exit-code-and-outp
 import { commandOf, readRequest, type RehearsalRequest } from '../request/request.js';
 import type { RehearsalResult } from './result.js';
 
-/** What the command needs of its surroundings. */
+/** The command's dependencies. */
 export interface ProgramParts {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The default seed. */
@@ -13,18 +13,18 @@ export interface ProgramParts {
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
   readonly rehearse: (request: RehearsalRequest) => Promise<RehearsalResult>;
-  /** What concerns an account of AWS alone. Both reject with a CommandFailed that says why not. */
+  /** The steps that apply only to an AWS account. Both reject with a CommandFailed that gives the reason. */
   readonly account: Readonly<Record<'agree' | 'cleanUp', AccountCommand>>;
 }
 
-/** Is given the environment's variables, and where to say how it goes. */
+/** Receives the environment variables and a function that prints progress. */
 type AccountCommand = (
   request: RehearsalRequest,
   variables: ProgramParts['environment'],
   say: (line: string) => void,
 ) => Promise<void>;
 
-/** The command `rehearse`, to its exit code. */
+/** Runs the `rehearse` command and returns its exit code. */
 export async function program(args: readonly string[], parts: ProgramParts): Promise<number> {
   const { code, out, err } = await answered(args, parts);
   for (const line of err) parts.err(`${line}\n`);
@@ -54,7 +54,7 @@ async function answered(args: readonly string[], parts: ProgramParts): Promise<O
   return { ...output, err: [...output.err, result.error.stack ?? ''] };
 }
 
-/** On AWS: what ends the command before anything is rehearsed; null: a person has agreed. */
+/** On AWS: the output if the command ends before the rehearsal. Null if the user has confirmed. */
 async function beforehand(request: RehearsalRequest, parts: ProgramParts): Promise<Output | null> {
   const { account, environment } = parts;
   const say = (line: string): void => parts.err(`${line}\n`);
@@ -74,7 +74,7 @@ function regionOf(environment: ProgramParts['environment']): string | null {
 
 type FlagsRead =
   | { readonly kind: 'flags'; readonly flags: Readonly<Record<string, unknown>> }
-  /** Help was asked for, or a flag is none. */
+  /** Help was requested, or a flag is invalid. */
   | { readonly kind: 'answered'; readonly output: Output };
 
 function flagsOf(args: readonly string[]): FlagsRead {
@@ -88,7 +88,7 @@ function flagsOf(args: readonly string[]): FlagsRead {
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return { kind: 'answered', output: { code: 0, out: written.out, err: [] } };
-    // What it takes a flag for that is none stands on a line of its own.
+    // Commander prints its suggestion for an unknown flag on a separate line.
     const sentence = written.err.trim().replaceAll('\n', ' ');
     return { kind: 'answered', output: refusal([sentence], args.includes('--json')) };
   }

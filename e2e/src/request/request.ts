@@ -4,7 +4,7 @@ import { defaultRehearsal, rehearsalNames } from '../service/rehearsals.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { scenarios } from '../scenario/scenarios.js';
 
-/** What is to be rehearsed, and how. */
+/** The options of a rehearsal. */
 export interface RehearsalRequest {
   readonly service: string;
   readonly scenario: string;
@@ -20,7 +20,7 @@ export interface RehearsalRequest {
   readonly region: string;
   /** On AWS: skips the confirmation prompt before billable resources are created. */
   readonly yes: boolean;
-  /** On AWS: nothing is rehearsed, and what killed rehearsals left is removed. */
+  /** On AWS: only removes the leftover resources of killed rehearsals. */
   readonly cleanUp: boolean;
   readonly keepOnFailure: boolean;
   readonly json: boolean;
@@ -29,7 +29,7 @@ export interface RehearsalRequest {
   readonly verbose?: boolean;
 }
 
-/** A request, or what is wrong with what was typed: one sentence each. */
+/** A request, or its validation errors, one sentence each. */
 export type RequestRead =
   | { readonly kind: 'request'; readonly request: RehearsalRequest }
   | { readonly kind: 'refused'; readonly because: readonly string[] };
@@ -37,7 +37,7 @@ export type RequestRead =
 const oneOf = (names: readonly string[]): z.ZodType<string> =>
   z.string().refine((name) => names.includes(name), `must be one of ${names.join(', ')}`);
 
-/** Nothing at all would count as 0. */
+/** Rejects an empty string, which would be coerced to 0. */
 const numberElse = (message: string): z.ZodType<number> =>
   z.string(message).trim().min(1, message).pipe(z.coerce.number(message));
 
@@ -69,9 +69,9 @@ const usualRegion = 'us-east-1';
 
 /** Defaults for omitted flags. */
 export interface RequestDefaults {
-  /** Drawn. */
+  /** Chosen at random. */
   readonly seed: number;
-  /** Of AWS, as the environment names it; null: it does not. */
+  /** The AWS region from the environment, or null. */
   readonly region: string | null;
 }
 
@@ -101,7 +101,7 @@ export function readRequest(flags: Readonly<Record<string, unknown>>, from: Requ
   };
 }
 
-/** What was asked of a cloud that it cannot do: a sentence each. Pure. */
+/** The options that the chosen cloud does not support, a sentence each. Pure. */
 function misplaced(
   cloud: RehearsalRequest['cloud'],
   asked: {
@@ -131,7 +131,7 @@ function countOf(nodes: '3' | '5' | undefined): 3 | 5 | undefined {
   return nodes === undefined ? undefined : nodes === '3' ? 3 : 5;
 }
 
-/** What the environment says of AWS is no matter for a cloud of our own. */
+/** The local cloud ignores the environment's AWS region. */
 function regionOf(cloud: RehearsalRequest['cloud'], { region }: RequestDefaults): string {
   return (cloud === 'aws' ? region : null) ?? usualRegion;
 }
@@ -146,7 +146,7 @@ export function rehearseAs({ MOULT_COMMAND: starter }: Readonly<Record<string, s
   return starter === undefined ? 'npm run rehearse --' : `${starter} rehearse`;
 }
 
-/** What to type to have the same again. */
+/** The command that repeats a request. */
 export function commandOf(request: RehearsalRequest): string {
   const { service, scenario, nodes, strategy, latency, seed, cloud, region } = request;
   const flags = [

@@ -2,7 +2,7 @@ import type { Answer, QuorumAnswer, QuorumProbe } from '@moult/service';
 import type { TrafficClock } from './clock.js';
 import { graceMs, within } from './within.js';
 
-/** One question and what came of it. Times in milliseconds of the clock that was handed over. */
+/** One query and its result. Times are milliseconds of the given clock. */
 export interface QuorumSample {
   readonly node: string;
   readonly asked: number;
@@ -10,29 +10,26 @@ export interface QuorumSample {
   readonly answer:
     | ({ readonly kind: 'answered' } & QuorumAnswer)
     | { readonly kind: 'silent'; readonly because: string }
-    /** This process stood still over the deadline, so an answer may lie unread: nothing is known of the member. */
+    /** This process stalled past the deadline, so a response may be unread and the member's state is unknown. */
     | { readonly kind: 'not-sampled'; readonly because: string };
 }
 
 /** How members are sampled. */
 export interface SamplerSettings {
-  /** Between two questions to the same member, milliseconds. */
+  /** Interval between queries to one member, in milliseconds. */
   readonly everyMs: number;
   readonly deadlineMs: number;
-  /** Sampling ends by itself after so many: each is kept until they are summed up. */
+  /** Sampling stops after this many, because all are kept in memory until they are summarised. */
   readonly mostSamples: number;
 }
 
 /** Ten times a second: an absence of two tenths of a second shows. 300 000 samples are nearly three hours of three members. */
 export const defaultSampling: SamplerSettings = { everyMs: 100, deadlineMs: 1_000, mostSamples: 300_000 };
 
-/** A deadline that comes so much too late was held up in this process: timers wait for no member (ms). */
+/** A deadline that fires this late (ms) indicates a stall in this process, not a slow member. */
 const heldUpMs = 50;
 
-/**
- * Asks every member itself, on a schedule that no slow member delays: a question that is not answered does not keep the next
- * one from being asked.
- */
+/** Queries every member directly on a fixed schedule. A pending query does not delay the next one. */
 export class Sampler {
   readonly #probes: readonly QuorumProbe[];
   readonly #clock: TrafficClock;
@@ -56,7 +53,7 @@ export class Sampler {
     this.#tick();
   }
 
-  /** Asks nothing more and waits for what is under way, never longer than a deadline. Samples by the time of the question. */
+  /** Stops sampling and waits for pending queries, at most one deadline. Returns the samples in query order. */
   async stop(): Promise<readonly QuorumSample[]> {
     this.#forget();
     await Promise.all(this.#inFlight);
@@ -95,7 +92,7 @@ export class Sampler {
     });
   }
 
-  /** A process that wakes up hears its deadlines before the answers that have come meanwhile: that is no silence of a member. */
+  /** After a stall, timers fire before pending responses are read, so a late deadline does not mean an unreachable member. */
   #answerOf(said: Answer<QuorumAnswer>, tookMs: number): QuorumSample['answer'] {
     if (said.kind === 'ok') return { kind: 'answered', ...said.result };
     const lateMs = tookMs - this.#settings.deadlineMs - graceMs;

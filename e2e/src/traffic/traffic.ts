@@ -4,7 +4,7 @@ import { performOperation, type LastRead } from './perform-operation.js';
 import type { TrafficClock } from './clock.js';
 import { type GroupName, type Slot, slotOf, type TrafficSettings } from './slots.js';
 
-/** What traffic needs of its surroundings. */
+/** The dependencies of the traffic generator. */
 export interface TrafficParts {
   readonly clock: TrafficClock;
   readonly targets: readonly KvTarget[];
@@ -18,7 +18,7 @@ export interface TrafficRecord {
   readonly operations: readonly Operation[];
   /** Which members a client was to ask, by its name in the operations. */
   readonly groups: ReadonlyMap<string, GroupName>;
-  /** What was due and not sent, because too many were still unanswered. */
+  /** Operations that were due but not sent, because too many were pending. */
   readonly withheld: readonly Withheld[];
 }
 
@@ -64,7 +64,7 @@ export class Traffic {
       { kind: 'write', everyMs: writeEveryMs, next: 0 },
       { kind: 'read', everyMs: readEveryMs, next: 0 },
     ];
-    // Twice what a full outage leaves unanswered at any time: more only comes together after this process was asleep.
+    // Twice the pending operations of a full outage. More accumulate only after this process has stalled.
     this.#mostInFlight = 2 * Math.ceil(deadlineMs / writeEveryMs + deadlineMs / readEveryMs);
     this.#tick();
   }
@@ -74,7 +74,7 @@ export class Traffic {
     return this.#ended !== null;
   }
 
-  /** Sends nothing more, waits for what is under way (never longer than a deadline), and hands over the record. */
+  /** Stops sending, waits for pending operations (at most one deadline), and returns the record. */
   async stop(): Promise<TrafficRecord> {
     this.#end(this.#parts.clock.now());
     await Promise.all(this.#inFlight);
@@ -110,7 +110,7 @@ export class Traffic {
     return this.#from + next * everyMs;
   }
 
-  /** Everything that is due by now: a tick that came late makes up for what it missed, with the time it was due. */
+  /** Sends all due operations. A late tick catches up, with the original due times. */
   #sendDue(track: Track, now: number): void {
     for (; this.#due(track) <= now && this.#sent < this.#settings.mostOperations; track.next += 1) {
       const slot = slotOf(this.#settings, track.kind, track.next);
@@ -133,7 +133,7 @@ export class Traffic {
     this.#groups.set(operation.client, slot.client.group);
   }
 
-  /** By turns among the members that the client's group asks. */
+  /** Round-robin among the members of the client's group. */
   #targetFor({ client, turn, number }: Slot): KvTarget {
     const { targets, inPlace } = this.#parts;
     const names = client.group === 'all' ? null : new Set(inPlace());

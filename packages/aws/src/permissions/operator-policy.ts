@@ -38,14 +38,11 @@ export interface PolicyScope {
   readonly hostedZone?: string;
 }
 
-/**
- * The least that an operator must be allowed to create a cluster, to upgrade it and to take it down: what is called, on
- * what is the cluster's own. Pure.
- */
+/** The least-privilege policy to create, upgrade and destroy a cluster: the actions that are called, on the cluster's own resources. Pure. */
 export function operatorPolicy(scope: PolicyScope): PolicyDocument {
   // Short names: a managed policy has room for 6,144 characters, and the names of a cluster may be long.
   const Statement = [
-    // AWS limits the end of a reservation to no subnet.
+    // AWS cannot restrict the deletion of a reservation to a subnet.
     allow(
       'Any',
       [...actionsOn(scope, 'any'), ...(isReserving(scope) ? [reservationActions.delete] : [])],
@@ -60,7 +57,7 @@ export function operatorPolicy(scope: PolicyScope): PolicyDocument {
   return { Version: '2012-10-17', Statement };
 }
 
-/** Whether subnets of others may be changed: only with the flag that says so. */
+/** Whether existing subnets may be changed, which requires the flag. */
 function isReserving({ network }: PolicyScope): boolean {
   return network?.reservedAddresses === 'yes';
 }
@@ -75,7 +72,7 @@ function actionsOn({ network }: PolicyScope, ...limits: readonly Limit[]): reado
   return [...new Set(all.filter(({ on }) => limits.includes(on)).map(({ action }) => action))].sort();
 }
 
-/** What is there already must bear the cluster's tags, and what is new must be given them. */
+/** Existing resources must have the cluster's tags, and new ones must be created with them. */
 function thingStatements(scope: PolicyScope): readonly Statement[] {
   const used = actionsOn(scope, 'owned by tag', 'made inside its own', 'launch template and its parts');
   const owned = { StringEquals: ownerTags('aws:ResourceTag', scope) };
@@ -91,7 +88,7 @@ function thingStatements(scope: PolicyScope): readonly Statement[] {
       allow(
         Sid,
         actions,
-        // What is made is of this account in any case.
+        // New resources always belong to this account.
         things.map((type) => thing({ ...scope, account: '*' }, type)),
         tagged,
       ),
@@ -111,7 +108,7 @@ function makersFor({ network }: PolicyScope): readonly CreatingActions[] {
   }));
 }
 
-/** A VPC of others is used and not changed, and of a hosted zone records alone. */
+/** An existing VPC may be used but not changed. In a hosted zone, only records may be changed. */
 function networkStatements(scope: PolicyScope): readonly Statement[] {
   const { network, hostedZone } = scope;
   const zones = `arn:${scope.partition ?? 'aws'}:route53:::`;
@@ -131,7 +128,7 @@ function networkStatements(scope: PolicyScope): readonly Statement[] {
   ];
 }
 
-/** A machine runs an image of the service, opens to the operator's key and bears a role of the cluster; nothing else. */
+/** Instances may be launched only with the service's image, the operator's key pair and a role of the cluster. */
 function launchStatements(scope: PolicyScope): readonly Statement[] {
   const launch = ['ec2:RunInstances'];
   return [
@@ -200,12 +197,12 @@ function ownerTags(
   return { [`${key}/${tagKeys.environment}`]: environment, [`${key}/${tagKeys.cluster}`]: cluster };
 }
 
-/** Where everything of the cluster lies: roles, objects, secrets. */
+/** The path of the cluster's roles, objects and secrets. */
 function own({ environment, cluster }: PolicyScope): string {
   return `moult/${environment}/${cluster}/*`;
 }
 
-/** Things of EC2; images and snapshots are of no account in their ARNs. */
+/** The ARN of an EC2 resource. Those of images and snapshots have no account. */
 function thing({ partition = 'aws', region, account }: PolicyScope, type: string, id = '*'): string {
   const owner = type === 'image' || type === 'snapshot' ? '' : account;
   return `arn:${partition}:ec2:${region}:${owner}:${type}/${id}`;

@@ -28,7 +28,7 @@ const recordSchema: z.ZodType<RunRecord> = z.object({
   keepsImage: z.literal(true).exactOptional(),
 });
 
-/** What stands there after a cluster was taken down: nothing, and yet something that a pointer read before is not. */
+/** The tombstone after a destroy: it names no run, and differs from any pointer read before. */
 const noneSchema = z.object({ none: z.string() });
 
 /** A record as it was read. The next write is conditional on its ETag. */
@@ -58,7 +58,7 @@ export class S3CurrentRun {
     throw new Error(`${this.#objects.name(name)} names no run: ${z.prettifyError(parsed.error)}`);
   }
 
-  /** Says that there is no run any more. Written and not removed: who read a pointer before must not find it again. */
+  /** Records that there is no run. Overwritten instead of deleted, so that a stale reader's conditional write fails. */
   async end(since: string): Promise<void> {
     await this.#objects.put(name, JSON.stringify({ none: since }));
   }

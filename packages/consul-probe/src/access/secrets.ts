@@ -2,9 +2,9 @@ import type { SecretStore } from '@moult/service';
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 
-/** Names of secrets that servers read. What an image does with them stands in `images/consul`. */
+/** Names of the secrets that servers read. See `images/consul` for their use. */
 export const serverSecretNames = {
-  /** The authority of the certificates below. */
+  /** The CA of the certificates below. */
   authority: 'https-ca',
   /** Key and certificate of one server towards clients. */
   pair: (node: string): string => `https-${node}`,
@@ -13,17 +13,17 @@ export const serverSecretNames = {
   /** How servers call each other, as `RpcTls` says it. */
   rpcTls: 'rpc-tls',
   agent: 'agent-token',
-  /** May do everything; the first leader makes it. */
+  /** A token with full access, which the first leader creates. */
   first: 'first-token',
 } as const;
 
 /** Names of secrets that only operators may read. */
 export const operatorSecretNames = {
-  /** Key and certificate of the authority. */
+  /** The CA's key and certificate. */
   authority: 'https-authority',
-  /** The same of two authorities, while one takes the place of the other. */
+  /** The keys and certificates of both CAs during a replacement. */
   replacement: 'https-authority-replacement',
-  /** May do everything. */
+  /** A token with full access. */
   management: 'management-token',
   moult: 'moult-token',
   operator: 'operator-token',
@@ -47,11 +47,11 @@ export type AccessStore = Omit<SecretStore, 'path' | 'deleteAll'>;
 
 /** How certificates are made. */
 export interface Certificates {
-  /** Key and certificate of a new authority, in one PEM text. */
+  /** The key and certificate of a new CA, in one PEM text. */
   newAuthority(): Promise<string>;
-  /** A key and a certificate of this authority for a server, in one PEM text. */
+  /** A server's key and certificate, signed by this CA, in one PEM text. */
   issue(authority: string, server: ServerNamed): Promise<string>;
-  /** The same authority with the same key, good for as long as a new one. */
+  /** Reissues the CA with the same key and the validity of a new one. */
   extend(authority: string): Promise<string>;
 }
 
@@ -61,18 +61,18 @@ export interface ServerNamed {
   readonly serviceAddress: string;
 }
 
-/** What is to be there before servers start. */
+/** The secrets that must exist before servers start. */
 export interface AccessSecretsWanted {
   readonly servers: readonly ServerNamed[];
-  /** `deny` for a new cluster that is to ask for tokens, and to use TLS for RPC. One that exists keeps what it has. */
+  /** `deny` for a new cluster that requires tokens and TLS for RPC. An existing cluster keeps its mode. */
   readonly mode: 'deny' | 'off';
-  /** `none`: no server runs that knows the tokens, so lost ones are made anew. Absent: servers may run. */
+  /** `none`: no running server knows the tokens, so lost ones are regenerated. Default: servers may be running. */
   readonly machines?: 'none' | 'running';
 }
 
 /**
- * Makes sure that servers have what they need towards clients: certificates of one authority, tokens, and whether those count. What exists
- * stays. Killed anywhere, it is called again. Rejects, and changes nothing, when a secret is gone that cannot be made anew.
+ * Ensures the servers' client-facing secrets: certificates of one CA, tokens and the ACL mode. Keeps existing ones, and is safe to repeat after a kill.
+ * Rejects without changes if a lost secret cannot be regenerated.
  */
 export async function ensureAccessSecrets(
   stores: { readonly servers: AccessStore; readonly operators: AccessStore },
@@ -85,16 +85,16 @@ export async function ensureAccessSecrets(
   const lasting = machines === 'none' ? [modeName, rpcTls] : [modeName, rpcTls, agent, first];
   const before = await stores.servers.list();
   refuseLost(lasting, { servers: before, operators: known });
-  // First: what a killed creation has left is a new cluster's still.
+  // Written first, so that a killed creation still counts as a new cluster.
   await stores.servers.ensure(modeName, () => mode);
-  // Servers that run change one after the other, from the first stage on. Those of a new cluster start together, with the last.
+  // Running servers change one at a time, from the first stage. Those of a new cluster start together, at the last stage.
   await stores.servers.ensure(rpcTls, () => (mode === 'deny' ? 'require' : 'accept'));
   await stores.servers.ensure(agent, randomUUID);
   if (!before.includes(first)) {
     const copy = known.includes(management)
       ? (await stores.operators.read([management])).get(management)
       : undefined;
-    // Consul's data still has the one that operators have a copy of: with another one beside it, no renewal would end it.
+    // Consul's data still has the token that operators have a copy of. If a new one took its place here, no rotation would revoke it.
     await stores.servers.ensure(first, () => copy ?? randomUUID());
   }
   const values = await stores.servers.read([modeName, first]);
@@ -116,7 +116,7 @@ export async function ensureAccessSecrets(
   await stores.servers.ensure(authority, () => certificateOf(signing));
 }
 
-/** What a person stores where no server runs that could tell it. */
+/** The values to store by hand if no running server has a copy. */
 const valuesByHand: Readonly<Record<string, string>> = {
   [serverSecretNames.mode]: 'acl-mode is deny if Consul asked for tokens, else off',
   [serverSecretNames.rpcTls]: 'rpc-tls is require if Consul refused calls without TLS, else accept',
@@ -166,7 +166,7 @@ export async function renewCertificates(
     );
 }
 
-/** An authority that takes the place of another one: each one's key and certificate, and which of them signs for applications. */
+/** A CA replacement: the key and certificate of both CAs, and which one signs for applications. */
 export interface AuthorityReplacement {
   readonly old: string;
   readonly new: string;
@@ -179,7 +179,7 @@ const replacementSchema: z.ZodType<AuthorityReplacement> = z.object({
   signs: z.enum(['old', 'new']),
 });
 
-/** The authority as operators have it, key and certificate in one text, or both while it is replaced. */
+/** Reads the CA's key and certificate as one text, or both CAs during a replacement. */
 export async function readAuthorities(
   operators: Pick<AccessStore, 'list' | 'read'>,
 ): Promise<string | AuthorityReplacement> {
@@ -190,12 +190,12 @@ export async function readAuthorities(
   return isReplaced ? replacementSchema.parse(JSON.parse(text)) : text;
 }
 
-/** The one that signs now. Pure. */
+/** The CA that currently signs. Pure. */
 export function signingOf(authorities: string | AuthorityReplacement): string {
   return typeof authorities === 'string' ? authorities : authorities[authorities.signs];
 }
 
-/** The certificate of an authority, without its key. Pure. */
+/** A CA's certificate without its key. Pure. */
 export function certificateOf(signing: string): string {
   return /-----BEGIN CERTIFICATE-----[^]*/.exec(signing)?.[0] ?? '';
 }

@@ -14,7 +14,7 @@ const { authority, pair } = consulAccess.secretNames.servers;
 
 const issueShop = 'npx infra-v3 access issue shop';
 
-/** It waits for nothing. */
+/** A CA replacement without delays. */
 export const replacement: Rotation = replaceAuthority(0);
 
 type Direction = 'forward' | 'back';
@@ -62,7 +62,7 @@ export class Store {
   }
 }
 
-/** What a server or an application has read: whom it trusts, and its own certificate. */
+/** The files that a server or an application has loaded: its trusted CAs and its own certificate. */
 interface Files {
   readonly trusts: string;
   readonly shows: string;
@@ -70,7 +70,7 @@ interface Files {
 
 const answers = new Map<string, boolean>();
 
-/** Whether one of the authorities in the first text has signed the certificate in the second. */
+/** Whether a CA trusted by the first party has signed the second party's certificate. */
 export function accepts({ trusts }: Files, { shows }: Files): boolean {
   const known = answers.get(trusts + shows);
   if (known !== undefined) return known;
@@ -136,7 +136,7 @@ export class CertifiedCluster {
     this.has.set(name, { trusts, shows: this.servers.get(pair(name)) });
   }
 
-  /** One server starts right now, and another one that has read the authorities just before. */
+  /** Starts one server now, and another with the CAs from just before the write. */
   #written(): void {
     this.writes += 1;
     const [one, other] = [nodes[this.writes % 3], nodes[(this.writes + 1) % 3]];

@@ -9,7 +9,7 @@ import { etcdSecretNames, type EtcdSecretsSpec, operatorSubject } from '../secre
 import { newPassword } from '../secrets/passwords.js';
 import type { RenewableSecrets } from '../secrets/renew-etcd-secrets.js';
 
-/** What is made for a cluster. */
+/** The specification of a cluster's secrets. */
 interface ClusterSecretsSpec extends Pick<EtcdSecretsSpec, 'nodes' | 'validity'> {
   /** Whether a new cluster requires authentication. An existing one is unchanged. */
   readonly login: 'wanted' | 'not-wanted';
@@ -24,7 +24,7 @@ interface Stores {
 const { authorities, rootPassword } = operatorSecretNames;
 const { operator } = etcdSecretNames;
 
-/** Makes sure that a cluster has its secrets, and an authority for applications that its nodes trust once they start anew. */
+/** Ensures a cluster's secrets, and a CA for applications that its nodes trust after their next start. */
 export async function ensureClusterSecrets(
   stores: Stores,
   { login, ...spec }: ClusterSecretsSpec,
@@ -40,7 +40,7 @@ export async function ensureClusterSecrets(
   await trustAccessAuthority(nodes, operators, spec.validity);
 }
 
-/** Where members ask for a login, they refuse an operator whose certificate has a common name, as a server's has. */
+/** With authentication on, members reject an operator certificate that has a common name, as a server's does. */
 async function signOperator(
   { nodes, operators }: Stores,
   { validity }: Pick<ClusterSecretsSpec, 'validity'>,

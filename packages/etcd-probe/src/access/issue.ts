@@ -10,14 +10,14 @@ import { type Grant, withCertificate } from './grant.js';
 import { keepGrant, listGrants } from './grants.js';
 import type { EtcdAccessPlace, EtcdAccessRefusal } from './place.js';
 
-/** What an application is to get. */
+/** The access to issue to an application. */
 export type EtcdAccessWanted = Omit<AccessWanted, 'daysSaid'>;
 
-/** What it got: its certificate and key exist nowhere else. */
+/** The issued access. Its certificate and key exist nowhere else. */
 export interface EtcdAccessIssued {
   readonly kind: 'issued';
   readonly grant: Grant;
-  /** When the new certificate ends, in milliseconds since the epoch. */
+  /** When the new certificate expires, in milliseconds since the epoch. */
   readonly ends: number;
   readonly files: Readonly<Record<'ca.pem' | 'cert.pem' | 'key.pem', string>>;
   readonly endpoints: readonly string[];
@@ -25,12 +25,12 @@ export interface EtcdAccessIssued {
 
 const dayMs = 86_400_000;
 
-/** Clocks differ; a certificate must not be from the future anywhere. */
+/** Backdates certificates to allow for clock skew. */
 const leewayMs = 3_600_000;
 
 /**
- * Issues a certificate to an application, and makes its user and role where members ask for a login. Every member that answers has accepted
- * the certificate before. Called again it issues another one, and the ones before are good until they end.
+ * Issues a certificate to an application, and creates its user and role if authentication is on. First verifies that every reachable member accepts the
+ * certificate. A repeated call issues another one, and earlier ones stay valid until they expire.
  */
 export async function issueAccess(
   { reach, nodes, secrets, operators }: EtcdAccessPlace,
@@ -66,7 +66,7 @@ export async function issueAccess(
     { by: nameOfAuthority(signing), ends },
     now,
   );
-  // Kept first: what a killed command has made is in the list, and can be ended.
+  // Recorded first, so that access created by a killed command is listed and can be revoked.
   await keepGrant(operators, grant);
   if (isAsked) await admit(auth, grant);
   const certificate = certificatesIn(own).join('');
@@ -84,7 +84,7 @@ export function roleOf(name: string): string {
   return `moult-${name}`;
 }
 
-/** Makes user and role of an application, which is known by the common name of its certificate. */
+/** Creates the user and role of an application, which is identified by its certificate's common name. */
 export async function admit(auth: EtcdAuth, { name, prefix }: Grant): Promise<void> {
   await auth.addRole(roleOf(name));
   await auth.allowPrefix(roleOf(name), prefix);
@@ -100,7 +100,7 @@ async function refusingNodes(reach: EtcdReach, tls: Tls): Promise<readonly strin
         .then((member) => member.versions())
         .catch((error: unknown) => ({ silent: error }));
       if ('silent' in operator) return operator;
-      // A connection that breaks by chance does not break twice.
+      // Tried twice, to rule out a transient connection failure.
       const isAccepted = (await accepts(reach, node, tls)) || (await accepts(reach, node, tls));
       return { node, isAccepted };
     }),
@@ -111,7 +111,7 @@ async function refusingNodes(reach: EtcdReach, tls: Tls): Promise<readonly strin
   return heard.flatMap(({ node, isAccepted }) => (isAccepted ? [] : [node]));
 }
 
-/** The page asks for a certificate and for no login. */
+/** This endpoint requires a client certificate but no authentication. */
 async function accepts(reach: EtcdReach, node: string, tls: Tls): Promise<boolean> {
   return transportTo(reach, node, tls)
     .then((transport) => etcdClient(transport).versions())

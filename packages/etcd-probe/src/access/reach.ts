@@ -36,12 +36,12 @@ export async function memberOf(reach: EtcdReach, node: string): Promise<EtcdClie
   return etcdClient(transport, reach.adopted.login === undefined ? {} : { login: loginOf(reach) });
 }
 
-/** The same for users and roles, of the first member that answers. Rejects with why the last one does not. */
+/** A client for users and roles, on the first reachable member. Rejects with the last member's error. */
 export async function authOf(reach: EtcdReach): Promise<EtcdAuth> {
   return etcdAuth(await firstToAnswer(reach), { login: loginOf(reach) });
 }
 
-/** The way to the first member that answers the operator. Rejects with why the last one does not. */
+/** A transport to the first member that responds to the operator. Rejects with the last member's error. */
 export async function firstToAnswer(reach: EtcdReach): Promise<Transport> {
   let why: unknown = new Error('there are no members');
   for (const node of reach.nodes) {

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import type { Transport } from '../transport/transport.js';
 import { EtcdRefused, grpcCodes } from './refusal.js';
 
-/** Who asks, where access control is on. */
+/** The user's credentials, for a cluster with authentication on. */
 export interface Credentials {
   readonly name: string;
   readonly password: string;
@@ -27,8 +27,8 @@ const authenticated = z.object({ token: z.string().min(1) });
 const maxTokenBytes = 65_536;
 
 /**
- * Half a second is several times what a member takes to check a password; one that is frozen would otherwise use up the
- * deadlines of those who wait for its token, and silence members that are well.
+ * Half a second is several times what a password check takes. Without this limit, a frozen member would use up the deadlines of callers that wait for
+ * its token, and healthy members would appear unreachable.
  */
 const defaultPatienceMs = 500;
 
@@ -77,7 +77,7 @@ export function newLogin(
   };
 }
 
-/** What a promise gives, or null when it fails or takes longer. */
+/** The promise's value, or null if it rejects or times out. */
 async function inTime<T>(asked: Promise<T>, ms: number): Promise<T | null> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<null>((resolve) => {
@@ -142,9 +142,8 @@ async function authenticateWith(
 const refusal = z.object({ code: z.number().int(), message: z.string().max(200) });
 
 /**
- * A refusal keeps its code, so that one that passes (a leader that changes) is asked again. Only that access control is off
- * comes with the code of "not leader", and would be asked again for ever: that is told as a refusal of permission. Of an
- * answer that is not etcd's own, nothing is repeated: it may echo the password.
+ * A refusal keeps its code, so that a transient one (a leader change) is retried. "Authentication is not enabled" shares the code of "not leader" and
+ * would be retried forever, so it becomes permission denied. A response that is not etcd's own is not quoted, because it may echo the password.
  */
 function refusedLogin(
   asked: Asked,

@@ -61,12 +61,12 @@ const ofCluster: Words<ClusterReason> = {
   'unequal-hashes': describeHashes,
 };
 
-/** The same for the cluster. */
+/** Describes a cluster's reason, without a full stop. */
 export function describeReason(reason: ClusterReason): string {
   return describeBy(ofCluster, reason);
 }
 
-/** Which members have which data. */
+/** Lists each member's hash. */
 export function describeHashes({ revision, hashes }: UnequalHashes): string {
   const each = hashes.map(({ member, hash }) => `${member} ${hash.toString(16).padStart(8, '0')}`);
   return `the data differs at revision ${String(revision)}: ${each.join(', ')}`;

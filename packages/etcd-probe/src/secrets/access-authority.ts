@@ -15,30 +15,27 @@ export type OperatorSecrets = RenewableSecrets & Pick<SecretStore, 'ensure'>;
 
 /** Names of the secrets that only operators may read. */
 export const operatorSecretNames = {
-  /** Authorities that sign for applications, with their keys: the one that signs, then the one before it. */
+  /** The CAs that sign for applications, with their keys: the current one, then the previous one. */
   authorities: 'authorities',
-  /** What an unfinished renewal is to put in their place. */
+  /** Their replacements during an unfinished rotation. */
   nextAuthorities: 'authorities-next',
   /** Password of the user `root`. Exists if the cluster is to require authentication. */
   rootPassword: 'root-password',
-  /** Password of the user `operator`, as whom people log in. */
+  /** Password of the user `operator`, for interactive logins. */
   operatorPassword: 'operator-password',
-  /** What an unfinished renewal puts in the place of one of these passwords. */
+  /** The replacement of one of these passwords during an unfinished rotation. */
   nextPassword: (name: string): string => `${name}-next`,
-  /** What was issued to an application; no key is in it. */
+  /** The record of an application's grant. Contains no key. */
   application: (name: string): string => `app-${name}`,
 } as const;
 
-/** Common name of these authorities. */
+/** The common name of these CAs. */
 export const accessAuthority = 'moult etcd applications';
 
 const { authorities, nextAuthorities } = operatorSecretNames;
 const { clientAuthority } = etcdSecretNames;
 
-/**
- * Makes sure that there is an authority for applications which has not ended, and that nodes which start from now on trust it. Not to be
- * called while the secrets of nodes are renewed.
- */
+/** Ensures an unexpired CA for applications, which nodes trust from their next start. Do not call it while the nodes' secrets are being rotated. */
 export async function trustAccessAuthority(
   nodes: RenewableSecrets,
   operators: OperatorSecrets,
@@ -53,9 +50,9 @@ export async function trustAccessAuthority(
 }
 
 /**
- * Brings the next authority for applications, and says how the members' new secrets have to fit. What was issued before stays good on both
- * sides: members trust its authority, and have certificates of the oldest one that is still trusted, which every application knows. As long
- * as an application has a certificate of the one before the last, there is no next one. `isUsed`: whether it does, by `nameOfAuthority`.
+ * Prepares the next CA for applications, and returns the trust settings for the members' new secrets. Issued certificates stay valid on both sides:
+ * members trust their CA, and have certificates of the oldest trusted CA, which every application knows. No CA is added while an application has a
+ * certificate of the previous one. `isUsed` checks that, by `nameOfAuthority`.
  */
 export async function prepareAuthorities(
   operators: OperatorSecrets,
@@ -75,15 +72,15 @@ export async function prepareAuthorities(
 }
 
 /**
- * The members' certificates are of the oldest authority, and must not outlive it: it gets another certificate, for the same key. The first one
- * stays beside it, because records name the authority by it.
+ * Members' certificates are signed by the oldest CA and must not outlive it, so it gets another certificate for the same key. The first one is kept,
+ * because records identify the CA by it.
  */
 async function lastingAsLong(authority: string, validity: Validity): Promise<string> {
   const [extended = ''] = certificatesIn(await extendKeptAuthority(authority, validity));
   return authority + extended;
 }
 
-/** After a renewal, or after its way back: the next authorities are taken if members trust them, and else forgotten. */
+/** After a rotation or its rollback: promotes the next CAs if members trust them, and otherwise discards them. */
 export async function settleAuthorities(nodes: RenewableSecrets, operators: OperatorSecrets): Promise<void> {
   if (!(await operators.list()).includes(nextAuthorities)) return;
   const next = await valueOf(operators, nextAuthorities);
@@ -92,15 +89,13 @@ export async function settleAuthorities(nodes: RenewableSecrets, operators: Oper
   await operators.delete([nextAuthorities]);
 }
 
-/**
- * Certificates that an application needs to accept the members: of an unfinished renewal both sets, because it may end or be taken back.
- */
+/** The CA certificates that an application needs to verify the members. Both sets during a rotation, which may finish or be undone. */
 export async function authoritiesOfMembers(nodes: Pick<RenewableSecrets, 'list' | 'read'>): Promise<string> {
   const names = (await nodes.list()).filter((name) => name.endsWith(clientAuthority));
   return together([...(await nodes.read(names)).values()]);
 }
 
-/** By what an authority is known in records: the beginning of its certificate's SHA-256. */
+/** A CA's identifier in records: the prefix of its certificate's SHA-256. */
 export function nameOfAuthority(text: string): string {
   return createHash('sha256')
     .update(new X509Certificate(certificatesIn(text)[0] ?? '').raw)
@@ -108,7 +103,7 @@ export function nameOfAuthority(text: string): string {
     .slice(0, 16);
 }
 
-/** Whether the authority that signs has ended at a moment. Pure. */
+/** Whether the signing CA has expired at `at`. Pure. */
 function hasEnded(text: string, at: Date): boolean {
   const [certificate = ''] = trustedIn(text);
   return new Date(new X509Certificate(certificate).validTo) <= at;

@@ -7,9 +7,9 @@ export interface NamedNode {
   readonly serviceAddress: string;
 }
 
-/** Names of the secrets, below the cluster's own path. What an image reads stands in `images/etcd`. */
+/** Names of the secrets below the cluster's path. See `images/etcd` for their use. */
 export const etcdSecretNames = {
-  /** The authority whose certificates make a peer. */
+  /** The CA of peer certificates. */
   peerAuthority: 'peer-ca',
   /** A separate CA for servers and clients, so that a client cannot impersonate a peer. */
   clientAuthority: 'client-ca',
@@ -24,7 +24,7 @@ export const etcdSecretNames = {
 export interface EtcdSecretsSpec {
   readonly nodes: readonly NamedNode[];
   readonly validity: Validity;
-  /** Absent: no application is to be let in. */
+  /** Omit if no application is allowed. */
   readonly applications?: AccessTrust;
 }
 
@@ -33,17 +33,16 @@ export const operatorSubject: Subject = { name: null, dns: [], ips: [], uses: ['
 
 /** How members and applications know each other. */
 export interface AccessTrust {
-  /** Certificates of the authorities that sign those of applications, PEM. */
+  /** The certificates (PEM) of the CAs that sign for applications. */
   readonly trusted: string;
   /** Signs the servers' certificates, because applications that exist know it; null while there are none. */
   readonly servers: Authority | null;
 }
 
 /**
- * New authorities, and a key and a certificate for every node and for the operator, as PEM texts by the names of
- * `etcdSecretNames`. A node's certificates name the node, its service address and loopback, where the operator's tunnel
- * ends. The authorities' own keys are forgotten: another certificate means a new set. Writes nothing anywhere.
- * Throws an Error that names the node whose address is none.
+ * Generates new CAs, and a key and certificate for every node and the operator, as PEM texts named as in `etcdSecretNames`. A node's certificates cover
+ * its name, its service address and loopback, where the operator's tunnel ends. The CAs' keys are discarded, so another certificate requires a new set.
+ * Stores nothing. Throws an Error that names a node with an invalid address.
  */
 export async function newEtcdSecrets({
   nodes,
@@ -83,8 +82,8 @@ function subjectOf({ name, serviceAddress }: NamedNode): Subject {
 }
 
 /**
- * Tags that an etcd image reads on every instance of its cluster, beside those that every node has. The members are told
- * by name, because etcd must know all of them at its foundation, before any of them can be asked.
+ * The additional tags that an etcd image reads on every instance. They list the members, because etcd must know all of them at bootstrap, before any can
+ * be queried.
  */
 export function etcdInstanceTags(nodes: readonly NamedNode[]): Readonly<Record<string, string>> {
   return { 'moult:members': nodes.map(({ name, serviceAddress }) => `${name}=${serviceAddress}`).join(',') };

@@ -3,7 +3,7 @@ import type { BeforeAfter, NodeRow } from '../model/node-row.js';
 import type { QuorumSeen } from '../model/quorum.js';
 import type { Check } from '../model/verdict.js';
 
-/** What the checks follow from. */
+/** The inputs of the derived checks. */
 export interface DerivedFrom {
   readonly plan: Plan;
   readonly rows: readonly NodeRow[];

@@ -27,12 +27,13 @@ test('a copy of a built-in service uses the members that it overrides', () => {
     loginUser: 'ubuntu',
     instanceTags: () => ({ team: 'a' }),
   });
-  const { loginUser, instanceTags, awsCalls } = requireCapability(definition, 'provisioning');
-  expect([loginUser, instanceTags({ environment: 'prod', cluster: 'etcd', nodes: [] }), awsCalls]).toEqual([
-    'ubuntu',
-    { team: 'a' },
-    ['ssm'],
-  ]);
+  const provisioning = requireCapability(definition, 'provisioning');
+  const { loginUser, awsCalls } = provisioning;
+  expect([
+    loginUser,
+    provisioning.instanceTags({ environment: 'prod', cluster: 'etcd', nodes: [] }),
+    awsCalls,
+  ]).toEqual(['ubuntu', { team: 'a' }, ['ssm']]);
 });
 
 test('a method that a program assigns to a built-in service is used', () => {

@@ -54,8 +54,8 @@ function provisioningOf(service: Service): Provisioning {
     loginUser,
     peerPorts,
     operatorSecrets,
-    instanceTags: service.instanceTags.bind(service) as Provisioning['instanceTags'],
-    ensureSecrets: service.ensureSecrets.bind(service) as Provisioning['ensureSecrets'],
+    instanceTags: service.instanceTags.bind(service),
+    ensureSecrets: service.ensureSecrets.bind(service),
     missingFeatures: async (secrets: ClusterSecrets, operators?: ClusterSecrets) => [
       ...((await service.letsEverybodyIn?.(secrets, operators)) === true ? ['authentication' as const] : []),
       ...((await service.callsWithoutTls?.(secrets)) === true ? ['rpc-tls' as const] : []),

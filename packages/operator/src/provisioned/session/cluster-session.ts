@@ -15,7 +15,7 @@ import { type ClusterId, type ClusterStores, type SecretStores, secretStores } f
 import type { Runner } from '../../rollout/managed-cluster.js';
 
 /** What a command saw of its cluster, at the moment at which it is told. */
-export type Sight =
+type Sight =
   | { readonly kind: 'stack'; readonly state: StackState | null }
   | { readonly kind: 'nodes'; readonly seen: Observation };
 

@@ -23,7 +23,7 @@ export async function readStack(
 }
 
 /** What a state says of a stack; null where it describes none. Pure. */
-export function stackIn(state: StackState | null): StackSeen | null {
+function stackIn(state: StackState | null): StackSeen | null {
   if (state?.lastKnown == null) return null;
   return { description: state.lastKnown, resources: state.digests };
 }

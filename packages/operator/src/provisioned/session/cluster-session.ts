@@ -14,12 +14,12 @@ import type { TypeSeen } from './instance-type.js';
 import { type ClusterId, type ClusterStores, type SecretStores, secretStores } from './cluster-stores.js';
 import type { Runner } from '../../rollout/managed-cluster.js';
 
-/** What a command saw of its cluster, at the moment at which it is told. */
+/** An observation of the stack or the nodes, reported as it is made. */
 type Sight =
   | { readonly kind: 'stack'; readonly state: StackState | null }
   | { readonly kind: 'nodes'; readonly seen: Observation };
 
-/** Where a command works: one cluster of one environment on one cloud, and who is at work. */
+/** The context of a command: one cluster in one environment and cloud, and the process that works on it. */
 export interface ClusterSession {
   readonly config: Config;
   readonly release: ClusterRelease;
@@ -29,36 +29,36 @@ export interface ClusterSession {
   readonly account?: string;
   readonly stateBucket: string;
   readonly lifetime: Lifetime;
-  /** How to log in; asked for only by commands that need it, because it asks an agent and EC2. */
+  /** Resolves the SSH credentials. Lazy, because it queries the SSH agent and EC2. */
   readonly login: () => Promise<SshAuth>;
-  /** With which address AWS sees SSH from this machine, or what it goes by; asked once, when it is first wanted. */
+  /** The source address that AWS sees for SSH from this machine or its bastion. Resolved once, on first use. */
   readonly seenAs: () => Promise<string>;
-  /** SSH sessions to the machines, shared by everything that is done here. Absent: whatever opens the cluster has its own. */
+  /** SSH sessions shared by the whole command. If omitted, each opened cluster has its own. */
   readonly sshPools?: SshPools | undefined;
-  /** Entries of journals that were read already: none is ever changed, so only newer ones are asked for. Absent: all are read. */
+  /** Cache of journal entries. Entries are immutable, so only newer ones are fetched. Omit to read all. */
   readonly entries?: Map<string, readonly Entry[]>;
-  /** What EC2 says of an instance type; absent where nobody is to be asked. */
+  /** Looks up an instance type in EC2. Omit to skip the lookup. */
   readonly typeSeen?: (name: string) => Promise<TypeSeen>;
   /** Folder of this environment on this machine: logs, Terraform's working files, snapshots. */
   readonly folder: string;
-  /** One line for an operator. */
+  /** Prints one line for the operator. */
   readonly say: (line: string) => void;
-  /** Told everything that a run tells, for whoever wants more than lines. */
+  /** Called with every event of a run. */
   readonly onEvent?: (event: RunEvent) => void;
-  /** Told what is seen of the cluster, for whoever reports on it. */
+  /** Called with every observation of the cluster, for reports. */
   readonly onSeen?: (sight: Sight) => void;
   /** Called with the changes of each Terraform plan once it is applied; an empty list if the plan had none. */
   readonly onApplied?: (changes: readonly PlannedChange[]) => void;
-  /** Whether writes are tried while nodes are replaced. Absent: they are not. */
+  /** Whether writes are probed while nodes are replaced. Default: they are not. */
   readonly writes?: 'tried' | 'left';
   /** Whether each run ends with a report in `folder`. Default: `off`. */
   readonly report?: 'on' | 'off';
-  /** `here`: this very command renews the secrets of the cluster, and need not be told that it has not finished. */
+  /** `here`: this command is the rotation, so it needs no warning that the rotation is unfinished. */
   readonly renewal?: 'here';
   readonly interrupts: Interrupts;
-  /** Names this very process: two runs never share it. */
+  /** Identifies this process. Two runs never share it. */
   readonly holder: string;
-  /** Writes down commands for a "next:". */
+  /** Formats commands for "next:" hints. */
   readonly typed: CommandHints;
   readonly now: () => Date;
 }
@@ -82,7 +82,7 @@ export function stateLocation(session: Pick<ClusterSession, 'config' | 'release'
   return { bucket: session.stateBucket, key: `terraform/${environment}/${cluster}` };
 }
 
-/** Reads what Terraform's state says of the stack now; null when there is none. Throws an Error that names it when it is damaged. */
+/** Reads the stack's Terraform state. Null if there is none. Throws an Error that names the object if it is corrupt. */
 export async function currentStackState(
   session: Pick<ClusterSession, 'clients' | 'config' | 'onSeen' | 'release' | 'stateBucket'>,
 ): Promise<StackState | null> {
@@ -91,7 +91,7 @@ export async function currentStackState(
   return state;
 }
 
-/** Where everything else of the cluster lies. */
+/** The location of the cluster's other records. */
 export function recordsLocation(session: Pick<ClusterSession, 'config' | 'release' | 'stateBucket'>): {
   readonly bucket: string;
   readonly prefix: string;

@@ -25,7 +25,7 @@ async function inventory(lab: Laboratory, cluster: string): Promise<readonly str
 }
 
 test('upgrading and destroying one of two etcd clusters in an environment leaves the other unchanged', async () => {
-  await using lab = await Laboratory.open(etcdService, Math.floor(Math.random() * 1_000));
+  await using lab = await Laboratory.open(etcdService, 2);
   const run = async (...args: [string, ...string[]]): Promise<void> => {
     const { code, said } = await lab.type(args);
     expect(code, said).toBe(0);

@@ -69,15 +69,18 @@ describe('a snapshot', () => {
   it('with one bit flipped anywhere is refused, or reads as exactly what was written', async () => {
     const good = await inspect(recorded);
     const accepted: number[] = [];
-    for (let at = 0; at < recorded.length; at += 1) {
+    const flip = async (at: number): Promise<void> => {
       const flipped = Buffer.from(recorded);
       flipped.writeUInt8(flipped.readUInt8(at) ^ (1 << (at % 8)), at);
       const verdict = await inspect(flipped);
-      if (verdict.kind === 'bad') continue;
+      if (verdict.kind === 'bad') return;
       expect(verdict, `byte ${String(at)}`).toEqual(good);
       expect(gunzipSync(flipped).equals(tar), `byte ${String(at)}`).toBe(true);
       accepted.push(at);
-    }
+    };
+    // In batches, because each inspection waits for zlib's threads, which is slow on a busy host.
+    const offsets = [...recorded.keys()];
+    while (offsets.length > 0) await Promise.all(offsets.splice(0, 64).map(flip));
     // Bytes 3 to 9 of a gzip header (RFC 1952) hold flags, a time and the system, and a deflate block ends in bits
     // that nobody reads: none of them carries data. Everything else is noticed.
     expect(accepted.filter((at) => at > 9).length).toBeLessThanOrEqual(1);

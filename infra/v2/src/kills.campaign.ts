@@ -155,6 +155,8 @@ test('an abort that is killed around each thing it does ends as if it had not be
   const { release } = await lab.describe();
   // A replacement is there, and no node has had its turn.
   const begun = await lab.type([v2, release === 'infra-v1' ? 'upgrade' : 'rollback'], {
+    // The cluster keeps the strategy of an earlier test, and `replace` launches only after the member has stopped.
+    env: { MOULT_STRATEGY: 'swap' },
     endsAt: { when: 'written', fact: 'step-passed', step: 'launch', signal: 'SIGKILL' },
   });
   expect(begun.code, begun.said).toBeNull();

@@ -48,7 +48,8 @@ export async function currentRun(records: RunRecords): Promise<RunSeen> {
   return { pointer, entries, progress: replay(nothingYet, entries) };
 }
 
-async function entriesOf(records: RunRecords, run: string): Promise<readonly Entry[]> {
+/** All entries of a run. Only those that this command has not read yet are fetched. */
+export async function entriesOf(records: RunRecords, run: string): Promise<readonly Entry[]> {
   const journal = `${records.place.prefix}${run}`;
   const known = records.entries?.get(journal) ?? [];
   const all = [...known, ...(await journalOf(records, run).read(known.length))];

@@ -6,7 +6,7 @@ import { printedPlan } from '../render/plan-lines.js';
 import type { CommandEnd } from '../report/run-report.js';
 import { writeReport } from '../report/write-report.js';
 import { type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
-import { currentRun, journalOf, newRun, type RunSeen, runToResume } from './current-run.js';
+import { currentRun, entriesOf, newRun, type RunSeen, runToResume } from './current-run.js';
 import { executeRun, type RunToExecute } from './execute-run.js';
 import type { Deployment, ManagedCluster, PlannedRollout, Target } from './managed-cluster.js';
 import { recoveryCommand } from './recovery-command.js';
@@ -82,7 +82,7 @@ async function runToEnd(
   };
   const report = async (ended: CommandEnd, after: Observation | null = null): Promise<void> => {
     if (runner.report === 'off' || !progress.isMade) return;
-    const journal = journalOf(records, run);
+    const journal = { read: async (from: number) => (await entriesOf(records, run)).slice(from) };
     runner.say(await writeReport(deployment.report, { run, plan, journal, before, after, ended }));
   };
   try {

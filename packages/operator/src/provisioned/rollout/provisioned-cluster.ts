@@ -46,6 +46,11 @@ export interface ProvisionedOptions {
   readonly origin?: RunOrigin | undefined;
 }
 
+/** The stack as this command last read or applied it. */
+interface KnownStack {
+  stack: ClusterDescription | null;
+}
+
 /** Reads the last run, Terraform's state and the instances. Changes nothing, and opens no SSH session. */
 export async function readProvisioned(
   session: ClusterSession,
@@ -64,6 +69,8 @@ export async function readProvisioned(
   const situation = situationOf({ ...last, state, instances, runnerGone: await isRunnerGone(records, last) });
   const { bucket, key } = stateLocation(session);
   const previousImage = stack === null ? undefined : rollbackImage(last, release.name, stack);
+  // A rollback resumes the stopped run before its checks, which may open SSH and so change the stack.
+  const known = { stack };
   const cluster: ProvisionedCluster = {
     runner: runnerOf(session),
     records,
@@ -78,14 +85,14 @@ export async function readProvisioned(
       state: `s3://${bucket}/${key}`,
       typed,
     },
-    ...rolloutSteps(session, options),
+    ...rolloutSteps(session, known, options),
     preview: () => previewStack(session, hasInstances(situation) ? stack : null),
     previous: async () => {
       const image = options.rollbackTo === 'previous-release' ? undefined : previousImage;
       const { back, origin } = await rollbackSession(session, required(stack), image);
-      return { ...cluster, ...rolloutSteps(back, { ...options, origin }) };
+      return { ...cluster, ...rolloutSteps(back, known, { ...options, origin }) };
     },
-    resume: (record) => resume(session, { record, stack: required(stack) }, options),
+    resume: (record) => resume(session, { record, known }, options),
     describe: async () => {
       if (stack !== null) return { cluster: await sayCluster(session, stack) };
       await sayCredentialsEnd(session);
@@ -105,17 +112,16 @@ export function accountCheckOf(
 
 function rolloutSteps(
   session: ClusterSession,
+  known: KnownStack,
   options: ProvisionedOptions,
 ): Pick<ManagedCluster, 'check' | 'prepare'> {
   return {
-    check: () => check(session),
+    check: () => check(session, required(known.stack)),
     prepare: async () => stackTarget(session, { ...(await applyStackWithSecrets(session)), ...options }),
   };
 }
 
-async function check(session: ClusterSession): Promise<Target | null> {
-  // Read again, because a rollback may have opened SSH since the command began.
-  const before = required((await currentStackState(session))?.description ?? null);
+async function check(session: ClusterSession, before: ClusterDescription): Promise<Target | null> {
   await checkAccount(accountCheckOf(session), before, session.say);
   await restoreSecrets(session, before);
   await refuseWeakerAccess(secretsOf(session), session.release, session.typed);
@@ -129,12 +135,14 @@ async function check(session: ClusterSession): Promise<Target | null> {
 
 async function resume(
   typed: ClusterSession,
-  { record, stack }: { readonly record: RunRecord; readonly stack: ClusterDescription },
+  { record, known }: { readonly record: RunRecord; readonly known: KnownStack },
   { onCreated }: ProvisionedOptions,
 ): Promise<Deployment> {
   const session = sessionOfRun(typed, record);
+  const stack = required(known.stack);
   // If the operator's address has changed, the run's own release opens SSH to it.
   const applied = (await isLockedOut(session, stack)) ? await applyStack(session) : { description: stack };
+  known.stack = applied.description;
   return stackDeployment(session, { ...applied, onCreated, isResumed: true });
 }
 

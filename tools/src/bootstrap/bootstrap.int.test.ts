@@ -192,7 +192,7 @@ async function bootstrapAsNobody(): Promise<Ended> {
   const script = [
     `import { bootstrap } from '${module}';`,
     'if (process.getuid() === 0) { process.setgroups([]); process.setgid(65534); process.setuid(65534); }',
-    'process.exitCode = await bootstrap();',
+    'process.exitCode = await bootstrap({ quiet: false });',
   ].join('\n');
   const args = ['--import', 'tsx', '--input-type=module', '--eval', script];
   return execa(process.execPath, args, { cwd: root, reject: false, timeout: 60_000 });

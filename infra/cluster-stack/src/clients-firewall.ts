@@ -82,7 +82,9 @@ function matchOf({ port, protocol }: ClientPort) {
 }
 
 /** What is neither a block nor a prefix list is a group: one of this stack has no id yet. */
-function peerOf(peer: string) {
+export function peerOf(
+  peer: string,
+): Readonly<Partial<Record<'cidrIpv4' | 'prefixListId' | 'referencedSecurityGroupId', string>>> {
   switch (sourceKind(peer)) {
     case 'block':
       return { cidrIpv4: peer };

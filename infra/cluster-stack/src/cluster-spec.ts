@@ -1,11 +1,12 @@
 import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
 import { choicesSchema, type ClusterChoices } from './cluster-choices.js';
-import { clientsSchema, type ClusterClients } from './clients.js';
+import { clientSourceSchema, clientsSchema, type ClusterClients } from './clients.js';
 import { type ClusterNames, namesSchema } from './cluster-names.js';
 import { type ExistingNetwork, networkSchema } from './existing-network.js';
 import { type PeerPort, peerPortsSchema } from './peer-ports.js';
 import { regionSchema } from './region.js';
+import type { StackExtras } from './stack-extras.js';
 
 /** Whether the environment may be taken down without a word. A throwaway one says when it may be swept. */
 export type Lifetime =
@@ -17,7 +18,7 @@ export type Lifetime =
     };
 
 /** Everything the stack of one cluster depends on. Same spec, same Terraform, byte for byte. */
-export interface ClusterSpec {
+export interface ClusterSpec extends StackExtras {
   /** `prod`, `test-3f9a`: part of every name and tag. */
   readonly environment: string;
   readonly cluster: string;
@@ -134,6 +135,19 @@ const fields = z.strictObject({
   permissionsBoundary: boundarySchema.exactOptional(),
   rootDevice: z.string().startsWith('/dev/').exactOptional(),
   choices: choicesSchema.exactOptional(),
+  tags: z.record(z.string(), z.string()).exactOptional(),
+  volumeType: z.enum(['gp2', 'gp3', 'io1', 'io2']).exactOptional(),
+  volumeIops: z.int().positive().exactOptional(),
+  rolePolicies: z.array(boundarySchema).exactOptional(),
+  monitoringPorts: z
+    .array(
+      z.strictObject({
+        port: z.int().min(1).max(65_535),
+        protocol: z.enum(['tcp', 'udp']),
+        from: z.array(clientSourceSchema),
+      }),
+    )
+    .exactOptional(),
   stateBucket: z.string().regex(/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/, 'must be the name of an S3 bucket'),
 });
 

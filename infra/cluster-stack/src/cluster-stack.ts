@@ -13,7 +13,7 @@ import { InstanceRole } from './instance-role.js';
 import { MachineTemplate } from './machine-template.js';
 import { Network } from './network.js';
 import { consulPeerPorts } from './peer-ports.js';
-import { ownerTags, releaseTags } from './tags.js';
+import { addTags, ownerTags, releaseTags } from './tags.js';
 
 /** What must survive an upgrade of one cluster. It makes no instance: those belong to the engine. */
 export class ClusterStack extends TerraformStack {
@@ -38,12 +38,15 @@ export class ClusterStack extends TerraformStack {
       vpcId,
       operatorCidr: spec.operatorCidr,
       peerPorts: spec.peerPorts ?? consulPeerPorts,
+      monitoringPorts: spec.monitoringPorts ?? [],
     });
     const role = new InstanceRole(this, 'role', { ...spec, name: spec.roleName ?? name });
     const protect = spec.lifetime.kind === 'lasting';
     const volumes = new DataVolumes(this, 'data', {
       nodes: addresses.nodes,
       sizeGiB: spec.dataVolumeGiB,
+      type: spec.volumeType,
+      iops: spec.volumeIops,
       sizes: spec.volumeSizes ?? {},
       protect,
       adopt: spec.adopt ?? {},
@@ -78,6 +81,7 @@ export class ClusterStack extends TerraformStack {
         serviceAddress,
       })),
     };
+    addTags(this, spec.tags);
     new TerraformOutput(this, 'cluster', { value: description });
   }
 

@@ -1,6 +1,7 @@
 import { EbsVolume } from '@cdktf/provider-aws/lib/ebs-volume/index.js';
 import { Construct } from 'constructs';
 import type { NodePlan } from './address-plan.js';
+import type { ClusterSpec } from './cluster-spec.js';
 import { leftAsFound } from './left-as-found.js';
 import { tagKeys } from './tags.js';
 
@@ -15,6 +16,9 @@ export class DataVolumes extends Construct {
     props: {
       nodes: readonly NodePlan[];
       sizeGiB: number;
+      /** If set, the stack manages the type and the IOPS. Otherwise it keeps any that were changed by hand. */
+      type: ClusterSpec['volumeType'];
+      iops: number | undefined;
       sizes: Readonly<Record<string, number>>;
       protect: boolean;
       adopt: Readonly<Record<string, string>>;
@@ -25,13 +29,17 @@ export class DataVolumes extends Construct {
   ) {
     super(scope, id);
     const { nodes, sizeGiB, sizes, protect, adopt, cidr, subnets } = props;
+    // The baseline of gp3 is explicit, so that removing `iops` restores it.
+    const { type, iops = type === 'gp3' ? 3_000 : undefined } = props;
+    const managed = type === undefined ? [] : ['type', 'iops'];
     this.ids = Object.fromEntries(
       nodes.map(({ name, zone, serviceAddress }) => {
         const subnet = subnets?.[zone];
         const volume = new EbsVolume(this, name, {
           availabilityZone: zone,
           size: Math.max(sizeGiB, sizes[name] ?? 0),
-          type: 'gp3',
+          type: type ?? 'gp3',
+          ...(iops === undefined ? {} : { iops }),
           encrypted: true,
           tags: {
             Name: `${name}-data`,
@@ -44,7 +52,7 @@ export class DataVolumes extends Construct {
           lifecycle: {
             preventDestroy: protect,
             // Among the tags is also the one that the engine writes when it has formatted the volume.
-            ignoreChanges: [...leftAsFound.volume],
+            ignoreChanges: leftAsFound.volume.filter((name) => !managed.includes(name)),
           },
         });
         const existing = adopt[name];

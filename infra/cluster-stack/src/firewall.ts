@@ -2,6 +2,8 @@ import { SecurityGroup } from '@cdktf/provider-aws/lib/security-group/index.js';
 import { VpcSecurityGroupEgressRule } from '@cdktf/provider-aws/lib/vpc-security-group-egress-rule/index.js';
 import { VpcSecurityGroupIngressRule } from '@cdktf/provider-aws/lib/vpc-security-group-ingress-rule/index.js';
 import { Construct } from 'constructs';
+import { peerOf } from './clients-firewall.js';
+import type { StackExtras } from './stack-extras.js';
 import { leftAsFound } from './left-as-found.js';
 import type { PeerPort } from './peer-ports.js';
 
@@ -12,7 +14,13 @@ export class Firewall extends Construct {
   constructor(
     scope: Construct,
     id: string,
-    props: { name: string; vpcId: string; operatorCidr: string; peerPorts: readonly PeerPort[] },
+    props: {
+      name: string;
+      vpcId: string;
+      operatorCidr: string;
+      peerPorts: readonly PeerPort[];
+      monitoringPorts: NonNullable<StackExtras['monitoringPorts']>;
+    },
   ) {
     super(scope, id);
     const { name, vpcId, operatorCidr, peerPorts } = props;
@@ -30,6 +38,23 @@ export class Firewall extends Construct {
         securityGroupId: group.id,
         description: `${rule} between members`,
         referencedSecurityGroupId: group.id,
+        ipProtocol: protocol,
+        fromPort: port,
+        toPort: port,
+        lifecycle,
+      });
+    }
+    // By id, because EC2 rejects a duplicate rule.
+    const monitoring = props.monitoringPorts.flatMap(({ port, protocol, from }) =>
+      from.map(
+        (source) => [`monitoring-${String(port)}-${protocol}-${source}`, { port, protocol, source }] as const,
+      ),
+    );
+    for (const [rule, { port, protocol, source }] of new Map(monitoring)) {
+      new VpcSecurityGroupIngressRule(this, rule, {
+        securityGroupId: group.id,
+        description: `monitoring from ${source}`,
+        ...peerOf(source),
         ipProtocol: protocol,
         fromPort: port,
         toPort: port,

@@ -24,3 +24,4 @@ export { partitionOf, regionSchema } from './region.js';
 export { consulPeerPorts, type PeerPort } from './peer-ports.js';
 export { synthesiseAccount, synthesiseCluster } from './synthesise.js';
 export { tagKeys } from './tags.js';
+export type { StackExtras } from './stack-extras.js';

@@ -1,6 +1,7 @@
 import { IamInstanceProfile } from '@cdktf/provider-aws/lib/iam-instance-profile/index.js';
 import { IamRole } from '@cdktf/provider-aws/lib/iam-role/index.js';
 import { IamRolePolicy } from '@cdktf/provider-aws/lib/iam-role-policy/index.js';
+import { IamRolePolicyAttachment } from '@cdktf/provider-aws/lib/iam-role-policy-attachment/index.js';
 import { Construct } from 'constructs';
 import { leftAsFound } from './left-as-found.js';
 import { partitionOf, trustEc2 } from './region.js';
@@ -31,6 +32,7 @@ export class InstanceRole extends Construct {
       cluster: string;
       region: string;
       permissionsBoundary?: string;
+      rolePolicies?: readonly string[];
     },
   ) {
     super(scope, id);
@@ -52,6 +54,8 @@ export class InstanceRole extends Construct {
         permissions(`arn:${partitionOf(region)}:ssm:${region}:*:parameter/moult/${environment}/${cluster}`),
       ),
     });
+    for (const policyArn of props.rolePolicies ?? [])
+      new IamRolePolicyAttachment(this, `attached-${policyArn}`, { role: role.name, policyArn });
     this.profileName = new IamInstanceProfile(this, 'profile', {
       name,
       path,

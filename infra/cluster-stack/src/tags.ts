@@ -1,3 +1,5 @@
+import { TerraformResource } from 'cdktf';
+import type { Construct } from 'constructs';
 import type { ClusterSpec } from './cluster-spec.js';
 
 /**
@@ -32,4 +34,16 @@ export function ownerTags(spec: ClusterSpec): Record<string, string> {
 /** On what the release itself launches. What survives a release does not bear its name, or each would touch all of it. */
 export function releaseTags(spec: ClusterSpec): Record<string, string> {
   return { ...ownerTags(spec), [tagKeys.release]: spec.release };
+}
+
+/**
+ * Adds the owner's tags to every resource that takes tags. They are not default tags of the provider, because a change of those would update the
+ * launch template, which a plan must read as a replacement of every node.
+ */
+export function addTags(stack: Construct, tags: ClusterSpec['tags'] = {}): void {
+  if (Object.keys(tags).length === 0) return;
+  for (const resource of stack.node.findAll()) {
+    if (!(resource instanceof TerraformResource && 'tagsInput' in resource)) continue;
+    Object.assign(resource, { tags: { ...tags, ...(resource.tagsInput as object | undefined) } });
+  }
 }

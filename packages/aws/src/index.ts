@@ -230,3 +230,4 @@ export {
   type ToHold,
 } from './deprecated.js';
 export { othersInVpc, othersUsing } from './deprecated.js';
+export { retagCluster } from './environment/retag.js';

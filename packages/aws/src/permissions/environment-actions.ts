@@ -122,3 +122,22 @@ export const environmentActions: readonly NeededAction[] = [
   { action: 'ssm:GetParameters', commands: ['GetParametersCommand'], on: 'secrets of the cluster' },
   { action: 'sts:GetCallerIdentity', commands: ['GetCallerIdentityCommand'], on: 'any' },
 ];
+
+/** The further actions for changing the tags of a defined cluster. */
+export const retagActions: readonly NeededAction[] = [
+  { action: 'ec2:DescribeTags', commands: ['paginateDescribeTags'], on: 'any' },
+  { action: 'iam:TagInstanceProfile', commands: ['TagInstanceProfileCommand'], on: 'roles of the cluster' },
+  { action: 'iam:TagRole', commands: ['TagRoleCommand'], on: 'roles of the cluster' },
+  {
+    action: 'iam:UntagInstanceProfile',
+    commands: ['UntagInstanceProfileCommand'],
+    on: 'roles of the cluster',
+  },
+  { action: 'iam:UntagRole', commands: ['UntagRoleCommand'], on: 'roles of the cluster' },
+  { action: 'ssm:AddTagsToResource', commands: ['AddTagsToResourceCommand'], on: 'secrets of the cluster' },
+  {
+    action: 'ssm:RemoveTagsFromResource',
+    commands: ['RemoveTagsFromResourceCommand'],
+    on: 'secrets of the cluster',
+  },
+];

@@ -1,6 +1,6 @@
 import { tagKeys } from '../ec2/tags.js';
 import { type Limit, neededActions } from './actions.js';
-import { environmentActions } from './environment-actions.js';
+import { environmentActions, retagActions } from './environment-actions.js';
 import { parameterFolders } from '../ssm/parameter-folders.js';
 import { type CreatingActions, creatingActions } from './creating-actions.js';
 import {
@@ -36,6 +36,8 @@ export interface PolicyScope {
   };
   /** Id of the hosted zone that leads to the cluster. */
   readonly hostedZone?: string;
+  /** Set for a defined cluster, whose tags can be removed and whose role may have managed policies. */
+  readonly defined?: { readonly rolePolicies: readonly string[] };
 }
 
 /** The least-privilege policy to create, upgrade and destroy a cluster: the actions that are called, on the cluster's own resources. Pure. */
@@ -63,8 +65,13 @@ function isReserving({ network }: PolicyScope): boolean {
 }
 
 /** Every action with one of these limits, once. */
-function actionsOn({ network }: PolicyScope, ...limits: readonly Limit[]): readonly string[] {
-  const own = [...neededActions, ...environmentActions, ...stackActions];
+function actionsOn({ network, defined }: PolicyScope, ...limits: readonly Limit[]): readonly string[] {
+  const own = [
+    ...neededActions,
+    ...environmentActions,
+    ...stackActions,
+    ...(defined === undefined ? [] : retagActions),
+  ];
   const all =
     network === undefined
       ? own
@@ -151,7 +158,15 @@ function roleStatements(scope: PolicyScope): readonly Statement[] {
   // IAM rejects a wildcard as the resource type of its own ARNs.
   const both = (path: string): readonly string[] =>
     ['role', 'instance-profile'].map((type) => role(scope, type, path));
+  const attached = scope.defined?.rolePolicies ?? [];
   return [
+    ...(attached.length === 0
+      ? []
+      : [
+          allow('Attach', ['iam:AttachRolePolicy'], [role(scope, 'role', own(scope))], {
+            ArnEquals: { 'iam:PolicyARN': attached },
+          }),
+        ]),
     allow('ChangeRole', actionsOn(scope, 'roles of the cluster'), both(own(scope))),
     allow('Read', actionsOn(scope, 'roles below /moult/'), readable.flatMap(both)),
   ];

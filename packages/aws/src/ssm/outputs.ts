@@ -9,6 +9,8 @@ export interface OutputsOf {
   readonly cluster: string;
   /** End of a throwaway environment (ISO 8601); null: it is to last. */
   readonly expires: string | null;
+  /** Further tags for new parameters. */
+  readonly tags?: Readonly<Record<string, string>> | undefined;
 }
 
 /**
@@ -17,12 +19,13 @@ export interface OutputsOf {
  */
 export async function publishOutputs(
   ssm: SSMClient,
-  { environment, cluster, expires }: OutputsOf,
+  { environment, cluster, expires, tags = {} }: OutputsOf,
   values: Readonly<Record<string, string>>,
 ): Promise<readonly string[]> {
   const folder = new ClusterSecrets(ssm, { environment, cluster: parameterFolders(cluster).outputs });
   const known = await valuesBelow(ssm, folder.path);
   const Tags = [
+    ...Object.entries(tags).map(([Key, Value]) => ({ Key, Value })),
     { Key: tagKeys.environment, Value: environment },
     { Key: tagKeys.cluster, Value: cluster },
     ...(expires === null ? [] : [{ Key: tagKeys.expires, Value: expires }]),

@@ -33,6 +33,7 @@ export class ClusterSecrets {
     ssm: SSMClient,
     whose: { readonly environment: string; readonly cluster: string },
     expires: string | null = null,
+    tags: Readonly<Record<string, string>> = {},
   ) {
     const parsed = z.object({ environment: part, cluster: part }).safeParse(whose);
     if (!parsed.success) {
@@ -42,6 +43,7 @@ export class ClusterSecrets {
     this.path = `/moult/${environment}/${cluster}`;
     this.#ssm = ssm;
     this.#tags = [
+      ...Object.entries(tags).map(([Key, Value]) => ({ Key, Value })),
       { Key: tagKeys.environment, Value: environment },
       { Key: tagKeys.cluster, Value: cluster },
       ...(expires === null ? [] : [{ Key: tagKeys.expires, Value: expires }]),

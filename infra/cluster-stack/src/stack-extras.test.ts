@@ -1,0 +1,52 @@
+import { expect, test } from 'vitest';
+import { spec, synthesise } from './testing/synthesised.js';
+
+const values = (resources: object | undefined): unknown[] => Object.values(resources ?? {});
+
+test("every resource that takes tags has the owner's, beside its own", async () => {
+  const clients = { ports: [{ name: 'client', port: 2379, protocol: 'tcp' as const }], from: [] };
+  const { resources } = await synthesise({ ...spec, clients, tags: { team: 'payments' } });
+  const untagged = Object.entries(resources).flatMap(([type, all]) =>
+    Object.values(all).some(({ tags }) => (tags as { team?: string } | undefined)?.team !== 'payments')
+      ? [type]
+      : [],
+  );
+  // AWS has no tags on these.
+  expect(untagged.sort()).toEqual([
+    'aws_ec2_subnet_cidr_reservation',
+    'aws_iam_role_policy',
+    'aws_route',
+    'aws_route_table_association',
+  ]);
+  expect(values(resources['aws_ebs_volume'])[0]).toMatchObject({ tags: { 'moult:node': 'consul-1' } });
+});
+
+test('a monitoring port gets one rule for each source, and a policy is attached to the role', async () => {
+  const policyArn = 'arn:aws:iam::aws:policy/CloudWatchAgentServerPolicy';
+  const port = { port: 9100, protocol: 'tcp' as const, from: ['10.9.0.0/16', 'sg-0123456789abcdef0'] };
+  const { resources } = await synthesise({
+    ...spec,
+    rolePolicies: [policyArn],
+    monitoringPorts: [port, port],
+  });
+  const rules = Object.values(resources['aws_vpc_security_group_ingress_rule'] ?? {}).filter(
+    (rule) => rule['to_port'] === 9100,
+  );
+  expect(rules).toMatchObject([
+    { cidr_ipv4: '10.9.0.0/16' },
+    { referenced_security_group_id: 'sg-0123456789abcdef0' },
+  ]);
+  expect(values(resources['aws_iam_role_policy_attachment'])).toMatchObject([{ policy_arn: policyArn }]);
+});
+
+test.each([
+  [{ volumeType: 'gp3' }, { type: 'gp3', iops: 3000 }],
+  [
+    { volumeType: 'io2', volumeIops: 4000 },
+    { type: 'io2', iops: 4000 },
+  ],
+] as const)('Terraform manages the volume type of %j', async (extras, expected) => {
+  const { resources } = await synthesise({ ...spec, ...extras });
+  const lifecycle = { ignore_changes: ['tags', 'throughput', 'multi_attach_enabled'] };
+  expect(values(resources['aws_ebs_volume'])[0]).toMatchObject({ ...expected, lifecycle });
+});

@@ -1,0 +1,17 @@
+/** The optional parts of a spec that only a cluster definition sets. */
+export interface StackExtras {
+  /** The owner's tags for new resources. Terraform does not change the tags of existing ones. */
+  readonly tags?: Readonly<Record<string, string>>;
+  /** The type of the data volumes. Default: `gp3`. */
+  readonly volumeType?: 'gp2' | 'gp3' | 'io1' | 'io2';
+  /** Provisioned IOPS of the data volumes. */
+  readonly volumeIops?: number;
+  /** ARNs of managed policies to attach to the instance role. */
+  readonly rolePolicies?: readonly string[];
+  /** Further ports on the members, and the security groups, prefix lists or CIDR blocks that may connect to each. */
+  readonly monitoringPorts?: readonly {
+    readonly port: number;
+    readonly protocol: 'tcp' | 'udp';
+    readonly from: readonly string[];
+  }[];
+}

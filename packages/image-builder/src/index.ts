@@ -44,3 +44,4 @@ export { originOf } from './sources/describe.js';
 export { findMarked, type Leftover, type LeftoverKind, removeLeftover } from './steps/leftovers.js';
 export { loginKey } from './steps/login-key.js';
 export { judge, sweep } from './steps/sweep.js';
+export type { ServiceImageRequest, ServiceImages } from './definition/service-images.js';

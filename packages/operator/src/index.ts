@@ -98,3 +98,23 @@ export { planCluster } from './rollout/plan.js';
 export { rollBackCluster } from './rollout/rollback.js';
 export { clusterStatus } from './rollout/status.js';
 export { upgradeCluster } from './rollout/upgrade.js';
+export { type ClusterDefinition, defineCluster } from './config/define-cluster.js';
+export { checkDefinition, loadClusters, selectCluster, selectClusters } from './definition/load.js';
+export { type RehearsalRecord, writeRehearsalRecord } from './definition/rehearsal-record.js';
+export { type ClusterSource, imageIdentity, type ResolvedCluster } from './definition/resolved.js';
+export { accessSettings } from './definition/settings.js';
+export { adoptedChange, rehearseAdopted, requireAdoptedAs } from './defined/adopted-change.js';
+export {
+  type DefinedCluster,
+  definedCluster,
+  definedConfig,
+  type DefinedInvocation,
+} from './defined/context.js';
+export { definedRelease } from './defined/defined-release.js';
+export { applyChange, type Change, planChange } from './defined/plan-and-apply.js';
+export { provisionedChange, runningSource } from './defined/provisioned-change.js';
+export { repairDefined, rollBackDefined } from './defined/recover.js';
+export { releaseInvocation } from './defined/sessions.js';
+export { moultBuild } from './program/moult-build.js';
+export { withDefinitionKeys } from './definition/problems.js';
+export { columnLines } from './render/column-lines.js';

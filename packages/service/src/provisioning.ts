@@ -47,6 +47,8 @@ export interface Provisioning {
   readonly loginUser: string;
   /** Ports that members use among themselves. Moult itself connects through SSH. */
   readonly peerPorts: readonly Port[];
+  /** Ports that applications connect to. Omit if the service has no network clients. */
+  readonly clientPorts?: readonly ClientPort[];
   /** The AWS APIs that an instance calls when it boots. Default: both. */
   readonly awsCalls?: readonly ('ec2' | 'ssm')[];
   /** Instance tags that the image reads. */

@@ -41,7 +41,7 @@ export interface Config {
   readonly identityFile?: string;
   /** A bastion, or the id of an EC2 Instance Connect Endpoint. Default: follow the user's SSH configuration. */
   readonly via?: string;
-  /** Default: this machine's address as seen from outside, as a /32. */
+  /** Default: this machine's address as seen from outside, as a /32; `auto` restores that default. */
   readonly operatorCidr?: string;
   /** Allowed clients: security groups, prefix lists or CIDR blocks; `group` for the clients' security group only; or `none`. */
   readonly clients?: readonly string[];
@@ -162,7 +162,13 @@ export const configSchema: z.ZodType<Config> = z.strictObject({
         'must be a bastion like ops@bastion.example.com:22, or an EC2 Instance Connect Endpoint like eice-0123456789abcdef0',
     })
     .exactOptional(),
-  operatorCidr: operatorBlock.exactOptional(),
+  operatorCidr: z
+    .string()
+    .superRefine((text, context) => {
+      if (text === 'auto') return;
+      for (const { message } of operatorBlock.safeParse(text).error?.issues ?? []) context.addIssue(message);
+    })
+    .exactOptional(),
   clients: clients.exactOptional(),
   stateBucket: z.string().min(3).exactOptional(),
   strategy: z.enum(['swap', 'replace'], 'must be swap or replace').exactOptional(),

@@ -23,7 +23,7 @@ export const meanings: Readonly<Record<keyof Config, string>> = {
     "who may connect to the service: security groups, prefix lists and address blocks, separated by commas; group: only machines with the clients' security group; none: nobody",
   via: 'way to machines without an open address: a bastion (user@host:port) or an EC2 Instance Connect Endpoint (eice-…); default: as ssh goes',
   operatorCidr:
-    'address block that may open SSH connections; default: the public address of this machine, or the private one of what --via names',
+    'address block that may open SSH connections; default: the public address of this machine, or the private one of what --via names; auto restores the default',
   stateBucket: 'S3 bucket for Terraform state, journal and lease',
   strategy: 'swap: a new machine boots before the old one stops; replace: afterwards',
   dataVolumeGiB: 'size of a data volume in GiB',
@@ -33,6 +33,18 @@ export const meanings: Readonly<Record<keyof Config, string>> = {
   expires: 'time from which sweep removes a new throwaway environment (ISO 8601)',
   settings: 'engine settings that differ from their defaults, as JSON',
 };
+
+/** The settings of a defined cluster that flags and variables may give. All others come only from its definition, so that nothing changes it unnoticed. */
+export const accessKeys: readonly (keyof Config)[] = [
+  'cloud',
+  'region',
+  'stateBucket',
+  'keyPair',
+  'identityFile',
+  'via',
+  'operatorCidr',
+  'settings',
+];
 
 /** Flags whose value is optional and defaults to `yes`. */
 const choices: ReadonlySet<keyof Config> = new Set(['publicAddresses', 'reserveAddresses']);
@@ -45,11 +57,10 @@ export function withConfigFlags(
   for (const key of keys) {
     const { flag, variable } = sources[key];
     const says = `${meanings[key]} (${variable})`;
-    command.addOption(
-      choices.has(key)
-        ? new Option(`${flag} [yes|no]`, says).preset('yes')
-        : new Option(`${flag} <value>`, says),
-    );
+    const option = choices.has(key)
+      ? new Option(`${flag} [yes|no]`, says).preset('yes')
+      : new Option(`${flag} <value>`, says);
+    command.addOption(option.helpGroup('Settings:'));
   }
   return command;
 }

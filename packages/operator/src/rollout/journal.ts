@@ -71,8 +71,14 @@ export async function printed(
 export function entryLine({ seq, at, by, fact }: Entry): string {
   const { kind, ...rest } = fact;
   const who = 'subject' in rest ? `${rest.subject} ${rest.step}` : '';
-  const what =
-    'effect' in rest ? rest.effect.kind : 'because' in rest ? rest.because : 'says' in rest ? rest.says : '';
+  const what = detailOf(fact);
   const stamp = new Date(at).toISOString().slice(0, 19);
   return `${String(seq).padStart(4)}  ${stamp}  ${kind.padEnd(16)}  ${who.padEnd(30)}  ${what}${what === '' ? '' : '  '}(${by})`;
+}
+
+function detailOf(fact: Entry['fact']): string {
+  if (fact.kind === 'plan-accepted') return fact.plan.cautions.join(' ');
+  if ('effect' in fact) return fact.effect.kind;
+  if ('because' in fact) return fact.because;
+  return 'says' in fact ? fact.says : '';
 }

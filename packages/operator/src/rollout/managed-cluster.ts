@@ -65,6 +65,8 @@ export interface RolloutRequest {
   readonly intent: Intent;
   /** The run that the new one follows. If another begins meanwhile, the new one does not. */
   readonly last: RunSeen;
+  /** Further cautions for the plan, and so for the journal. */
+  readonly cautions?: readonly string[];
   /** How often to observe at most while a member is unhealthy. Default: a few times. */
   readonly maxObservations?: number;
 }

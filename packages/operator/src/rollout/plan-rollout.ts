@@ -1,4 +1,4 @@
-import { describeRefusal, guardLeft, planUpgrade } from '@moult/rolling-upgrade';
+import { describeRefusal, guardLeft, type Observation, planUpgrade } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import type {
   CheckedRollout,
@@ -15,9 +15,9 @@ import type {
 export async function planRollout(target: Target, request: RolloutRequest): Promise<PlannedRollout> {
   const { intent, last } = request;
   const input = await target.observe(request);
-  const seen = input.observation;
+  const seen = withCautions(input.observation, request.cautions ?? []);
   // A guard that an aborted run left on is restored by the next run.
-  const result = planUpgrade({ ...input, intent, guardLeft: guardLeft(last.progress) });
+  const result = planUpgrade({ ...input, observation: seen, intent, guardLeft: guardLeft(last.progress) });
   if (result.kind === 'refused') {
     const { refusals } = result;
     const { sentences, next } = await target.advise(request, refusals, seen);
@@ -48,4 +48,9 @@ export async function checkRollout(
 ): Promise<CheckedRollout | null> {
   const target = await cluster.check(request);
   return target === null ? null : { target, planned: await planRollout(target, request) };
+}
+
+function withCautions(seen: Observation, more: readonly string[]): Observation {
+  if (more.length === 0) return seen;
+  return { ...seen, service: { ...seen.service, cautions: [...(seen.service.cautions ?? []), ...more] } };
 }

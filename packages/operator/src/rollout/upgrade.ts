@@ -6,11 +6,14 @@ import { decideAction } from './next-action.js';
 import { checkRollout, planRollout } from './plan-rollout.js';
 import { resumeRun, startRun } from './run-rollout.js';
 
-/** Upgrades a cluster, or resumes its unfinished upgrade. */
-export async function upgradeCluster(cluster: ManagedCluster): Promise<ExitCode> {
+/** Upgrades a cluster, or resumes its unfinished upgrade. `cautions` are recorded with a new run. */
+export async function upgradeCluster(
+  cluster: ManagedCluster,
+  cautions: readonly string[] = [],
+): Promise<ExitCode> {
   const action = decideAction('upgrade', cluster);
   if (action.kind === 'resume') return resumeRun(cluster, action.record);
-  return rollOut(cluster, { intent: 'upgrade', last: cluster.last });
+  return rollOut(cluster, { intent: 'upgrade', last: cluster.last, cautions });
 }
 
 /** Checks, prepares, plans and runs one rollout. Without `confirm`, a rollout that discards writes is refused. */

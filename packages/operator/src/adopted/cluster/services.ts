@@ -1,3 +1,4 @@
+import type { ServiceImages } from '@moult/image-builder';
 import {
   type AdoptionSupport,
   CommandFailed,
@@ -9,6 +10,8 @@ import {
 export interface ServiceEntry {
   readonly name: string;
   load(): Promise<ServiceDefinition>;
+  /** The image recipe for defined clusters. Absent if the service has none. */
+  readonly images?: () => Promise<ServiceImages>;
 }
 
 /** A service whose clusters can be adopted. Its `rules` are those for adopted clusters. */

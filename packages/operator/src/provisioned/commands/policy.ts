@@ -48,6 +48,7 @@ export async function policy(
     partition,
     ...clusterId(parts),
     image: release.image.name,
+    ...(release.stack === undefined ? {} : { defined: { rolePolicies: release.stack.rolePolicies ?? [] } }),
   });
   answer(policyToPrint(whole, part));
   return 0;

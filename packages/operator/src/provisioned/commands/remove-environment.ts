@@ -89,7 +89,13 @@ async function removeRecords({
 
 function recordsOf(environment: string, cluster: string): readonly string[] {
   const own = `moult/${environment}/${cluster}/`;
-  return ['journal/', 'pins/', 'current.json', 'terraform.json', 'secrets.json'].map(
-    (name) => `${own}${name}`,
-  );
+  return [
+    'journal/',
+    'pins/',
+    'current.json',
+    'terraform.json',
+    'secrets.json',
+    'definition.json',
+    'files/',
+  ].map((name) => `${own}${name}`);
 }

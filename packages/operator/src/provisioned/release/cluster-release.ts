@@ -1,5 +1,6 @@
-import type { ClientPort, ClusterSpec } from '@moult/cluster-stack';
+import type { ClientPort, ClusterSpec, StackExtras } from '@moult/cluster-stack';
 import { type Provisioning, requireCapability, type ServiceDefinition } from '@moult/service';
+import type { Config } from '../../config/config.js';
 
 /** A frozen release of a cluster's infrastructure: its image and its Terraform configuration. */
 export interface ClusterRelease {
@@ -20,6 +21,10 @@ export interface ClusterRelease {
   readonly synthesise: (spec: ClusterSpec, outdir: string) => string;
   /** `tokens`: new clusters require authentication. A cluster upgraded from the previous release is unchanged until an operator enables it. */
   readonly access?: 'tokens';
+  /** Further input of the stack, which no flag sets. */
+  readonly stack?: StackExtras;
+  /** Settings that belong to this release. They replace the command's own when a rollback returns to it. */
+  readonly config?: Config;
   /** The source of an upgrade and the target of a rollback. */
   readonly previous?: ClusterRelease;
 }

@@ -73,6 +73,7 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
     // Partial resources of an interrupted apply may be replaced as long as there is no data to lose.
     if (state?.description != null || holdsData) refuseForbidden(plan.changes, chosen.spec);
     for (const line of changeLines(plan.changes, existing === null ? 'new' : 'stands')) session.say(line);
+    await session.beforeApply?.(session);
     await stack.apply(plan);
     const description = await readApplied(session, plan.changes);
     await holdServiceAddresses(stores.ec2, description, session.typed);
@@ -130,7 +131,7 @@ async function updateOutputs(session: ClusterSession, description: ClusterDescri
   const expires = lifetime.kind === 'throwaway' ? lifetime.expires : null;
   try {
     const values = parametersOf(await readOutputs(secretsOf(session).nodes, description, release.service));
-    await publishOutputs(clients.ssm, { ...clusterId(session), expires }, values);
+    await publishOutputs(clients.ssm, { ...clusterId(session), expires, tags: release.stack?.tags }, values);
   } catch (error) {
     session.say(`warning: the SSM parameters for other stacks were not written: ${errorMessage(error)}`);
   }

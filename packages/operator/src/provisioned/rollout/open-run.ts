@@ -39,7 +39,7 @@ async function wayTo(session: ClusterSession, description: ClusterDescription): 
     stateBucket,
     service: release.service,
     ...sshRoute({ ...config, cloud, user: provisioningOf(release).loginUser, auth: await session.login() }),
-    tags: { [tagKeys.release]: description.release, ...expires },
+    tags: { ...release.stack?.tags, [tagKeys.release]: description.release, ...expires },
     ...(sshPools === undefined ? {} : { sshPools }),
   };
 }

@@ -53,13 +53,16 @@ async function pinnedTo(
 
 /** The session for the release that a run goes to: the command's own, or in a rollback the previous one. */
 export function sessionOfRun(session: ClusterSession, { intent, release }: RunRecord): ClusterSession {
-  const { previous } = session.release;
-  if (previous?.name === release) return sessionOfPrevious(session, previous);
+  const { name, previous } = session.release;
+  // Two definitions that differ only outside the instances have the same name.
+  if (previous?.name === release && (intent === 'rollback' || name !== release))
+    return sessionOfPrevious(session, previous);
   return intent === 'rollback' ? sessionOfPrevious(session, session.release) : session;
 }
 
 /** The session for the release that a rollback goes to. It ignores `--image-id`, which names the image that is being left. */
 function sessionOfPrevious(session: ClusterSession, previous: ClusterRelease): ClusterSession {
+  if (previous.config !== undefined) return { ...session, release: previous, config: previous.config };
   const config: { -readonly [Key in keyof Config]: Config[Key] } = { ...session.config };
   delete config.imageId;
   return { ...session, release: previous, config };

@@ -47,6 +47,8 @@ export interface ClusterSession {
   readonly onEvent?: (event: RunEvent) => void;
   /** Called with every observation of the cluster, for reports. */
   readonly onSeen?: (sight: Sight) => void;
+  /** Called under the lease, just before Terraform applies a release. If it rejects, nothing is applied. */
+  readonly beforeApply?: (leased: ClusterSession) => Promise<void>;
   /** Called with the changes of each Terraform plan once it is applied; an empty list if the plan had none. */
   readonly onApplied?: (changes: readonly PlannedChange[]) => void;
   /** Whether writes are probed while nodes are replaced. Default: they are not. */
@@ -110,7 +112,7 @@ type SecretsAccess = Pick<ClusterSession, 'clients' | 'config' | 'lifetime' | 'r
 export function secretsOf(session: SecretsAccess): SecretStores {
   const { clients, lifetime } = session;
   const expires = lifetime.kind === 'throwaway' ? lifetime.expires : null;
-  return secretStores(clients.ssm, clusterId(session), expires);
+  return secretStores(clients.ssm, clusterId(session), expires, session.release.stack?.tags);
 }
 
 /** The secrets that only operators may read: signing keys, passwords, and the credentials issued to applications. */

@@ -19,9 +19,15 @@ export interface ClusterStores {
   readonly secrets: SecretStores;
 }
 
-/** `expires` is the expiry time of a throwaway environment, which new secrets are tagged with. */
-export function secretStores(ssm: Clients['ssm'], id: ClusterId, expires: string | null): SecretStores {
-  const store = (cluster: string): ClusterSecrets => new ClusterSecrets(ssm, { ...id, cluster }, expires);
+/** `expires` is the expiry time of a throwaway environment, which new secrets are tagged with, in addition to `tags`. */
+export function secretStores(
+  ssm: Clients['ssm'],
+  id: ClusterId,
+  expires: string | null,
+  tags?: Readonly<Record<string, string>>,
+): SecretStores {
+  const store = (cluster: string): ClusterSecrets =>
+    new ClusterSecrets(ssm, { ...id, cluster }, expires, tags);
   const { nodes, operators, outputs } = parameterFolders(id.cluster);
   return { nodes: store(nodes), operators: store(operators), outputs: store(outputs) };
 }

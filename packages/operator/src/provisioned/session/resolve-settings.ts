@@ -76,7 +76,8 @@ export function resolveSettings(asked: Config, standing: ExistingCluster): Setti
 
 /** Whether the operator's CIDR block must be detected, because none was given now or earlier. */
 export function followsOperator(asked: Config, has: ClusterDescription | null): boolean {
-  return asked.operatorCidr === undefined && has?.choices?.operatorFrom !== 'given';
+  if (asked.operatorCidr !== undefined) return asked.operatorCidr === 'auto';
+  return has?.choices?.operatorFrom !== 'given';
 }
 
 /**
@@ -103,9 +104,9 @@ function countOf({ nodes }: ClusterDescription): 3 | 5 {
 }
 
 function operatorOf(asked: Config, { has, seenFrom }: ExistingCluster): ResolvedSettings['operator'] {
-  if (asked.operatorCidr !== undefined) return { cidr: asked.operatorCidr, from: 'given' };
   const was = has?.choices;
-  if (was?.operatorFrom === 'given') return { cidr: was.operatorCidr, from: 'given' };
+  if (!followsOperator(asked, has))
+    return { cidr: asked.operatorCidr ?? was?.operatorCidr ?? null, from: 'given' };
   // If detection fails, the previous block keeps its access.
   return { cidr: seenFrom ?? was?.operatorCidr ?? null, from: 'seen' };
 }
@@ -141,7 +142,7 @@ function refusalsOf(asked: Config, settled: ResolvedSettings, standing: Existing
     ...networkRefusals(asked, has),
     ...nameRefusals(asked, has),
     ...malformed('cidr', asked.cidr),
-    ...malformed('operatorCidr', asked.operatorCidr),
+    ...malformed('operatorCidr', asked.operatorCidr === 'auto' ? undefined : asked.operatorCidr),
     ...(has === null ? [] : shapeRefusals(asked, settled, has)),
     // Existing resources decide, even data alone: a flag cannot make a permanent environment throwaway.
     ...(asked.expires !== undefined && asked.expires !== expires

@@ -28,6 +28,11 @@ export interface Invocation {
   readonly serviceNames?: readonly string[];
   /** Settings that the command fixes itself. */
   readonly fixed?: Readonly<Partial<Config>>;
+  /** For a defined cluster: its settings and hints, which replace those from flags and variables. */
+  readonly defined?: Pick<SessionOptions, 'config' | 'typed'> & {
+    /** Derives the command's session, for example from the definition that the environment runs. */
+    readonly session: (opened: ClusterSession) => Promise<ClusterSession>;
+  };
   /** `to-last`: the command makes changes for minutes, so its credentials must not expire half-way. */
   readonly credentials?: 'to-last';
   /** `unsaid`: Ctrl-C is the normal way to exit, so no notice is printed. */
@@ -42,7 +47,7 @@ export async function withSession<Code extends number>(
   return withSessionOptions(invocation, async (parts) => {
     await using session = await openSession(parts);
     // Awaited here and below, because resources are disposed when the function returns.
-    return await work(session);
+    return await work((await invocation.defined?.session(session)) ?? session);
   });
 }
 
@@ -56,8 +61,10 @@ export async function withSessionOptions<Code extends number>(
   const through = environment['MOULT_NX'] === undefined ? 'bin' : 'nx';
   const [scope] = /^@[^/]+\//.exec(release.package.name) ?? [];
   const starter = variable(environment, 'MOULT_COMMAND');
-  const typed = commandHints(release.name, command, through, { ...typedOptions(invocation), scope, starter });
-  const config = await configOf(invocation);
+  const typed =
+    invocation.defined?.typed ??
+    commandHints(release.name, command, through, { ...typedOptions(invocation), scope, starter });
+  const config = invocation.defined?.config ?? (await configOf(invocation));
   refuseReservedName(config, invocation);
   // For logs and Terraform's working files. All durable state is in the state bucket.
   const home = pathVariable(environment, 'MOULT_HOME') ?? '.moult';

@@ -83,6 +83,7 @@ export async function chooseSpec(
     userData: userDataOf(release.userData, await readSecretsNote(recordsOf(session))),
     lifetime,
     ...boundaryOf(config),
+    ...release.stack,
     stateBucket,
     choices: { strategy, operatorFrom: operator.from, imageFrom: settled.imageId === null ? 'name' : 'id' },
   };

@@ -1,0 +1,147 @@
+// This module has no imports, so that its declarations can ship as one file with the bundled `moult`.
+
+/** A value of a service's own configuration. */
+export type SettingValue =
+  | string
+  | number
+  | boolean
+  | readonly SettingValue[]
+  | { readonly [key: string]: SettingValue };
+
+/** The service of a cluster. */
+export interface ServiceOptions {
+  /** A built-in service. `moult init --help` lists them. */
+  readonly name: string;
+  /** The exact version. Edit it to upgrade. */
+  readonly version: string;
+  /** Entries of the service's own configuration. They are built into the image, so they must not contain secrets. */
+  readonly settings?: Readonly<Record<string, SettingValue>>;
+}
+
+/** A file to add to the image. */
+export interface ImageFileOptions {
+  /** Relative to the folder of `moult.config.ts`, or to `image.folder`. */
+  readonly from: string;
+  /** The absolute path on the image. */
+  readonly to: string;
+  /** Default: `0o644`. */
+  readonly mode?: number;
+}
+
+/** The machine image of a cluster. */
+export interface ImageOptions {
+  /** The base image: a name pattern, and the accounts that may own it. Default: the Debian release that the service version is tested on. */
+  readonly base?: { readonly name: string; readonly owners?: readonly string[] };
+  /** Default: `x86_64`. */
+  readonly architecture?: 'x86_64' | 'arm64';
+  readonly files?: readonly ImageFileOptions[];
+  /** Scripts that run as root, in order, after the service is installed. */
+  readonly scripts?: readonly string[];
+  /** Scripts that must succeed on the booted image. */
+  readonly tests?: readonly string[];
+  /** The folder with the files, the scripts and `moult.lock.json`. Set it if another repository imports the definition. */
+  readonly folder?: string;
+  /** Adopted clusters only: the id of your own image. */
+  readonly id?: string;
+}
+
+/** The network of a cluster. By default it gets a VPC of its own. */
+export interface NetworkOptions {
+  /** The address block of that VPC, /16 to /22. Default: a free one. */
+  readonly cidr?: string;
+  /** Three availability zones. Default: the first three that offer the instance type. */
+  readonly zones?: readonly string[];
+  /** Three subnets of an existing VPC, in three zones. */
+  readonly subnets?: readonly string[];
+  /** Whether instances in `subnets` get public addresses. Default: false. */
+  readonly publicAddresses?: boolean;
+  /** Whether the nodes' addresses are reserved in `subnets`. Default: false. */
+  readonly reserveAddresses?: boolean;
+  /** The id of a Route 53 zone for the cluster's records. */
+  readonly hostedZone?: string;
+  /** The cluster's name in that zone. Default: `CLUSTER.ENVIRONMENT`. */
+  readonly domain?: string;
+}
+
+/** A port that monitoring may connect to. */
+export interface MonitoringPort {
+  readonly port: number;
+  /** Default: `tcp`. */
+  readonly protocol?: 'tcp' | 'udp';
+  /** Security groups, prefix lists or CIDR blocks. */
+  readonly from: readonly string[];
+}
+
+/** The settings of a cluster. An environment may override each of them. */
+export interface ClusterOptions {
+  readonly image?: ImageOptions;
+  /** Default: 3. */
+  readonly nodes?: 3 | 5;
+  /** Default: `t3.small`, or `t4g.small` on arm64. */
+  readonly instanceType?: string;
+  /** Each node's data volume. Default: 8 GiB of `gp3`. `iops` is required for `io1` and `io2`. */
+  readonly volume?: {
+    readonly sizeGiB?: number;
+    readonly type?: 'gp2' | 'gp3' | 'io1' | 'io2';
+    readonly iops?: number;
+  };
+  readonly network?: NetworkOptions;
+  /** Security groups, prefix lists and CIDR blocks that may connect, in addition to the clients' security group. `none` closes all client ports. */
+  readonly clients?: readonly string[] | 'none';
+  /** Tags for every resource that Moult creates. */
+  readonly tags?: Readonly<Record<string, string>>;
+  /** ARNs of IAM policies for the instance role, and ports to open. */
+  readonly monitoring?: { readonly policies?: readonly string[]; readonly ports?: readonly MonitoringPort[] };
+  /** Whether a new cluster requires clients to authenticate. Default: true. */
+  readonly authentication?: boolean;
+  /** `swap` (default): a new instance boots before the old one stops. `replace`: afterwards. */
+  readonly strategy?: 'swap' | 'replace';
+  /** The ARN of the permissions boundary of a new instance role. */
+  readonly permissionsBoundary?: string;
+  /** Whether `apply` refuses an upgrade that was not rehearsed. Default: false. */
+  readonly requireRehearsal?: boolean;
+  /** The name under which `moult adopt` recorded the cluster. Moult then upgrades it, but never creates or destroys it. */
+  readonly adopted?: string;
+  /** Default: `AWS_REGION`. */
+  readonly region?: string;
+  /** The id of the AWS account. Commands refuse credentials of another one, and `build` shares the image with it. */
+  readonly account?: string;
+  /** The ARN of a customer-managed KMS key for the image. Required to share it with another account. */
+  readonly kmsKey?: string;
+  /** The EC2 key pair. Default: `MOULT_KEY_PAIR`. */
+  readonly keyPair?: string;
+  /** Default: the bucket that `moult infra-setup create` made. */
+  readonly stateBucket?: string;
+  /** A bastion (`user@host:port`) or an EC2 Instance Connect Endpoint. */
+  readonly via?: string;
+  /** The CIDR block that may open SSH. Default: the address of the machine that runs the command. */
+  readonly operatorCidr?: string;
+  /** Overrides of the engine's settings, such as bake times and deadlines. */
+  readonly rollout?: Readonly<Record<string, unknown>>;
+}
+
+/** An environment's overrides. Objects are merged key by key; lists are replaced. */
+export interface EnvironmentOptions extends ClusterOptions {
+  readonly service?: Partial<Omit<ServiceOptions, 'name'>>;
+}
+
+/** A cluster, and the environments that it runs in. */
+export interface ClusterDefinition extends ClusterOptions {
+  /** Up to 20 lower-case letters, digits and dashes. */
+  readonly name: string;
+  readonly service: ServiceOptions;
+  readonly environments: Readonly<Record<string, EnvironmentOptions>>;
+}
+
+// A registered symbol, because the configuration file may load another copy of this module.
+const marker = Symbol.for('moult.ClusterDefinition');
+
+/** Defines a cluster. Export the result from `moult.config.ts`. Commands validate it when they load the file. */
+export function defineCluster(definition: ClusterDefinition): ClusterDefinition {
+  return Object.defineProperty({ ...definition }, marker, { value: true });
+}
+
+/** Whether a value is a result of {@link defineCluster}. */
+export function isClusterDefinition(value: unknown): value is ClusterDefinition {
+  return typeof value === 'object' && value !== null && marker in value;
+}

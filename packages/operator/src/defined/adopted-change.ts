@@ -1,0 +1,107 @@
+import { CommandFailed, type ExitCode } from '@moult/service';
+import { checkImage } from '../adopted/check-image.js';
+import { imageFor } from '../adopted/choose-image.js';
+import type { Account } from '../adopted/cluster/account.js';
+import type { AdoptedCluster } from '../adopted/cluster/record.js';
+import { runRecordsOf } from '../adopted/managed-adopted.js';
+import { writeRehearsalRecord } from '../definition/rehearsal-record.js';
+import { digestOf } from '../definition/resolved.js';
+import { moultBuild } from '../program/moult-build.js';
+import { cautionLine } from '../render/plan-lines.js';
+import { currentRun } from '../rollout/current-run.js';
+import type { ManagedCluster } from '../rollout/managed-cluster.js';
+import { planCluster } from '../rollout/plan.js';
+import { isOngoing } from '../rollout/situation.js';
+import { upgradeCluster } from '../rollout/upgrade.js';
+import type { Plan } from '@moult/rolling-upgrade';
+import { versionStep } from './change-notes.js';
+import { type DefinedCluster, requireAccount } from './context.js';
+import { type Change, overrideCaution } from './plan-and-apply.js';
+import type { PlanBasis } from './saved-plan.js';
+
+/** An adopted cluster's account and record. */
+interface Adopted {
+  readonly account: Account;
+  readonly record: AdoptedCluster;
+}
+
+/**
+ * Checks that a definition describes the adopted cluster that it names.
+ * @throws {CommandFailed} (4)
+ */
+export function requireAdoptedAs(cluster: DefinedCluster, { account, record }: Adopted): void {
+  requireAccount(cluster, account.id);
+  const { name } = cluster.definition.service;
+  if (record.service === name) return;
+  throw CommandFailed.of(
+    'other-service',
+    4,
+    `${record.name} is a cluster of ${record.service}, not of ${name}.`,
+  );
+}
+
+/** The step of an adopted cluster to the definition's image. `managed` is aimed at that image. */
+export function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed: ManagedCluster): Change {
+  const { account, record } = adopted;
+  const { definition, service } = cluster;
+  const image = definition.image.id ?? '';
+  const basisOf = ({ pointer }: ManagedCluster['last']): PlanBasis => ({
+    cluster: [account.id, account.region, cluster.environment, record.name].join('/'),
+    definition: digestOf([definition, cluster.access]),
+    image,
+    state: digestOf([record, pointer.record]),
+    instances: record.nodes.map(({ instance }) => instance).sort(),
+  });
+  const isResume = isOngoing(managed.situation) && managed.last.progress.plan?.image.id === image;
+  return {
+    cluster,
+    say: account.say,
+    basis: basisOf(managed.last),
+    isResume,
+    upgrade: isResume ? null : { from: null, to: definition },
+    plan: (answer) =>
+      planCluster(managed, (result) => {
+        const { roll } = result as { readonly roll: Plan | null };
+        const versions = new Set(roll?.moves.flatMap(({ was }) => was?.version ?? []));
+        for (const from of versions)
+          for (const step of versionStep(from, definition.service.version, service))
+            account.say(cautionLine(step));
+        answer(result);
+      }),
+    apply: async ({ verify, override }) => {
+      verify(basisOf(await currentRun(runRecordsOf(account, record))));
+      return upgradeCluster(managed, override === undefined ? [] : [overrideCaution(override)]);
+    },
+    // A killed command may have left Auto Scaling suspended.
+    finish: () => upgradeCluster(managed),
+  };
+}
+
+/** Runs `check-image` in place of a rehearsal, and records a pass. `copy` is a second path for the record. */
+export async function rehearseAdopted(
+  { definition, home }: DefinedCluster,
+  { account, record }: Adopted,
+  copy?: string,
+): Promise<ExitCode> {
+  account.say('an adopted cluster cannot be rehearsed locally, so its image is checked beside the cluster');
+  const code = await checkImage(account, record, await imageFor(account, record, definition.image.id ?? ''));
+  if (code !== 0) return code;
+  const path = await writeRehearsalRecord(
+    home,
+    {
+      version: 1,
+      from: null,
+      to: { definition, serviceVersion: definition.service.version },
+      moult: moultBuild(),
+      scenario: 'check-image',
+      cloud: account.cloud.kind,
+      substitutions: [
+        'The image was checked on one node; no upgrade was run, and its version was not observed.',
+      ],
+      passed: account.now().toISOString(),
+    },
+    copy,
+  );
+  account.say(`record: ${path}`);
+  return 0;
+}

@@ -1,0 +1,50 @@
+import type { ServiceDefinition } from '@moult/service';
+import type { ResolvedCluster } from '../definition/resolved.js';
+import { noMembersSeen } from '../rollout/members.js';
+
+/** The steps of a change that `rollback` cannot undo, a sentence each. Pure. */
+export function irreversibleSteps(
+  from: ResolvedCluster,
+  to: ResolvedCluster,
+  service: Pick<ServiceDefinition, 'name' | 'rules'>,
+): readonly string[] {
+  const grows = to.volume.sizeGiB > from.volume.sizeGiB;
+  return [
+    ...versionStep(from.service.version, to.service.version, service),
+    ...(grows
+      ? [`The data volumes grow to ${String(to.volume.sizeGiB)} GiB, which cannot be rolled back.`]
+      : []),
+  ];
+}
+
+/** A sentence if the data of one version cannot be handed back to the other. Pure. */
+export function versionStep(
+  from: string,
+  to: string,
+  service: Pick<ServiceDefinition, 'name' | 'rules'>,
+): readonly string[] {
+  if (from === to) return [];
+  const rules = service.rules(noMembersSeen, to);
+  const step = `${service.name} ${from} → ${to}`;
+  const forth = rules.versionPath(from, to, []);
+  if (forth.kind === 'refused' && forth.converts !== undefined)
+    return [`${step} cannot be rolled back without losing the writes made after the conversion.`];
+  const back = (spread: 'mixed' | 'upgraded'): ReturnType<typeof rules.wayBack> =>
+    rules.wayBack({ from: to, to: from, spread });
+  const complete = back('upgraded');
+  if (complete.kind === 'allowed') return [];
+  const when = back('mixed').kind === 'allowed' ? ' once the last node is upgraded' : '';
+  return [`${step} cannot be rolled back${when}: ${complete.because}.`];
+}
+
+/** The edits that an existing cluster cannot follow and that Terraform would not notice, a sentence each. Pure. */
+export function refusedEdits(from: ResolvedCluster, to: ResolvedCluster): readonly string[] {
+  return [
+    ...(from.network.subnets !== undefined && to.network.subnets === undefined
+      ? ['network.subnets cannot be removed, because the nodes keep their addresses: restore the line.']
+      : []),
+    ...(from.authentication && !to.authentication
+      ? ['authentication cannot be turned off in an existing cluster: remove the line.']
+      : []),
+  ];
+}

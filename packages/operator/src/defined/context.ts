@@ -1,0 +1,105 @@
+import { resolve } from 'node:path';
+import { pathVariable } from '@moult/aws';
+import type { ServiceImages } from '@moult/image-builder';
+import { CommandFailed, type ServiceDefinition } from '@moult/service';
+import type { ServiceEntry } from '../adopted/cluster/services.js';
+import type { Config } from '../config/config.js';
+import type { ClusterDefinition } from '../config/define-cluster.js';
+import { accessKeys, configFlags } from '../config/flags.js';
+import { configFileName } from '../config/load.js';
+import { mergeConfig } from '../config/merge.js';
+import { sources } from '../config/sources.js';
+import { invalidDefinition } from '../definition/problems.js';
+import { type ClusterTarget, resolveCluster } from '../definition/resolve.js';
+import type { ResolvedCluster } from '../definition/resolved.js';
+import { accessSettings, settingsOf } from '../definition/settings.js';
+import type { CommandHints } from '../render/command-hints.js';
+import { type CommandLine, definedHints } from './hints.js';
+
+/** A command for defined clusters. */
+export interface DefinedInvocation extends CommandLine {
+  readonly services: readonly ServiceEntry[];
+  /** The folder of the configuration file. */
+  readonly folder: string;
+}
+
+/** One cluster of the working tree in one environment, validated. Nothing of the cloud is read yet. */
+export interface DefinedCluster extends ClusterTarget {
+  readonly invocation: DefinedInvocation;
+  readonly service: ServiceDefinition;
+  /** Null for an adopted cluster. */
+  readonly images: ServiceImages | null;
+  readonly hints: CommandHints;
+  /** The root of Moult's local files. */
+  readonly home: string;
+}
+
+/**
+ * Resolves a definition for an environment, or without overrides for null, and checks it against its service.
+ * @throws {CommandFailed} (1) with every mistake.
+ */
+export async function definedCluster(
+  invocation: DefinedInvocation,
+  written: ClusterDefinition,
+  environment: string | null,
+): Promise<DefinedCluster> {
+  const { services, folder } = invocation;
+  const target = await resolveCluster(written, environment, folder);
+  const { name, service, image } = target.definition;
+  const entry = services.find((one) => one.name === service.name);
+  const known = services.map((one) => one.name);
+  const refuse = (key: string, message: string): CommandFailed => invalidDefinition(name, [{ key, message }]);
+  if (entry === undefined) throw refuse('service.name', `must be one of ${known.join(', ')}`);
+  if (name !== service.name && known.includes(name))
+    throw refuse('name', `is reserved for the service ${name}: choose another one`);
+  const images = target.adopted === null ? await entry.images?.() : null;
+  if (images === undefined)
+    throw refuse('service.name', 'has no image recipe, so its clusters can only be adopted');
+  const problems = images?.problems({ ...service, architecture: image.architecture, base: image.base }) ?? [];
+  if (problems.length > 0)
+    throw invalidDefinition(environment === null ? name : `${name} in ${environment}`, problems);
+  return {
+    ...target,
+    invocation,
+    service: await entry.load(),
+    images,
+    hints: definedHints(invocation, { cluster: name, environment: environment ?? 'ENVIRONMENT' }),
+    home: resolve(folder, pathVariable(invocation.environment, 'MOULT_HOME') ?? '.moult'),
+  };
+}
+
+/**
+ * The settings for running a definition in the cluster's environment. For the access settings, a flag overrides the definition, which overrides
+ * a variable. `fallbacks` apply to those that are still unset.
+ * @throws {CommandFailed} (1) with every problem.
+ */
+export function definedConfig(
+  cluster: Pick<DefinedCluster, 'access' | 'environment' | 'invocation'>,
+  definition: ResolvedCluster,
+  fallbacks: Readonly<Partial<Config>> = {},
+): Config {
+  const { invocation, access } = cluster;
+  const declared = accessSettings(access);
+  const given = configFlags(invocation.options);
+  const flags = Object.fromEntries(accessKeys.map((key) => [key, given[key]]));
+  const variables = accessKeys.filter((key) => !(key in declared)).map((key) => sources[key].variable);
+  const environment = Object.fromEntries(variables.map((name) => [name, invocation.environment[name]]));
+  const own = settingsOf(definition, cluster.environment ?? 'default');
+  const values = { operatorCidr: 'auto', ...fallbacks, ...declared, ...own };
+  const merged = mergeConfig({ flags, environment, file: { name: configFileName, values } });
+  if (merged.kind === 'config') return merged.config;
+  throw CommandFailed.of('invalid-input', 1, merged.problems);
+}
+
+/**
+ * Safety rule: an environment that names its account is never created or changed in another one.
+ * @throws {CommandFailed} (4)
+ */
+export function requireAccount(
+  { access, environment }: Pick<ClusterTarget, 'access' | 'environment'>,
+  account: string | undefined,
+): void {
+  if (access.account === undefined || access.account === account) return;
+  const because = `${environment ?? 'The cluster'} is in the account ${access.account}, but the credentials belong to ${account ?? 'another one'}. Switch the credentials, for example with AWS_PROFILE.`;
+  throw CommandFailed.of('other-account', 4, because);
+}

@@ -1,0 +1,105 @@
+import { PutObjectCommand, GetObjectCommand } from '@aws-sdk/client-s3';
+import { CommandFailed, tryParseJson } from '@moult/service';
+import { z } from 'zod';
+import {
+  type ClusterSource,
+  digestOf,
+  type ResolvedCluster,
+  resolvedSchema,
+} from '../definition/resolved.js';
+import { readObject } from '../provisioned/session/read-object.js';
+import type { RunRecords } from '../rollout/current-run.js';
+
+/** A definition with the image that runs it in one environment. */
+export interface Deployed {
+  readonly definition: ResolvedCluster;
+  /** The pinned image, or its copy in the environment's account and region. */
+  readonly imageId: string;
+}
+
+/** The definitions of a cluster in one environment. It is written under the lease, before Terraform changes anything. This is a stored format. */
+export interface DeploymentRecord {
+  readonly version: 1;
+  /** The definition that was last applied. Its rollout may be unfinished. */
+  readonly current: Deployed;
+  /** The last definition before it that reached every node. */
+  readonly previous: Deployed | null;
+  /** `back`: a rollback to `previous` has begun. */
+  readonly direction: 'forward' | 'back';
+  /** The reason why `current` was applied without a rehearsal. */
+  readonly override?: string;
+}
+
+const deployed = z.object({ definition: resolvedSchema, imageId: z.string() });
+const schema: z.ZodType<DeploymentRecord> = z.object({
+  version: z.literal(1),
+  current: deployed,
+  previous: deployed.nullable(),
+  direction: z.enum(['forward', 'back']),
+  override: z.string().exactOptional(),
+});
+
+/** The release name of a deployment. It is in the launch template, so it depends only on parts that need new instances. Pure. */
+export function releaseName({ definition, imageId }: Deployed): string {
+  const { name, service, instanceType } = definition;
+  return `${name}-${service.version}-${digestOf({ imageId, instanceType }).slice(0, 8)}`;
+}
+
+/** The last deployment that reached every node. `releases` are those of the running instances. Pure. */
+export function settledDeployment(record: DeploymentRecord, releases: readonly string[]): Deployed {
+  const { current, previous, direction } = record;
+  const hasArrived = direction === 'forward' && releases.every((one) => one === releaseName(current));
+  return hasArrived ? current : (previous ?? current);
+}
+
+/** The deployment that the cluster's infrastructure was last moved to. Pure. */
+export function appliedDeployment({ current, previous, direction }: DeploymentRecord): Deployed {
+  return direction === 'back' ? (previous ?? current) : current;
+}
+
+/** Whether a deployment is the one that was last applied, and has not been rolled back. Pure. */
+export function isCurrent(record: DeploymentRecord | null, wanted: Deployed): record is DeploymentRecord {
+  return record?.direction === 'forward' && digestOf(record.current) === digestOf(wanted);
+}
+
+/**
+ * Reads a cluster's record. Null if no definition was ever applied to it.
+ * @throws {CommandFailed} (1) that names the object if it is damaged.
+ */
+export async function readDeployment({ s3, place }: RunRecords): Promise<DeploymentRecord | null> {
+  const key = `${place.prefix}definition.json`;
+  const text = await readObject(s3, place.bucket, key);
+  if (text === null) return null;
+  const parsed = schema.safeParse(tryParseJson(text));
+  if (parsed.success) return parsed.data;
+  const because = `s3://${place.bucket}/${key} is damaged, or was written by a newer Moult: restore an earlier version of the object, or update Moult.`;
+  throw CommandFailed.of('invalid-input', 1, because);
+}
+
+/** Stores the files of a definition, then the record that refers to them. */
+export async function writeDeployment(
+  { s3, place: { bucket: Bucket, prefix } }: RunRecords,
+  record: DeploymentRecord,
+  contents: ClusterSource['contents'] = new Map(),
+): Promise<void> {
+  for (const [sha256, Body] of contents)
+    await s3.send(new PutObjectCommand({ Bucket, Key: `${prefix}files/${sha256}`, Body }));
+  const Body = `${JSON.stringify(record)}\n`;
+  await s3.send(
+    new PutObjectCommand({ Bucket, Key: `${prefix}definition.json`, Body, ContentType: 'application/json' }),
+  );
+}
+
+/** Reads the stored files of a recorded definition. */
+export async function readStoredSource(
+  { s3, place: { bucket: Bucket, prefix } }: RunRecords,
+  definition: ResolvedCluster,
+): Promise<ClusterSource> {
+  const { files, scripts, tests } = definition.image;
+  const contents = new Map<string, Buffer>();
+  for (const { sha256 } of [...files, ...scripts, ...tests]) {
+    const { Body } = await s3.send(new GetObjectCommand({ Bucket, Key: `${prefix}files/${sha256}` }));
+    contents.set(sha256, Buffer.from((await Body?.transformToByteArray()) ?? []));
+  }
+  return { definition, contents };
+}

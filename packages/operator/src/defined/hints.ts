@@ -1,0 +1,50 @@
+import { variable } from '@moult/aws';
+import type { Config } from '../config/config.js';
+import { configFlags } from '../config/flags.js';
+import { sources } from '../config/sources.js';
+import type { CommandHints } from '../render/command-hints.js';
+import { shellWord } from '../render/shell-word.js';
+
+/** How a command for a defined cluster was started. */
+export interface CommandLine {
+  /** Everything after `moult`, verbatim. */
+  readonly args: readonly string[];
+  readonly options: Readonly<Record<string, unknown>>;
+  readonly environment: NodeJS.ProcessEnv;
+}
+
+/** The verbs that replace the commands of a release. */
+const verbs: Readonly<Record<string, string>> = { create: 'apply', upgrade: 'apply' };
+const repeated: readonly (keyof Config)[] = [
+  'cloud',
+  'region',
+  'stateBucket',
+  'keyPair',
+  'identityFile',
+  'via',
+];
+
+/** Formats the commands in `next:` hints for a defined cluster in one environment. Pure. */
+export function definedHints(
+  line: CommandLine,
+  place: { readonly cluster: string; readonly environment: string },
+): CommandHints {
+  const starter = variable(line.environment, 'MOULT_COMMAND');
+  const moult = starter?.startsWith('npx ') === true ? starter : 'npx moult';
+  const given = configFlags(line.options);
+  const flags = repeated.flatMap((key) => {
+    const value = given[key];
+    return typeof value === 'string' ? [sources[key].flag, shellWord(value)] : [];
+  });
+  const other = (command: string, more = ''): string =>
+    [moult, verbs[command] ?? command, place.environment, '--cluster', place.cluster, ...flags, more]
+      .join(' ')
+      .trim();
+  return {
+    again: [moult, ...line.args.map(shellWord)].join(' '),
+    other,
+    by: (_, command, more) => other(command, more),
+    build: () => other('build'),
+    within: (environment) => definedHints(line, { ...place, environment }),
+  };
+}

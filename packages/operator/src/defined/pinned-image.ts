@@ -1,0 +1,23 @@
+import { DescribeImagesCommand, type EC2Client } from '@aws-sdk/client-ec2';
+import type { PinnedImage } from '../definition/lock-file.js';
+
+/** The tag on a copy of a pinned image. Its value is the id of the original. */
+export const copyOfTag = 'moult:copy-of';
+
+/** The id of a pinned image in an account and region: its own, or that of its oldest copy. Null if it was not copied there. */
+export async function localImageId(
+  ec2: EC2Client,
+  pinned: PinnedImage,
+  place: { readonly account: string | undefined; readonly region: string },
+): Promise<string | null> {
+  if (pinned.account === place.account && pinned.region === place.region) return pinned.imageId;
+  const Filters = [
+    { Name: `tag:${copyOfTag}`, Values: [pinned.imageId] },
+    { Name: 'state', Values: ['available'] },
+  ];
+  const { Images = [] } = await ec2.send(new DescribeImagesCommand({ Owners: ['self'], Filters }));
+  const [oldest] = Images.toSorted((one, other) =>
+    (one.CreationDate ?? '').localeCompare(other.CreationDate ?? ''),
+  );
+  return oldest?.ImageId ?? null;
+}

@@ -1,0 +1,145 @@
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { type RehearsalRecord, writeRehearsalRecord } from '../definition/rehearsal-record.js';
+import { moultBuild } from '../program/moult-build.js';
+import { folderWith, resolved } from '../testing/definitions.js';
+import { definedHints } from './hints.js';
+import { applyChange, type Change, planChange } from './plan-and-apply.js';
+import type { PlanBasis } from './saved-plan.js';
+
+const [from, to] = [resolved('3.5.16'), resolved('3.5.30')];
+const basis: PlanBasis = {
+  cluster: '1/r/prod/orders',
+  definition: 'd',
+  image: 'ami-1',
+  state: 's',
+  instances: ['i-1'],
+};
+const record: RehearsalRecord = {
+  version: 1,
+  from: { definition: from, serviceVersion: '3.5.16' },
+  to: { definition: to, serviceVersion: '3.5.30' },
+  moult: moultBuild(),
+  scenario: 'upgrade',
+  cloud: 'local',
+  substitutions: [],
+  passed: '2026-01-02T03:04:05Z',
+};
+const confirm = () => Promise.resolve(true);
+
+function scene(changes: Partial<Change> = {}, factsAtApply = changes.basis ?? basis) {
+  const home = folderWith();
+  const applied: (string | undefined)[] = [];
+  const hints = definedHints(
+    { args: [], options: {}, environment: {} },
+    { cluster: 'orders', environment: 'prod' },
+  );
+  const change: Change = {
+    cluster: { environment: 'prod', hints, home, requireRehearsal: true },
+    say: () => undefined,
+    basis,
+    isResume: false,
+    upgrade: { from, to },
+    plan: () => Promise.resolve(2),
+    apply: async ({ verify, override }) => {
+      verify(await Promise.resolve(factsAtApply));
+      applied.push(override);
+      return 0;
+    },
+    finish: () => Promise.resolve(0),
+    ...changes,
+  };
+  return { home, change, applied };
+}
+
+describe('requireRehearsal', () => {
+  test('refuses an upgrade without a record, and names the command', async () => {
+    const { change, applied } = scene();
+    await expect(applyChange(change, { confirm })).rejects.toMatchObject({
+      reasons: ['not-rehearsed'],
+      next: 'npx moult rehearse prod --cluster orders',
+    });
+    expect(applied).toEqual([]);
+  });
+
+  test('finds the record, or takes it as a file', async () => {
+    const [here, there] = [scene(), scene()];
+    const rehearsal = await writeRehearsalRecord(here.home, record);
+    expect(await applyChange(here.change, { confirm })).toBe(0);
+    expect(await applyChange(there.change, { confirm, rehearsal })).toBe(0);
+    expect([...here.applied, ...there.applied]).toEqual([undefined, undefined]);
+  });
+
+  const refreshed = { ...to, image: { ...to.image, refreshed: '2026-01-02T03:04:05Z' } };
+  test.each<[string, Partial<RehearsalRecord>]>([
+    ['a substituted target version', { to: { definition: to, serviceVersion: '3.5.16' } }],
+    ['a substituted start version', { from: { definition: from, serviceVersion: '3.4.23' } }],
+    ['another start', { from: { definition: to, serviceVersion: '3.5.30' } }],
+    ['another refresh of the image', { to: { definition: refreshed, serviceVersion: '3.5.30' } }],
+    ['another number of nodes', { to: { definition: { ...to, nodes: 5 }, serviceVersion: '3.5.30' } }],
+    ['another build of Moult', { moult: '0.1.0+other' }],
+    ['only an image check', { from: null }],
+  ])('does not count a record with %s', async (_, changes) => {
+    const { change, home } = scene();
+    const rehearsal = await writeRehearsalRecord(home, { ...record, ...changes });
+    await expect(applyChange(change, { confirm, rehearsal })).rejects.toMatchObject({
+      reasons: ['not-rehearsed'],
+    });
+  });
+
+  test('an override needs a reason, which is passed on', async () => {
+    const { change, applied } = scene();
+    await expect(applyChange(change, { confirm, skipRehearsal: ' ' })).rejects.toThrow('needs a reason');
+    await applyChange(change, { confirm, skipRehearsal: 'security fix' });
+    expect(applied).toEqual(['security fix']);
+  });
+});
+
+describe('approval', () => {
+  test('a declined change is not applied', async () => {
+    const { change, applied } = scene({ upgrade: null });
+    expect(await applyChange(change, { confirm: () => Promise.resolve(false) })).toBe(1);
+    expect(applied).toEqual([]);
+  });
+
+  test('a cluster that changes while the question is open is not touched', async () => {
+    const { change } = scene({ upgrade: null }, { ...basis, state: 'later' });
+    await expect(applyChange(change, { confirm })).rejects.toMatchObject({ reasons: ['stale-plan'] });
+  });
+
+  async function savedPlan(): Promise<string> {
+    const { change, home } = scene();
+    const out = join(home, 'plan.json');
+    expect(await planChange(change, { out, answer: () => undefined })).toBe(2);
+    return out;
+  }
+
+  test('a saved plan is applied without a question', async () => {
+    const { change, applied } = scene({ upgrade: null });
+    await applyChange(change, { saved: await savedPlan(), confirm: () => Promise.resolve(false) });
+    expect(applied).toHaveLength(1);
+  });
+
+  test.each([{ cluster: 'x' }, { definition: 'x' }, { image: 'x' }, { state: null }, { instances: ['i-2'] }])(
+    'a saved plan is stale after %j',
+    async (changes) => {
+      const { change, applied } = scene({ upgrade: null, basis: { ...basis, ...changes } });
+      await expect(applyChange(change, { saved: await savedPlan(), confirm })).rejects.toMatchObject({
+        reasons: ['stale-plan'],
+      });
+      expect(applied).toEqual([]);
+    },
+  );
+
+  test('a saved plan resumes its own run, but not that of another definition', async () => {
+    const saved = await savedPlan();
+    const midway = { ...basis, state: 'later', instances: ['i-2'] };
+    expect(
+      await applyChange(scene({ upgrade: null, isResume: true, basis: midway }).change, { saved, confirm }),
+    ).toBe(0);
+    const other = scene({ upgrade: null, isResume: true, basis: { ...midway, definition: 'x' } });
+    await expect(applyChange(other.change, { saved, confirm })).rejects.toMatchObject({
+      reasons: ['stale-plan'],
+    });
+  });
+});

@@ -1,0 +1,123 @@
+import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
+import type { RehearsedChange } from '../definition/rehearsal-record.js';
+import type { Confirm } from '../rollout/confirm-write-loss.js';
+import type { DefinedCluster } from './context.js';
+import { type RehearsalStatus, rehearsalStatus, type unknownStart } from './rehearsal-gate.js';
+import { type PlanBasis, readSavedPlan, refuseStalePlan, savePlan } from './saved-plan.js';
+
+/** The step from what an environment runs to the working tree's definition. Provisioned and adopted clusters implement it. */
+export interface Change {
+  readonly cluster: Pick<DefinedCluster, 'environment' | 'hints' | 'home' | 'requireRehearsal'>;
+  readonly say: (line: string) => void;
+  /** The facts as they were when the change was read. */
+  readonly basis: PlanBasis;
+  /** Whether an unfinished run already leads to this definition. */
+  readonly isResume: boolean;
+  /** The upgrade that needs a rehearsal. Null for a creation, a repair, a resume, or a change that keeps the instances. */
+  readonly upgrade: RehearsedChange | typeof unknownStart | null;
+  /** Prints the plan, and changes nothing. Returns 2 if there are changes. */
+  plan(answer: (plan: unknown) => void): Promise<ExitCode>;
+  /** Makes the change. It must call `verify` with the current facts before it changes anything. */
+  apply(approval: {
+    readonly verify: (now: PlanBasis) => void;
+    readonly override?: string | undefined;
+  }): Promise<ExitCode>;
+  /** Completes the steps after a run, if the plan is empty. */
+  finish(): Promise<ExitCode>;
+}
+
+/** The options of `plan`. */
+export interface PlanOptions {
+  readonly out?: string | undefined;
+  /** The path of a rehearsal record. */
+  readonly rehearsal?: string | undefined;
+  readonly answer: (plan: unknown) => void;
+}
+
+/** The options of `apply`. */
+export interface ApplyOptions {
+  /** The path of a saved plan, which counts as approval. */
+  readonly saved?: string | undefined;
+  readonly rehearsal?: string | undefined;
+  /** The reason for applying an upgrade without a rehearsal. */
+  readonly skipRehearsal?: string | undefined;
+  readonly confirm: Confirm;
+}
+
+/** Prints a change and whether it was rehearsed, and saves the plan if asked to. Returns 2 if there are changes. */
+export async function planChange(change: Change, { out, rehearsal, answer }: PlanOptions): Promise<ExitCode> {
+  const status = await statusOf(change, rehearsal);
+  let plan: unknown;
+  const code = await change.plan((result) => (plan = result));
+  if (code === 2) sayStatus(change, status);
+  answer(plan);
+  if (out === undefined) return code;
+  await savePlan(out, change.basis, plan);
+  change.say(`saved to ${out}`);
+  return code;
+}
+
+/** Shows a change, has it approved, and makes it. */
+export async function applyChange(change: Change, options: ApplyOptions): Promise<ExitCode> {
+  const { cluster, say, basis, isResume } = change;
+  const next = cluster.hints.other('plan');
+  if (options.skipRehearsal?.trim() === '')
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      '--skip-rehearsal needs a reason, which is kept in the journal.',
+    );
+  if (options.saved !== undefined) {
+    const saved = await readSavedPlan(options.saved);
+    // The run of this very plan has changed the state and the instances.
+    refuseStalePlan(
+      saved,
+      isResume ? { ...basis, state: saved.state, instances: saved.instances } : basis,
+      next,
+    );
+  }
+  const status = await statusOf(change, options.rehearsal);
+  if (isResume) say('an unfinished run leads to this definition, and will be resumed');
+  else if ((await change.plan(() => undefined)) === 0) return change.finish();
+  const override = admit(change, status, options.skipRehearsal);
+  if (
+    options.saved === undefined &&
+    !(await options.confirm(`Apply this to ${cluster.environment ?? ''}?`))
+  ) {
+    say('nothing was changed');
+    sayReasons(change, 'declined');
+    return 1;
+  }
+  return change.apply({ verify: (now) => refuseStalePlan(basis, now, next), override });
+}
+
+/** The caution that records an override in the journal. Pure. */
+export function overrideCaution(reason: string): string {
+  return `This upgrade was not rehearsed. Reason: ${reason}`;
+}
+
+function statusOf({ upgrade, cluster }: Change, file: string | undefined): Promise<RehearsalStatus | null> {
+  return upgrade === null ? Promise.resolve(null) : rehearsalStatus(upgrade, { home: cluster.home, file });
+}
+
+function sayStatus({ say, cluster }: Change, status: RehearsalStatus | null): void {
+  if (status === null) return;
+  if (status.kind === 'rehearsed') for (const line of status.lines) say(line);
+  else say(`rehearsal: ${cluster.requireRehearsal ? 'required' : 'none'}. ${status.because.join(' ')}`);
+}
+
+/** Safety rule: an environment that requires a rehearsal gets no upgrade without one. Returns the override's reason if it was needed. */
+function admit(
+  change: Change,
+  status: RehearsalStatus | null,
+  reason: string | undefined,
+): string | undefined {
+  const { environment, requireRehearsal, hints } = change.cluster;
+  if (status?.kind === 'not-rehearsed' && reason !== undefined) return reason.trim();
+  if (status?.kind === 'not-rehearsed' && requireRehearsal) {
+    const rule = `${environment ?? ''} requires a rehearsal before an upgrade. Pass a record with --rehearsal FILE, or override with --skip-rehearsal REASON.`;
+    throw CommandFailed.of('not-rehearsed', 4, [...status.because, rule], hints.other('rehearse'));
+  }
+  sayStatus(change, status);
+  return undefined;
+}

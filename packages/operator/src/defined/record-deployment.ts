@@ -1,0 +1,32 @@
+import { retagCluster } from '@moult/aws';
+import { type ClusterSource, digestOf } from '../definition/resolved.js';
+import {
+  clusterId,
+  type ClusterSession,
+  currentStackState,
+  recordsOf,
+} from '../provisioned/session/cluster-session.js';
+import {
+  appliedDeployment,
+  type DeploymentRecord,
+  readDeployment,
+  writeDeployment,
+} from './deployment-record.js';
+
+/** Updates the tags of existing resources, then stores the record. In this order, a command that is killed still knows the tags to remove. */
+export async function recordDeployment(
+  leased: ClusterSession,
+  record: DeploymentRecord,
+  contents?: ClusterSource['contents'],
+): Promise<void> {
+  const records = recordsOf(leased);
+  const stored = await readDeployment(records);
+  const before = stored === null ? {} : appliedDeployment(stored).definition.tags;
+  const { tags } = appliedDeployment(record).definition;
+  if (digestOf(before) !== digestOf(tags)) {
+    const { role = null, profile = null } = (await currentStackState(leased)) ?? {};
+    const remove = Object.keys(before).filter((key) => !Object.hasOwn(tags, key));
+    await retagCluster(leased.clients, { ...clusterId(leased), role, profile }, { set: tags, remove });
+  }
+  await writeDeployment(records, record, contents);
+}

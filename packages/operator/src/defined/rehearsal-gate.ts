@@ -1,0 +1,40 @@
+import { CommandFailed } from '@moult/service';
+import {
+  readRehearsalRecord,
+  recordObjections,
+  type RehearsedChange,
+  rehearsalPath,
+} from '../definition/rehearsal-record.js';
+import { moultBuild } from '../program/moult-build.js';
+
+/** Whether a change was rehearsed. */
+export type RehearsalStatus =
+  | { readonly kind: 'rehearsed'; readonly lines: readonly string[] }
+  | { readonly kind: 'not-rehearsed'; readonly because: readonly string[] };
+
+/** A change of a cluster that no definition was applied to. It cannot be rehearsed, because its start is unknown. */
+export const unknownStart = 'unknown-start';
+
+/**
+ * Looks for a record of a change: in `file`, or else below Moult's local folder `home`.
+ * @throws {CommandFailed} (1) if `file` is not a record.
+ */
+export async function rehearsalStatus(
+  change: RehearsedChange | typeof unknownStart,
+  { home, file }: { readonly home: string; readonly file?: string | undefined },
+): Promise<RehearsalStatus> {
+  if (change === unknownStart) {
+    const because = ['This cluster was not created from a definition, so a rehearsal cannot start from it.'];
+    return { kind: 'not-rehearsed', because };
+  }
+  const record = await readRehearsalRecord(file ?? rehearsalPath(home, change));
+  if (record === null) {
+    if (file !== undefined)
+      throw CommandFailed.of('invalid-input', 1, `There is no rehearsal record ${file}.`);
+    return { kind: 'not-rehearsed', because: ['There is no record of a passed rehearsal of this change.'] };
+  }
+  const because = recordObjections(record, change, moultBuild());
+  if (because.length > 0) return { kind: 'not-rehearsed', because };
+  const passed = `rehearsal: passed ${record.passed} (${record.scenario}, ${record.cloud} cloud)`;
+  return { kind: 'rehearsed', lines: [passed, ...record.substitutions.map((one) => `  ${one}`)] };
+}

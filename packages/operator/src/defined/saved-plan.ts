@@ -1,0 +1,62 @@
+import { CommandFailed } from '@moult/service';
+import { z } from 'zod';
+import { readJsonFile, writeJsonFile } from '../definition/stored-json.js';
+
+/** The facts that a plan rests on. The leader and the runner are not among them, because they may change without affecting its outcome. */
+export interface PlanBasis {
+  /** `ACCOUNT/REGION/ENVIRONMENT/CLUSTER`. */
+  readonly cluster: string;
+  /** A digest of the resolved definition. */
+  readonly definition: string;
+  readonly image: string;
+  /** A digest of Terraform's state, or of the last run of an adopted cluster. */
+  readonly state: string | null;
+  /** Sorted ids. */
+  readonly instances: readonly string[];
+}
+
+const schema = z.object({
+  version: z.literal(1),
+  basis: z.object({
+    cluster: z.string(),
+    definition: z.string(),
+    image: z.string(),
+    state: z.string().nullable(),
+    instances: z.array(z.string()),
+  }),
+});
+
+const subjects: Readonly<Record<keyof PlanBasis, string>> = {
+  cluster: 'The account, region, environment or cluster',
+  definition: 'The definition',
+  image: 'The image',
+  state: "The cluster's state",
+  instances: 'The set of instances',
+};
+
+/** Saves a plan's basis, with the plan itself for reviewers. This is a stored format. */
+export function savePlan(path: string, basis: PlanBasis, plan: unknown): Promise<void> {
+  return writeJsonFile(path, { version: 1, basis, plan });
+}
+
+/**
+ * Reads the basis of a saved plan.
+ * @throws {CommandFailed} (1) if the file is missing or something else.
+ */
+export async function readSavedPlan(path: string): Promise<PlanBasis> {
+  const saved = await readJsonFile(path, schema, 'a saved plan');
+  if (saved !== null) return saved.basis;
+  throw CommandFailed.of('invalid-input', 1, `There is no saved plan ${path}. Save one with plan --out.`);
+}
+
+/**
+ * Safety rule: only the change that was reviewed is applied. `next` plans again.
+ * @throws {CommandFailed} (4) naming each fact that has changed.
+ */
+export function refuseStalePlan(planned: PlanBasis, now: PlanBasis, next: string): void {
+  const keys = Object.keys(subjects) as (keyof PlanBasis)[];
+  const changed = keys.filter((key) => String(planned[key]) !== String(now[key]));
+  if (changed.length === 0) return;
+  const sentences = changed.map((key) => `${subjects[key]} has changed since the plan was made.`);
+  throw CommandFailed.of('stale-plan', 4, [...sentences, 'Nothing was applied.'], next);
+}

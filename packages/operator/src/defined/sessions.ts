@@ -1,0 +1,91 @@
+import { CommandFailed } from '@moult/service';
+import type { Config } from '../config/config.js';
+import { lockFileName } from '../definition/lock-file.js';
+import type { ClusterRelease } from '../provisioned/release/cluster-release.js';
+import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import type { Invocation } from '../provisioned/session/with-session.js';
+import { type DefinedCluster, definedConfig, requireAccount } from './context.js';
+import { definedRelease } from './defined-release.js';
+import { type Deployed, type DeploymentRecord, readDeployment, releaseName } from './deployment-record.js';
+import { localImageId } from './pinned-image.js';
+
+/**
+ * The invocation of a release's command for a defined cluster. With `recorded`, the command works on the definition that the environment
+ * runs, so that edits in the working tree cannot affect it.
+ */
+export function releaseInvocation(
+  cluster: DefinedCluster,
+  command: string,
+  definition: 'recorded' | 'working-tree',
+): Invocation {
+  const { args, options, environment } = cluster.invocation;
+  const session = async (opened: ClusterSession): Promise<ClusterSession> => {
+    requireAccount(cluster, opened.account);
+    const record = definition === 'recorded' ? await readDeployment(recordsOf(opened)) : null;
+    return record === null ? opened : recordedSession(cluster, opened, record);
+  };
+  return {
+    command,
+    args,
+    options,
+    environment,
+    release: definedRelease(cluster.definition, cluster.service, cluster.definition.name),
+    defined: { config: definedConfig(cluster, cluster.definition), typed: cluster.hints, session },
+  };
+}
+
+/** The session for the deployment that a record leads to: after a rollback, the previous one. */
+export function recordedSession(
+  cluster: DefinedCluster,
+  opened: ClusterSession,
+  { current, previous, direction }: DeploymentRecord,
+): ClusterSession {
+  const session = deployedSession(cluster, opened, { to: current, from: previous });
+  const { previous: back } = session.release;
+  return direction === 'back' && back?.config !== undefined
+    ? { ...session, release: back, config: back.config }
+    : session;
+}
+
+/** The session that moves a cluster to a deployment, and that a rollback moves back to `from`. */
+export function deployedSession(
+  cluster: DefinedCluster,
+  opened: ClusterSession,
+  { to, from }: { readonly to: Deployed; readonly from: Deployed | null },
+): ClusterSession {
+  const release = releaseFor(cluster, to);
+  // A volume cannot shrink, so a rollback keeps its size.
+  const sizeGiB = Math.max(to.definition.volume.sizeGiB, from?.definition.volume.sizeGiB ?? 0);
+  const previous = from === null ? {} : { previous: releaseFor(cluster, from, { dataVolumeGiB: sizeGiB }) };
+  return { ...opened, release: { ...release, ...previous }, config: release.config };
+}
+
+function releaseFor(
+  cluster: DefinedCluster,
+  deployed: Deployed,
+  overrides: Readonly<Partial<Config>> = {},
+): ClusterRelease & { readonly config: Config } {
+  const { definition, imageId } = deployed;
+  const config = { ...definedConfig(cluster, definition), imageId, ...overrides };
+  return { ...definedRelease(definition, cluster.service, releaseName(deployed)), config };
+}
+
+/**
+ * The working tree's definition with its pinned image.
+ * @throws {CommandFailed} (4) if the image was not built, or not copied to this account and region.
+ */
+export async function wantedDeployment(cluster: DefinedCluster, session: ClusterSession): Promise<Deployed> {
+  const { definition, pinned, hints } = cluster;
+  const { account, clients, config } = session;
+  const missing = (because: string): CommandFailed =>
+    CommandFailed.of('image-not-found', 4, because, hints.other('build'));
+  if (pinned === null)
+    throw missing(
+      `${lockFileName} has no image for this definition of ${definition.name}. Build it, and commit the lock file.`,
+    );
+  const imageId = await localImageId(clients.ec2Reads, pinned, { account, region: config.region });
+  if (imageId !== null) return { definition, imageId };
+  throw missing(
+    `The pinned image ${pinned.imageId} is in ${pinned.region} of the account ${pinned.account}, and has no copy here yet.`,
+  );
+}

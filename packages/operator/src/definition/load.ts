@@ -1,0 +1,79 @@
+import { CommandFailed } from '@moult/service';
+import type { ClusterDefinition } from '../config/define-cluster.js';
+import { configFileName, importConfigFile } from '../config/load.js';
+import { invalidDefinition, problemsOf } from './problems.js';
+import { definitionSchema } from './schema.js';
+import { withoutUndefined } from './settings.js';
+
+/**
+ * Reads and validates the cluster definitions of a folder. Empty if it has no configuration file, or a flat one.
+ * @throws {CommandFailed} (1) with every mistake of the first invalid definition.
+ */
+export async function loadClusters(folder: string): Promise<readonly ClusterDefinition[]> {
+  const clusters = (await importConfigFile(folder)).clusters.map(checkDefinition);
+  const twice = clusters.find(({ name }, at) => clusters.findIndex((one) => one.name === name) < at);
+  if (twice === undefined) return clusters;
+  throw invalidDefinition(twice.name, [{ key: 'name', message: 'two clusters have this name: rename one' }]);
+}
+
+/**
+ * Validates and normalises one definition. Pure.
+ * @throws {CommandFailed} (1) with every mistake.
+ */
+export function checkDefinition(written: ClusterDefinition): ClusterDefinition {
+  const parsed = definitionSchema.safeParse(withoutUndefined(written));
+  if (parsed.success) return parsed.data;
+  const name: unknown = written.name;
+  throw invalidDefinition(typeof name === 'string' ? name : '', problemsOf(parsed.error));
+}
+
+/** The choice of a command line. */
+export interface Selection {
+  /** The value of `--cluster`. */
+  readonly cluster?: string | undefined;
+  readonly environment?: string | undefined;
+}
+
+/**
+ * The clusters that a command applies to: the named one, or else all that have the environment. Pure.
+ * @throws {CommandFailed} (1) if there is none.
+ */
+export function selectClusters(
+  all: readonly ClusterDefinition[],
+  { cluster, environment }: Selection,
+): readonly ClusterDefinition[] {
+  if (all.length === 0) {
+    const because = `This folder has no ${configFileName} that exports a result of defineCluster. Create one with moult init SERVICE.`;
+    throw CommandFailed.of('invalid-definition', 1, because);
+  }
+  const named = all.filter(({ name }) => cluster === undefined || name === cluster);
+  if (named.length === 0)
+    throw invalidInput(`${configFileName} has no cluster ${cluster ?? ''}; it has ${namesOf(all)}.`);
+  if (environment === undefined) return named;
+  const found = named.filter(({ environments }) => Object.hasOwn(environments, environment));
+  if (found.length > 0) return found;
+  const known = new Set(named.flatMap(({ environments }) => Object.keys(environments)));
+  throw invalidInput(
+    `${configFileName} has no environment ${environment} for ${namesOf(named)}; it has ${[...known].join(', ')}.`,
+  );
+}
+
+/**
+ * The one cluster of a changing command. In a file with several, it must be named even if only one has the environment. Pure.
+ * @throws {CommandFailed} (1)
+ */
+export function selectCluster(all: readonly ClusterDefinition[], selection: Selection): ClusterDefinition {
+  const [only] = selectClusters(all, selection);
+  if (only !== undefined && (all.length === 1 || selection.cluster !== undefined)) return only;
+  throw invalidInput(
+    `${configFileName} defines several clusters: add --cluster with one of ${namesOf(all)}.`,
+  );
+}
+
+function namesOf(clusters: readonly ClusterDefinition[]): string {
+  return clusters.map(({ name }) => name).join(', ');
+}
+
+function invalidInput(sentence: string): CommandFailed {
+  return CommandFailed.of('invalid-input', 1, sentence);
+}

@@ -1,0 +1,49 @@
+import { join } from 'node:path';
+import { z } from 'zod';
+import { readJsonFile, writeJsonFile } from './stored-json.js';
+
+/** The name of the lock file, which belongs in version control. */
+export const lockFileName = 'moult.lock.json';
+
+/** The image that was built for a recipe. Other regions and accounts run copies of it. */
+export interface PinnedImage {
+  readonly imageId: string;
+  readonly account: string;
+  readonly region: string;
+  readonly serviceVersion: string;
+  /** The name of the base image, for reviewers. */
+  readonly base: string;
+  /** The time of the last `build --refresh` (ISO 8601). */
+  readonly refreshed?: string;
+}
+
+/** The pinned images by cluster name and recipe digest. */
+export type ImageLock = Readonly<Record<string, Readonly<Record<string, PinnedImage>>>>;
+
+const schema = z.object({
+  version: z.literal(1),
+  clusters: z.record(
+    z.string(),
+    z.record(
+      z.string(),
+      z.object({
+        imageId: z.string().regex(/^ami-[0-9a-f]{8,17}$/),
+        account: z.string(),
+        region: z.string(),
+        serviceVersion: z.string(),
+        base: z.string(),
+        refreshed: z.iso.datetime().exactOptional(),
+      }),
+    ),
+  ),
+});
+
+/** Reads a folder's lock file. A missing file pins nothing. */
+export async function readLockFile(folder: string): Promise<ImageLock> {
+  return (await readJsonFile(join(folder, lockFileName), schema, 'a valid lock file'))?.clusters ?? {};
+}
+
+/** Replaces a folder's lock file. */
+export function writeLockFile(folder: string, clusters: ImageLock): Promise<void> {
+  return writeJsonFile(join(folder, lockFileName), { version: 1, clusters });
+}

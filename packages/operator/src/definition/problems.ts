@@ -1,0 +1,118 @@
+import { CommandFailed } from '@moult/service';
+import type { z } from 'zod';
+import { type Config, configSchema } from '../config/config.js';
+import { accessKeys } from '../config/flags.js';
+import { sources } from '../config/sources.js';
+import { configFileName } from '../config/load.js';
+import type { ResolvedCluster } from './resolved.js';
+import { type AccessOptions, accessSettings, definitionKeys, settingsOf } from './settings.js';
+
+/** A mistake in a definition. */
+export interface Problem {
+  /** `volume.sizeGiB`; empty for the definition as a whole. */
+  readonly key: string;
+  readonly message: string;
+}
+
+/** The error for mistakes in a definition. `where` names the cluster, and its environment if they depend on it. */
+export function invalidDefinition(where: string, problems: readonly Problem[]): CommandFailed {
+  const sentences = problems.map(({ key, message }) =>
+    [configFileName, where, key, `${message.replace(/\.$/, '')}.`].filter((part) => part !== '').join(': '),
+  );
+  return CommandFailed.of('invalid-definition', 1, sentences);
+}
+
+/** The issues of a schema as problems. Pure. */
+export function problemsOf({ issues }: z.ZodError): readonly Problem[] {
+  return issues.map(({ path, message }) => ({
+    key: path
+      .map((part) => (typeof part === 'number' ? `[${String(part)}]` : `.${String(part)}`))
+      .join('')
+      .slice(1),
+    message,
+  }));
+}
+
+/** The mistakes that show only after an environment's overrides are applied. Pure. */
+export function resolvedProblems(
+  definition: ResolvedCluster,
+  place: { readonly environment: string; readonly access: AccessOptions; readonly isAdopted: boolean },
+): readonly Problem[] {
+  // Placeholders for the two settings that may come from variables.
+  const settings = { region: 'us-east-1', keyPair: 'any', ...accessSettings(place.access) };
+  const { error } = configSchema.safeParse({ ...settings, ...settingsOf(definition, place.environment) });
+  return [
+    ...(error?.issues ?? []).map(({ path: [key], message }) => ({
+      key: definitionKeys[key as keyof Config] ?? String(key),
+      message,
+    })),
+    ...rules.flatMap(([key, message, isBroken]) => (isBroken(definition, place) ? [{ key, message }] : [])),
+  ];
+}
+
+type Rule = readonly [
+  key: string,
+  message: string,
+  isBroken: (definition: ResolvedCluster, place: { readonly isAdopted: boolean }) => boolean,
+];
+
+const rules: readonly Rule[] = [
+  [
+    'image.id',
+    'an adopted cluster needs the id of your image',
+    ({ image }, { isAdopted }) => isAdopted && image.id === undefined,
+  ],
+  [
+    'image.id',
+    'is only for adopted clusters: remove it, and run moult build',
+    ({ image }, { isAdopted }) => !isAdopted && image.id !== undefined,
+  ],
+  [
+    'image.files',
+    'two files have the same destination: remove one',
+    ({ image: { files } }) => new Set(files.map(({ to }) => to)).size < files.length,
+  ],
+  [
+    'volume.iops',
+    'is required for io1 and io2',
+    ({ volume }) => volume.type.startsWith('io') && volume.iops === undefined,
+  ],
+  [
+    'volume.iops',
+    'cannot be set for gp2: remove it, or use gp3',
+    ({ volume }) => volume.type === 'gp2' && volume.iops !== undefined,
+  ],
+  [
+    'network.cidr',
+    'is for a new VPC: remove it, or remove network.subnets',
+    ({ network }) => network.cidr !== undefined && network.subnets !== undefined,
+  ],
+  [
+    'network.subnets',
+    'is required by publicAddresses and reserveAddresses',
+    ({ network: { subnets, publicAddresses, reserveAddresses } }) =>
+      subnets === undefined && (publicAddresses ?? reserveAddresses) !== undefined,
+  ],
+  [
+    'network.domain',
+    'needs network.hostedZone',
+    ({ network }) => network.domain !== undefined && network.hostedZone === undefined,
+  ],
+];
+
+/** Rewrites a refusal that names the flag of a setting, if a defined cluster takes that setting only from a key. Pure. */
+export function withDefinitionKeys(error: unknown): unknown {
+  if (!(error instanceof CommandFailed)) return error;
+  const keys = (Object.keys(sources) as (keyof Config)[]).filter(
+    (key) => key !== 'cluster' && !accessKeys.includes(key),
+  );
+  const rewrite = (sentence: string): string =>
+    keys.reduce((text, key) => {
+      const { flag, variable } = sources[key];
+      return text.replaceAll(
+        new RegExp(`${flag}(?![\\w-])( or ${variable})?`, 'g'),
+        `"${definitionKeys[key] ?? key}"`,
+      );
+    }, sentence);
+  return CommandFailed.of(error.reasons, error.exitCode, error.sentences.map(rewrite), error.next);
+}

@@ -1,0 +1,151 @@
+import { createHash } from 'node:crypto';
+import { readFile, stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { errorMessage } from '@moult/rolling-upgrade';
+import type { ClusterDefinition, ImageOptions } from '../config/define-cluster.js';
+import { type PinnedImage, readLockFile } from './lock-file.js';
+import { invalidDefinition, resolvedProblems } from './problems.js';
+import {
+  type ClusterSource,
+  recipeDigest,
+  type ResolvedCluster,
+  type ResolvedFile,
+  type ResolvedImage,
+} from './resolved.js';
+import { type AccessOptions, isPlainObject, withoutUndefined } from './settings.js';
+
+/** Each file is held in memory and stored with the state. A script should download anything larger. */
+const maxFileMiB = 64;
+
+/** A cluster of the working tree in one environment. */
+export interface ClusterTarget extends ClusterSource {
+  /** Null for the definition without overrides. */
+  readonly environment: string | null;
+  readonly access: AccessOptions;
+  readonly requireRehearsal: boolean;
+  /** The name of its record, if the cluster is adopted. */
+  readonly adopted: string | null;
+  /** The absolute path of the folder with the image's files and the lock file. */
+  readonly imageFolder: string;
+  /** Null if the lock file has no image for this recipe. */
+  readonly pinned: PinnedImage | null;
+}
+
+/**
+ * Applies an environment's overrides and the defaults, and reads the image's files and the lock file. `folder` has the configuration file.
+ * @throws {CommandFailed} (1) with every mistake.
+ */
+export async function resolveCluster(
+  written: ClusterDefinition,
+  environment: string | null,
+  folder: string,
+): Promise<ClusterTarget> {
+  const overrides = environment === null ? {} : written.environments[environment];
+  const options = merge(written, overrides) as ClusterDefinition;
+  const where = environment === null ? written.name : `${written.name} in ${environment}`;
+  const imageFolder = resolve(folder, options.image?.folder ?? '.');
+  const { image, contents } = await readImage(options.image ?? {}, imageFolder, where);
+  const { region, account, kmsKey, keyPair, stateBucket, via, operatorCidr, rollout } = options;
+  const access = withoutUndefined({
+    region,
+    account,
+    kmsKey,
+    keyPair,
+    stateBucket,
+    via,
+    operatorCidr,
+    rollout,
+  }) as AccessOptions;
+  const { requireRehearsal = false, adopted = null } = options;
+  const plain = withDefaults(options, image);
+  const place = { environment: environment ?? 'default', access, isAdopted: adopted !== null };
+  const problems = resolvedProblems(plain, place);
+  if (problems.length > 0) throw invalidDefinition(where, problems);
+  const pinned = (await readLockFile(imageFolder))[plain.name]?.[recipeDigest(plain)] ?? null;
+  const refreshed = pinned?.refreshed;
+  const definition = refreshed === undefined ? plain : { ...plain, image: { ...image, refreshed } };
+  return { definition, contents, environment, access, requireRehearsal, adopted, imageFolder, pinned };
+}
+
+/** Objects are merged key by key. Any other override replaces the value. */
+function merge(base: unknown, override: unknown): unknown {
+  if (!isPlainObject(base) || !isPlainObject(override)) return override ?? base;
+  const keys = Object.keys({ ...base, ...override });
+  return Object.fromEntries(keys.map((key) => [key, merge(base[key], override[key])]));
+}
+
+function withDefaults(options: ClusterDefinition, image: ResolvedImage): ResolvedCluster {
+  const { name, service, volume, monitoring, permissionsBoundary } = options;
+  const {
+    nodes = 3,
+    network = {},
+    clients = [],
+    tags = {},
+    authentication = true,
+    strategy = 'swap',
+  } = options;
+  return {
+    name,
+    service: { settings: {}, ...service },
+    image,
+    nodes,
+    instanceType: options.instanceType ?? (image.architecture === 'arm64' ? 't4g.small' : 't3.small'),
+    volume: { sizeGiB: 8, type: 'gp3', ...volume },
+    network,
+    clients,
+    tags,
+    monitoring: monitoringOf(monitoring),
+    authentication,
+    strategy,
+    ...(permissionsBoundary === undefined ? {} : { permissionsBoundary }),
+  };
+}
+
+function monitoringOf({
+  policies = [],
+  ports = [],
+}: ClusterDefinition['monitoring'] = {}): ResolvedCluster['monitoring'] {
+  return { policies: [...new Set(policies)], ports: ports.map((port) => ({ protocol: 'tcp', ...port })) };
+}
+
+async function readImage(
+  options: ImageOptions,
+  folder: string,
+  where: string,
+): Promise<{ readonly image: ResolvedImage; readonly contents: ClusterSource['contents'] }> {
+  const { base, id, architecture = 'x86_64', files = [], scripts = [], tests = [] } = options;
+  const contents = new Map<string, Buffer>();
+  const read = async (from: string, key: string): Promise<ResolvedFile> => {
+    const bytes = await readLimited(resolve(folder, from)).catch((error: unknown) => {
+      throw invalidDefinition(where, [{ key, message: `${from} cannot be read: ${errorMessage(error)}` }]);
+    });
+    const sha256 = createHash('sha256').update(bytes).digest('hex');
+    contents.set(sha256, bytes);
+    return { from, sha256 };
+  };
+  const readAll = (paths: readonly string[], key: string): Promise<readonly ResolvedFile[]> =>
+    Promise.all(paths.map((from, at) => read(from, `image.${key}[${String(at)}]`)));
+  const image: ResolvedImage = {
+    ...(base === undefined ? {} : { base }),
+    ...(id === undefined ? {} : { id }),
+    architecture,
+    files: await Promise.all(
+      files.map(async ({ from, to, mode = 0o644 }, at) => ({
+        ...(await read(from, `image.files[${String(at)}].from`)),
+        to,
+        mode,
+      })),
+    ),
+    scripts: await readAll(scripts, 'scripts'),
+    tests: await readAll(tests, 'tests'),
+  };
+  return { image, contents };
+}
+
+async function readLimited(path: string): Promise<Buffer> {
+  const found = await stat(path);
+  if (!found.isFile()) throw new Error('it is not a file; list each file of a folder');
+  if (found.size > maxFileMiB * 2 ** 20)
+    throw new Error(`it is larger than ${String(maxFileMiB)} MiB; download it in a script`);
+  return readFile(path);
+}

@@ -1,0 +1,148 @@
+import { createHash } from 'node:crypto';
+import { z } from 'zod';
+import type { MonitoringPort, NetworkOptions, SettingValue } from '../config/define-cluster.js';
+
+/** A file or script of an image. Its content is stored separately, by checksum. */
+export interface ResolvedFile {
+  /** The path as the definition gives it. */
+  readonly from: string;
+  readonly sha256: string;
+}
+
+/** An image's recipe, apart from the service. */
+export interface ResolvedImage {
+  readonly base?: { readonly name: string; readonly owners?: readonly string[] };
+  readonly architecture: 'x86_64' | 'arm64';
+  readonly files: readonly (ResolvedFile & { readonly to: string; readonly mode: number })[];
+  readonly scripts: readonly ResolvedFile[];
+  readonly tests: readonly ResolvedFile[];
+  /** The time of the last `build --refresh` (ISO 8601), from the lock file. */
+  readonly refreshed?: string;
+  /** The image of an adopted cluster. */
+  readonly id?: string;
+}
+
+/** A cluster in one environment as plain data, with overrides and defaults applied. This is a stored format. */
+export interface ResolvedCluster {
+  readonly name: string;
+  readonly service: {
+    readonly name: string;
+    readonly version: string;
+    readonly settings: Readonly<Record<string, SettingValue>>;
+  };
+  readonly image: ResolvedImage;
+  readonly nodes: 3 | 5;
+  readonly instanceType: string;
+  readonly volume: {
+    readonly sizeGiB: number;
+    readonly type: 'gp2' | 'gp3' | 'io1' | 'io2';
+    readonly iops?: number;
+  };
+  readonly network: NetworkOptions;
+  readonly clients: readonly string[] | 'none';
+  readonly tags: Readonly<Record<string, string>>;
+  readonly monitoring: {
+    readonly policies: readonly string[];
+    readonly ports: readonly Required<MonitoringPort>[];
+  };
+  readonly authentication: boolean;
+  readonly strategy: 'swap' | 'replace';
+  readonly permissionsBoundary?: string;
+}
+
+/** A definition with the contents of its files, by checksum. */
+export interface ClusterSource {
+  readonly definition: ResolvedCluster;
+  readonly contents: ReadonlyMap<string, Buffer>;
+}
+
+const strings = z.array(z.string());
+// The checksum becomes part of an S3 key.
+const file = { from: z.string(), sha256: z.string().regex(/^[0-9a-f]{64}$/) };
+
+/** Validates a value of a service's configuration. */
+export const settingSchema: z.ZodType<SettingValue> = z.lazy(() =>
+  z.union(
+    [z.string(), z.number(), z.boolean(), z.array(settingSchema), z.record(z.string(), settingSchema)],
+    'must be a string, a number, a boolean, a list or an object',
+  ),
+);
+
+/** Validates the types of the network options. */
+export const networkSchema: z.ZodType<NetworkOptions> = z.strictObject({
+  cidr: z.string().exactOptional(),
+  zones: strings.exactOptional(),
+  subnets: strings.exactOptional(),
+  publicAddresses: z.boolean().exactOptional(),
+  reserveAddresses: z.boolean().exactOptional(),
+  hostedZone: z.string().exactOptional(),
+  domain: z.string().exactOptional(),
+});
+
+/** Reads a stored definition. */
+export const resolvedSchema: z.ZodType<ResolvedCluster> = z.object({
+  name: z.string(),
+  service: z.object({ name: z.string(), version: z.string(), settings: z.record(z.string(), settingSchema) }),
+  image: z.object({
+    base: z.object({ name: z.string(), owners: strings.exactOptional() }).exactOptional(),
+    architecture: z.enum(['x86_64', 'arm64']),
+    files: z.array(z.object({ ...file, to: z.string(), mode: z.int() })),
+    scripts: z.array(z.object(file)),
+    tests: z.array(z.object(file)),
+    refreshed: z.string().exactOptional(),
+    id: z.string().exactOptional(),
+  }),
+  nodes: z.literal([3, 5]),
+  instanceType: z.string(),
+  volume: z.object({
+    sizeGiB: z.int(),
+    type: z.enum(['gp2', 'gp3', 'io1', 'io2']),
+    iops: z.int().exactOptional(),
+  }),
+  network: networkSchema,
+  clients: z.union([strings, z.literal('none')]),
+  tags: z.record(z.string(), z.string()),
+  monitoring: z.object({
+    policies: strings,
+    ports: z.array(z.object({ port: z.int(), protocol: z.enum(['tcp', 'udp']), from: strings })),
+  }),
+  authentication: z.boolean(),
+  strategy: z.enum(['swap', 'replace']),
+  permissionsBoundary: z.string().exactOptional(),
+});
+
+/** The SHA-256 of a value's JSON, whatever the order of its keys. Pure. */
+export function digestOf(value: unknown): string {
+  const text = JSON.stringify(value, (_key, inner: unknown) =>
+    inner !== null && typeof inner === 'object' && !Array.isArray(inner)
+      ? Object.fromEntries(Object.entries(inner).sort(([one], [other]) => (one < other ? -1 : 1)))
+      : inner,
+  );
+  return createHash('sha256').update(text).digest('hex');
+}
+
+/** Identifies the input of an image, and so its entry in the lock file. Source paths and refreshes do not count. Pure. */
+export function recipeDigest({ service, image }: Pick<ResolvedCluster, 'image' | 'service'>): string {
+  const { base, architecture, id, files, scripts, tests } = image;
+  return digestOf({
+    service,
+    base,
+    architecture,
+    id,
+    files: files.map(({ to, mode, sha256 }) => ({ to, mode, sha256 })),
+    scripts: scripts.map(({ sha256 }) => sha256),
+    tests: tests.map(({ sha256 }) => sha256),
+  });
+}
+
+/** The name and version that an image is tagged with. A refresh changes the version. Pure. */
+export function imageIdentity(definition: Pick<ResolvedCluster, 'image' | 'service'>): {
+  readonly name: string;
+  readonly version: string;
+} {
+  const { service, image } = definition;
+  const digest = digestOf([recipeDigest(definition), image.refreshed ?? null]).slice(0, 10);
+  // The builder accepts 32 characters.
+  const version = service.version.toLowerCase().replaceAll('+', '-').slice(0, 16);
+  return { name: service.name, version: `${version}-${digest}` };
+}

@@ -1,0 +1,121 @@
+import { boundarySchema, clientSourceSchema } from '@moult/cluster-stack';
+import { z } from 'zod';
+import { clusterNameSchema } from '../config/cluster-name.js';
+import type { ClusterDefinition } from '../config/define-cluster.js';
+import { networkSchema, settingSchema } from './resolved.js';
+
+/** EC2 allows 50 tags per resource, and Moult needs some itself. */
+const maxTags = 30;
+
+const text = z.string('must be a string').trim().min(1, 'must not be empty');
+const path = z.string('must be a path').min(1, 'must not be empty');
+const list = <Item>(item: z.ZodType<Item>): z.ZodType<readonly Item[]> => z.array(item, 'must be a list');
+const yesOrNo = z.boolean('must be true or false');
+const source = z.string('must be a string').trim().toLowerCase().pipe(clientSourceSchema);
+
+/** An object whose unknown keys are reported together with the known ones. */
+function keys<Shape extends z.ZodRawShape>(shape: Shape): z.ZodObject<Shape, z.core.$strict> {
+  return z.strictObject(shape, {
+    error: (issue) =>
+      issue.code === 'unrecognized_keys'
+        ? `has no key ${issue.keys.join(', ')}; its keys are ${Object.keys(shape).join(', ')}`
+        : `must be an object with the keys ${Object.keys(shape).join(', ')}`,
+  });
+}
+
+/** Instance metadata exposes the tags, and EC2 then refuses keys with spaces or slashes. IAM restricts the values. */
+const tags = z
+  .record(z.string(), z.string('must be a string'), 'must be an object of strings')
+  .superRefine((all, context) => {
+    const report = (key: string, message: string): void =>
+      context.addIssue({ code: 'custom', path: [key], message });
+    const seen = new Set<string>();
+    for (const [key, value] of Object.entries(all)) {
+      if (!/^[\w+\-=.:@]{1,128}$/.test(key) || /^(\.\.?|_index)$/.test(key))
+        report(key, 'a key must have 1 to 128 letters, digits and + - = . _ : @, without spaces or slashes');
+      else if (/^(aws:|moult:|name$)/i.test(key)) report(key, 'is reserved: use another key');
+      else if (seen.has(key.toLowerCase()))
+        report(key, 'differs from another key only in case, which IAM refuses');
+      else if (!/^[\p{L}\p{Z}\p{N}_.:/=+\-@]{0,256}$/u.test(value))
+        report(key, 'a value may have up to 256 letters, digits, spaces and + - = . _ : / @');
+      seen.add(key.toLowerCase());
+    }
+    if (seen.size > maxTags) context.addIssue(`must have at most ${String(maxTags)} tags`);
+  });
+
+const version = z
+  .string('must be a string like 1.2.3')
+  .trim()
+  .transform((given) => given.replace(/^v/i, ''))
+  .pipe(z.string().regex(/^\d+(\.\d+){1,2}([-+][0-9A-Za-z.+-]+)?$/, 'must be an exact version like 1.2.3'));
+const settings = z.record(z.string(), settingSchema, 'must be an object');
+
+const options = {
+  image: keys({
+    base: keys({ name: text, owners: list(text).exactOptional() }).exactOptional(),
+    architecture: z.enum(['x86_64', 'arm64'], 'must be x86_64 or arm64').exactOptional(),
+    files: list(
+      keys({
+        from: path,
+        to: path.startsWith('/', 'must be an absolute path'),
+        mode: z.int('must be a number like 0o644').min(0).max(0o7777).exactOptional(),
+      }),
+    ).exactOptional(),
+    scripts: list(path).exactOptional(),
+    tests: list(path).exactOptional(),
+    folder: path.exactOptional(),
+    id: text.regex(/^ami-[0-9a-f]{8,17}$/, 'must be an image id like ami-0123456789abcdef0').exactOptional(),
+  }).exactOptional(),
+  nodes: z.literal([3, 5], 'must be 3 or 5').exactOptional(),
+  instanceType: text.toLowerCase().exactOptional(),
+  volume: keys({
+    sizeGiB: z.int('must be a whole number').min(1).max(16_384).exactOptional(),
+    type: z.enum(['gp2', 'gp3', 'io1', 'io2'], 'must be gp2, gp3, io1 or io2').exactOptional(),
+    iops: z.int('must be a whole number').min(100).max(256_000).exactOptional(),
+  }).exactOptional(),
+  network: networkSchema.exactOptional(),
+  clients: z
+    .union([z.literal('none'), z.array(text.toLowerCase())], "must be a list, or 'none'")
+    .exactOptional(),
+  tags: tags.exactOptional(),
+  monitoring: keys({
+    policies: list(boundarySchema).exactOptional(),
+    ports: list(
+      keys({
+        port: z.int('must be a port number').min(1).max(65_535),
+        protocol: z.enum(['tcp', 'udp'], 'must be tcp or udp').exactOptional(),
+        from: list(source).refine((all) => all.length > 0, 'must name at least one source'),
+      }),
+    ).exactOptional(),
+  }).exactOptional(),
+  authentication: yesOrNo.exactOptional(),
+  strategy: z.enum(['swap', 'replace'], 'must be swap or replace').exactOptional(),
+  permissionsBoundary: boundarySchema.exactOptional(),
+  requireRehearsal: yesOrNo.exactOptional(),
+  adopted: text.exactOptional(),
+  region: text.exactOptional(),
+  account: text.regex(/^\d{12}$/, 'must be the twelve digits of an AWS account').exactOptional(),
+  kmsKey: text
+    .regex(/^arn:[\w-]+:kms:[\w-]+:\d{12}:key\/\S+$/, 'must be the ARN of a key, not an alias')
+    .exactOptional(),
+  keyPair: text.exactOptional(),
+  stateBucket: text.exactOptional(),
+  via: text.exactOptional(),
+  operatorCidr: text.exactOptional(),
+  rollout: z.record(z.string(), z.unknown(), 'must be an object').exactOptional(),
+};
+
+const environment = keys({
+  service: keys({ version: version.exactOptional(), settings: settings.exactOptional() }).exactOptional(),
+  ...options,
+});
+
+/** Validates a definition as it is written. Every issue has the path of its key. */
+export const definitionSchema: z.ZodType<ClusterDefinition> = keys({
+  name: z.string('must be a string').pipe(clusterNameSchema),
+  service: keys({ name: text.toLowerCase(), version, settings: settings.exactOptional() }),
+  ...options,
+  environments: z
+    .record(z.string(), environment, 'must be an object like { staging: {}, prod: {} }')
+    .refine((all) => Object.keys(all).length > 0, 'must name at least one environment'),
+});

@@ -1,0 +1,68 @@
+import type { Config } from '../config/config.js';
+import type { ClusterOptions } from '../config/define-cluster.js';
+import type { ResolvedCluster } from './resolved.js';
+
+/** The keys of a definition that say where an environment is and how to reach it. They are not recorded or rehearsed. */
+export type AccessOptions = Pick<
+  ClusterOptions,
+  'account' | 'keyPair' | 'kmsKey' | 'operatorCidr' | 'region' | 'rollout' | 'stateBucket' | 'via'
+>;
+
+/** The key of the definition for each setting that has another name there. */
+export const definitionKeys: Readonly<Partial<Record<keyof Config, string>>> = {
+  environment: 'environments',
+  cluster: 'name',
+  dataVolumeGiB: 'volume.sizeGiB',
+  cidr: 'network.cidr',
+  zones: 'network.zones',
+  subnets: 'network.subnets',
+  publicAddresses: 'network.publicAddresses',
+  reserveAddresses: 'network.reserveAddresses',
+  hostedZone: 'network.hostedZone',
+  domain: 'network.domain',
+  settings: 'rollout',
+};
+
+/**
+ * The settings that a definition determines, unvalidated. Defaults are explicit, because an omitted setting would keep the cluster's current
+ * value. Pure.
+ */
+export function settingsOf(
+  definition: ResolvedCluster,
+  environment: string,
+): Readonly<Record<string, unknown>> {
+  const { name, nodes, instanceType, volume, network, clients, strategy, permissionsBoundary } = definition;
+  const { publicAddresses = false, reserveAddresses = false, subnets, hostedZone } = network;
+  return withoutUndefined({
+    environment,
+    cluster: name,
+    nodes,
+    instanceType,
+    dataVolumeGiB: volume.sizeGiB,
+    strategy,
+    permissionsBoundary,
+    clients: clients === 'none' ? ['none'] : ['group', ...clients],
+    ...(hostedZone === undefined ? { hostedZone: 'none' } : { domain: `${name}.${environment}` }),
+    ...(subnets === undefined ? {} : { publicAddresses, reserveAddresses }),
+    ...network,
+  });
+}
+
+/** The settings among the access options, unvalidated. Pure. */
+export function accessSettings(access: AccessOptions): Readonly<Record<string, unknown>> {
+  const { region, keyPair, stateBucket, via, operatorCidr, rollout: settings } = access;
+  return withoutUndefined({ region, keyPair, stateBucket, via, operatorCidr, settings });
+}
+
+/** A copy without the keys whose value is undefined, at any depth of plain objects. Pure. */
+export function withoutUndefined<Value extends object>(value: Value): Value {
+  const entries = Object.entries(value).flatMap(([key, inner]: [string, unknown]) =>
+    inner === undefined ? [] : [[key, isPlainObject(inner) ? withoutUndefined(inner) : inner]],
+  );
+  return Object.fromEntries(entries) as Value;
+}
+
+/** Whether a value is an object literal. */
+export function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return Object.prototype.toString.call(value) === '[object Object]';
+}

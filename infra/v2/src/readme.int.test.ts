@@ -22,7 +22,7 @@ async function commandsBelow(heading: string): Promise<readonly string[]> {
 
 // It takes 8 minutes on a quiet machine, and a multiple beside other work. Every command has deadlines of its own.
 test('what the README types for AWS works in the order in which it stands there', async () => {
-  const commands = await commandsBelow('Use it on AWS');
+  const commands = await commandsBelow('Ready-made releases');
   expect(commands.length).toBeGreaterThan(6);
   for (const command of commands) {
     const end = await lab.paste(command, 'prod');

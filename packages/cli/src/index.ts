@@ -112,3 +112,6 @@ export {
   type AccessTalk,
   stackChanges,
 } from './deprecated.js';
+export { type ClusterDefinition, defineCluster } from '@moult/operator/define';
+export { builtInServices } from './built-in.js';
+export { rehearseAdoptedCluster } from './command-line/run-defined-command.js';

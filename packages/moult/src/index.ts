@@ -1,5 +1,7 @@
 import { probePrograms, releasePrograms } from './built-in.js';
 
+export * from '@moult/operator/define';
+
 /** A subcommand of `moult`. */
 export interface Program {
   readonly name: string;
@@ -9,40 +11,57 @@ export interface Program {
   readonly main: string;
   /** Arguments to put before the user's, if the module implements several subcommands. */
   readonly begins?: readonly string[];
+  /** Its operands, if it has a line of its own in the short help text. */
+  readonly operands?: string;
+}
+
+function cliProgram(name: string, says: string, operands?: string): Program {
+  return {
+    name,
+    says,
+    main: 'packages/cli/src/main',
+    begins: [name],
+    ...(operands === undefined ? {} : { operands }),
+  };
 }
 
 /** Everything that `moult` starts, in the order of the help text. */
 export const programs: readonly Program[] = [
-  ...releasePrograms,
-  {
-    name: 'cluster',
-    says: 'upgrade an adopted cluster',
-    main: 'packages/cli/src/main',
-    begins: ['cluster'],
-  },
-  {
-    name: 'image',
-    says: 'build, test and keep machine images',
-    main: 'packages/cli/src/main',
-    begins: ['image'],
-  },
-  {
-    name: 'report',
-    says: 'show and compare reports of rehearsals and upgrades',
-    main: 'packages/cli/src/main',
-    begins: ['report'],
-  },
-  {
-    name: 'adopt',
-    says: 'record a cluster that Moult did not create, for upgrades',
-    main: 'packages/cli/src/main',
-    begins: ['adopt'],
-  },
+  cliProgram('init', 'write moult.config.ts, or a CI workflow', 'SERVICE'),
   {
     name: 'rehearse',
-    says: 'create, upgrade, check and destroy a cluster on this machine',
+    says: 'try your change on a local cloud, under traffic',
     main: 'e2e/src/rehearse/main',
+    operands: '[ENV]',
   },
+  cliProgram('build', 'build and boot-test the image, and pin it', '[ENV]'),
+  cliProgram('plan', 'show what apply would change', 'ENV'),
+  cliProgram('apply', 'create or upgrade the cluster', 'ENV'),
+  cliProgram('status', 'show the current run and the health of every member', 'ENV'),
+  cliProgram('rollback', 'return to the previous definition and image', 'ENV'),
+  cliProgram('connect', 'open a tunnel to the members', 'ENV'),
+  cliProgram('destroy', 'remove the cluster, and keep its data', 'ENV'),
+  cliProgram('list', 'list the clusters and their environments', ''),
+  cliProgram('repair', 'replace failed nodes'),
+  cliProgram('pause', 'pause the run at its next safe point'),
+  cliProgram('resume', 'resume a run that was paused or has halted'),
+  cliProgram('abort', 'end the run where it is'),
+  cliProgram('journal', 'print the journal of the last run'),
+  cliProgram('outputs', 'show addresses, ports and the security group'),
+  cliProgram('access', 'issue and revoke credentials for applications'),
+  cliProgram('renew-certificates', 'rotate certificates and keys'),
+  cliProgram('preflight', 'check that the account has what a cluster needs'),
+  cliProgram('policy', 'print the IAM policy for operators'),
+  cliProgram('adopt', 'record a cluster that Moult did not create, for upgrades'),
+  cliProgram('cluster', 'upgrade an adopted cluster'),
+  cliProgram('image', 'build, test and keep machine images'),
+  cliProgram('report', 'show and compare reports of rehearsals and upgrades'),
+  {
+    name: 'completion',
+    says: 'print a completion script for bash or zsh',
+    main: 'packages/moult/src/completion-main',
+  },
+  ...releasePrograms,
   {
     name: 'local-cloud',
     says: 'run an EC2 endpoint on this machine whose instances are real machines',

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import { readFileSync } from 'node:fs';
 import { Command } from 'commander';
+import { fullHelp, shortHelp } from './help.js';
 import { programs } from './index.js';
 import { start } from './start.js';
 
@@ -9,19 +10,21 @@ const { version } = JSON.parse(readFileSync(new URL('../package.json', import.me
 };
 
 const top = new Command('moult')
-  .description('Replaces the machines of a cluster one at a time; its data stays.')
   .version(version)
-  .showHelpAfterError('(moult --help lists all commands)')
+  .showHelpAfterError('(moult help all lists all commands)')
   .enablePositionalOptions()
-  .configureHelp({ subcommandTerm: (command) => command.name() })
-  .addHelpText(
-    'after',
-    `
-Begin with a rehearsal, which needs no AWS account:
-  npx moult rehearse
+  .helpCommand(false)
+  .configureHelp({ formatHelp: () => shortHelp(programs) });
 
-Each command has its own help: npx moult infra-v2 --help`,
-  );
+top
+  .command('help')
+  .argument('[command...]')
+  .action(async ([name, ...rest]: readonly string[]) => {
+    if (name === undefined) top.outputHelp();
+    else if (name === 'all') process.stdout.write(fullHelp(programs));
+    else await top.parseAsync([name, ...rest, '--help'], { from: 'user' });
+  });
+
 for (const program of programs) {
   // What follows belongs to the program, its --help too.
   top
@@ -33,4 +36,11 @@ for (const program of programs) {
     .argument('[arguments...]')
     .action((args: readonly string[]) => start(program, args));
 }
+// Releases have these commands, and a defined cluster has one verb for both.
+const [first = ''] = process.argv.slice(2);
+if (['create', 'upgrade'].includes(first))
+  top.error(
+    `moult apply ENV creates or upgrades a cluster of moult.config.ts. For a release, name it first: moult RELEASE ${first}.`,
+  );
+
 await top.parseAsync();

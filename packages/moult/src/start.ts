@@ -17,7 +17,12 @@ export async function start(program: Program, args: readonly string[]): Promise<
   // `test-upgrade` begins with the release that came along; in a checkout it is packed first.
   if (isThere(new URL('infra/v1/src/main.js', root).href))
     process.env['MOULT_RELEASES'] ??= fileURLToPath(root);
-  process.argv.splice(2, Infinity, ...(program.begins ?? []), ...args.map(shippedImage));
+  process.argv.splice(
+    2,
+    Infinity,
+    ...(program.begins ?? []),
+    ...(program.name === 'completion' ? args : args.map(shippedImage)),
+  );
   const isAsking = args.some((one) => one === '--help' || one === '-h' || one === '--clean-up');
   if (program.name === 'rehearse' && !isAsking) {
     await load(bootstrap);

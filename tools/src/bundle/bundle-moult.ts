@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { programs } from '@moult/moult';
@@ -30,7 +31,22 @@ export async function bundleMoult(folder: string): Promise<void> {
     files: ['images/*/{shared,edition}-*/**/*', 'images/*/v*/sources.lock.json', '!**/*.ts'],
     manifests: [...releases.map((release) => release.folder), 'packages/moult'],
   });
-  await writeFile(join(folder, 'index.d.ts'), await declarationsOf('packages/moult/src/index.ts'));
+  const index = await declarationsOf('packages/moult/src/index.ts');
+  await writeFile(join(folder, 'index.d.ts'), index.replace('@moult/operator/define', './define.js'));
+  await writeFile(
+    join(folder, 'define.d.ts'),
+    await declarationsOf('packages/operator/src/config/define-cluster.ts'),
+  );
+  await writeFile(join(folder, 'build-id'), `${await buildId(folder)}\n`);
+}
+
+/** The version, and a checksum of every file of the bundle. Rehearsal records name it. */
+async function buildId(folder: string): Promise<string> {
+  const hash = createHash('sha256');
+  for (const path of (await glob('**', { cwd: folder, dot: true })).toSorted())
+    hash.update(`${path}\0`).update(await readFile(join(folder, path)));
+  const manifest = await readFile(join(folder, 'packages/moult/package.json'), 'utf8');
+  return `${(JSON.parse(manifest) as { readonly version: string }).version}+${hash.digest('hex').slice(0, 12)}`;
 }
 
 /** Every export says its type, so that no compiler has to look at other files. */

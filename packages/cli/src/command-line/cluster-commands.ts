@@ -2,6 +2,7 @@ import { type Command, Option } from 'commander';
 import type { ServiceEntry } from '@moult/operator';
 import type { Config } from '@moult/operator';
 import { withConfigFlags } from '@moult/operator/flags';
+import { exampleText } from './examples.js';
 import { connectCommand } from './release-commands.js';
 
 /** The subcommands of `moult cluster`. */
@@ -125,8 +126,13 @@ export function clusterCommands(
   ended: (code: number) => void,
 ): void {
   for (const { name, says, options, operands } of commands) {
-    const command = withConfigFlags(program.command(`${name} <cluster>`).description(says), adoptedSettings);
+    const command = program.command(`${name} <cluster>`).description(says);
     for (const option of options) command.addOption(option);
+    const operand = options.includes(image) ? 'orders --image ami-0123456789abcdef0' : 'orders';
+    withConfigFlags(command, adoptedSettings).addHelpText(
+      'after',
+      exampleText('moult cluster', name, operand),
+    );
     if (operands !== undefined) command.argument(operands.are, operands.says);
     command.action(async (cluster: string) => {
       const typed: Readonly<Record<string, unknown>> = command.opts();

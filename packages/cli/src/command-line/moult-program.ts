@@ -3,6 +3,8 @@ import type { ServiceDefinition } from '@moult/service';
 import { builtInServices } from '../built-in.js';
 import { adoptCommand } from './adopt-command.js';
 import { clusterCommands, imageCheckCommand, type MoultInvocation } from './cluster-commands.js';
+import { definedCommands } from './defined-commands.js';
+import { projectCommands } from './project-commands.js';
 import { reportCommands } from './report-commands.js';
 import { runProgram } from './run-program.js';
 
@@ -34,8 +36,10 @@ function moultCommand(
   addImageCommands: (image: Command) => void = () => undefined,
 ): Command {
   const top = new Command('moult').description(
-    'builds images, shows reports, and upgrades clusters that Moult did not create',
+    'replaces the machines of a cluster one at a time; its data stays',
   );
+  projectCommands(top, typed, ended);
+  definedCommands(top, typed, ended);
   const image = top
     .command('image')
     .description('build, test, list and remove machine images')

@@ -2,7 +2,7 @@ import { Option } from 'commander';
 import type { ReleaseCommandName } from '@moult/operator';
 
 /** The definition of a release's command, such as `upgrade` of `infra-v2`. `run-release-command.ts` implements it. */
-interface ReleaseCommand {
+export interface ReleaseCommand {
   readonly name: ReleaseCommandName;
   /** The description in the help text. */
   readonly says: string;

@@ -3,6 +3,7 @@ import { builtInServices } from '../built-in.js';
 import type { InfraRelease } from '../compat/release.js';
 import type { ClusterRelease } from '@moult/operator';
 import { withConfigFlags } from '@moult/operator/flags';
+import { exampleText } from './examples.js';
 import { releaseCommands } from './release-commands.js';
 import { runProgram } from './run-program.js';
 
@@ -27,8 +28,9 @@ export async function releaseProgram(
       )
       .version(published.version);
     for (const one of releaseCommands) {
-      const command = withConfigFlags(top.command(one.name).description(one.says));
+      const command = top.command(one.name).description(one.says);
       for (const option of one.options) command.addOption(option);
+      withConfigFlags(command).addHelpText('after', exampleText(`ENV=prod ${name}`, one.name));
       if (one.operands !== undefined) command.argument(one.operands.are, one.operands.says);
       command.action(async () => {
         const { args: operands } = command;

@@ -57,22 +57,30 @@ type Does = (
   operands: readonly string[],
 ) => Promise<number>;
 
+/** Runs `work` on an adopted cluster as the operator flow sees it, and closes the connections that it opened. */
+export async function withManagedAdopted(
+  { account, cluster }: { readonly account: Account; readonly cluster: AdoptedCluster },
+  options: Parameters<typeof readManagedAdopted>[2],
+  work: (managed: ManagedCluster) => Promise<ExitCode>,
+): Promise<ExitCode> {
+  const connections: AsyncDisposable[] = [];
+  const open = async (): ReturnType<typeof openAdopted> => {
+    const opened = await openAdopted(account, cluster);
+    connections.push(opened);
+    return opened;
+  };
+  try {
+    return await work(await readManagedAdopted({ account, cluster }, open, options));
+  } finally {
+    for (const opened of connections) await opened[Symbol.asyncDispose]();
+  }
+}
+
 /** A command of the operator flow. */
 const managed =
   (command: (cluster: ManagedCluster, options: Options) => Promise<ExitCode>): Does =>
-  async (account, cluster, options) => {
-    const connections: AsyncDisposable[] = [];
-    const open = async (): ReturnType<typeof openAdopted> => {
-      const opened = await openAdopted(account, cluster);
-      connections.push(opened);
-      return opened;
-    };
-    try {
-      return await command(await readManagedAdopted({ account, cluster }, open, options), options);
-    } finally {
-      for (const opened of connections) await opened[Symbol.asyncDispose]();
-    }
-  };
+  (account, cluster, options) =>
+    withManagedAdopted({ account, cluster }, options, (one) => command(one, options));
 
 const control = (kind: 'abort' | 'pause' | 'resume'): Does =>
   managed((cluster, { because = '' }) => controlRun(cluster, { kind, because }));
@@ -80,13 +88,14 @@ const control = (kind: 'abort' | 'pause' | 'resume'): Does =>
 const readerOf = ({ json }: Options): ((data: unknown) => void) =>
   json === true ? printJson : () => undefined;
 
-const works: Readonly<Record<ClusterCommandName, Does>> = {
+/** The implementation of each command. */
+export const adoptedWorks: Readonly<Record<ClusterCommandName, Does>> = {
   'check-image': async (account, cluster, { image, snapshot }) => {
     if (image === undefined) throw CommandFailed.of('invalid-input', 1, 'Which image? Give --image.');
     return checkImage(account, cluster, await imageFor(account, cluster, image), snapshot);
   },
   plan: managed((cluster, options) => planCluster(cluster, readerOf(options))),
-  upgrade: managed(upgradeCluster),
+  upgrade: managed((cluster) => upgradeCluster(cluster)),
   rollback: managed((cluster) => rollBackCluster(cluster)),
   connect: (account, cluster, { ui }, command) =>
     connectAdopted(account, cluster, {
@@ -125,7 +134,7 @@ export function runClusterCommand(
     { options, typed, environment, services, ...credentials, ...interrupts },
     async (account) => {
       const record = await adoptedCluster(account, cluster);
-      return works[command](await withSavedRoute(account, cluster), record, options, operands);
+      return adoptedWorks[command](await withSavedRoute(account, cluster), record, options, operands);
     },
   );
 }

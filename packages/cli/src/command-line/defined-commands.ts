@@ -1,0 +1,103 @@
+import { type Command, Option } from 'commander';
+import { accessKeys, withConfigFlags } from '@moult/operator/flags';
+import type { MoultInvocation } from './cluster-commands.js';
+import { exampleText } from './examples.js';
+import { type ReleaseCommand, releaseCommands } from './release-commands.js';
+
+/** The commands of a release that a defined cluster has unchanged. */
+const shared = [
+  'status',
+  'connect',
+  'outputs',
+  'access',
+  'renew-certificates',
+  'pause',
+  'resume',
+  'abort',
+  'journal',
+  'destroy',
+  'preflight',
+  'policy',
+] as const;
+
+/** The verbs that take an environment of a defined cluster. */
+export type DefinedCommandName = 'plan' | 'apply' | 'rollback' | 'repair' | (typeof shared)[number];
+
+interface DefinedCommand extends Omit<ReleaseCommand, 'name'> {
+  readonly name: DefinedCommandName;
+}
+
+const rehearsal = new Option(
+  '--rehearsal <file>',
+  'the record of a rehearsal from another machine or CI job',
+);
+const noWrites = new Option('--no-writes', 'do not write a test key while nodes are replaced');
+
+const commands: readonly DefinedCommand[] = [
+  {
+    name: 'plan',
+    says: 'show what apply would change; exit code 2 if there are changes',
+    options: [
+      new Option('--out <file>', 'save the plan for apply'),
+      rehearsal,
+      new Option('--json', 'print the plan as JSON'),
+    ],
+  },
+  {
+    name: 'apply',
+    says: 'create or upgrade the cluster, or resume an unfinished run',
+    operands: { are: '[plan]', says: 'a file from plan --out; it is applied without a question' },
+    options: [
+      new Option('--yes', 'do not ask for confirmation'),
+      rehearsal,
+      new Option(
+        '--skip-rehearsal <reason>',
+        'upgrade without a rehearsal; the reason is kept in the journal',
+      ),
+      noWrites,
+    ],
+  },
+  {
+    name: 'rollback',
+    says: 'return to the definition and the image from before the last apply',
+    options: [new Option('--yes', 'do not ask for confirmation where writes would be lost'), noWrites],
+  },
+  {
+    name: 'repair',
+    says: 'replace failed nodes with the definition that the environment runs',
+    options: [noWrites],
+  },
+  ...shared.flatMap((name) =>
+    releaseCommands.filter((one) => one.name === name).map((one) => ({ ...one, name })),
+  ),
+];
+
+/** Adds the verbs for the clusters of `moult.config.ts`. */
+export function definedCommands(
+  top: Command,
+  invocation: MoultInvocation,
+  ended: (code: number) => void,
+): void {
+  for (const { name, says, options, operands } of commands) {
+    const command = top
+      .command(name)
+      .description(says)
+      .argument('<environment>', 'an environment of moult.config.ts');
+    if (operands !== undefined) command.argument(operands.are, operands.says);
+    for (const option of options) command.addOption(option);
+    command.option('--cluster <name>', 'the cluster, if the file defines several');
+    withConfigFlags(command, accessKeys)
+      .addHelpText('after', exampleText('moult', name, name === 'plan' ? 'prod --out plan.json' : 'prod'))
+      .action(async (environment: string) => {
+        // Loaded on demand, to keep `--help` fast.
+        const { runDefinedCommand } = await import('./run-defined-command.js');
+        const typed: Readonly<Record<string, unknown>> = command.opts();
+        ended(
+          await runDefinedCommand(name, { ...invocation, options: typed }, [
+            environment,
+            ...command.args.slice(1),
+          ]),
+        );
+      });
+  }
+}

@@ -1,0 +1,63 @@
+import { type Command, Option } from 'commander';
+import { withConfigFlags } from '@moult/operator/flags';
+import type { MoultInvocation } from './cluster-commands.js';
+import { exampleText } from './examples.js';
+
+type Options = Readonly<Record<string, unknown>>;
+
+/** Adds the commands that work on `moult.config.ts` as a whole. Their implementation is loaded on demand, to keep `--help` fast. */
+export function projectCommands(
+  top: Command,
+  invocation: MoultInvocation,
+  ended: (code: number) => void,
+): void {
+  const services = invocation.services.filter(({ images }) => images !== undefined).map(({ name }) => name);
+  const inFolder = (options: Options) => ({ ...invocation, options, folder: process.cwd() });
+  top
+    .command('init')
+    .description('write moult.config.ts, or a CI workflow; existing files are never overwritten')
+    .argument('[service]', `one of ${services.join(', ')}`)
+    .option('--name <name>', "the cluster's name; default: the service's")
+    .option('--service-version <version>', "the service's version")
+    .addOption(
+      new Option('--ci <system>', 'write a workflow that plans, rehearses and applies').choices(['github']),
+    )
+    .addHelpText(
+      'after',
+      exampleText('moult', 'init', `${services[0] ?? 'SERVICE'} --name orders --ci github`),
+    )
+    .action(async (service: string | undefined, options: Options) => {
+      const { init } = await import('../project/init.js');
+      ended(await init(inFolder(options), service));
+    });
+  const build = top
+    .command('build')
+    .description(
+      'build and boot-test the images, pin them in moult.lock.json, and copy them to where they are needed',
+    )
+    .argument('[environment]', 'default: every environment')
+    .option('--refresh', 'rebuild an unchanged definition for security updates')
+    .addOption(
+      new Option('--locked', 'only copy pinned images; fail if the lock file would change').conflicts(
+        'refresh',
+      ),
+    )
+    .option('--cluster <name>', 'default: every cluster')
+    .option('--subnet <id>', 'subnet for the build instances; default: one of the default VPC')
+    .option('--admit <cidr>', 'address that may open SSH to the build instances; default: this machine');
+  withConfigFlags(build, ['cloud', 'region'])
+    .addHelpText('after', exampleText('moult', 'build', '--refresh'))
+    .action(async (environment: string | undefined, options: Options) => {
+      const { runBuildCommand } = await import('./run-build-command.js');
+      ended(await runBuildCommand(inFolder(options), environment));
+    });
+  top
+    .command('list')
+    .description('list the clusters of moult.config.ts and their environments; needs no AWS account')
+    .option('--json', 'print the result as JSON')
+    .addHelpText('after', exampleText('moult', 'list', '--json'))
+    .action(async (options: Options) => {
+      const { list } = await import('../project/list.js');
+      ended(await list(inFolder(options)));
+    });
+}

@@ -1,0 +1,191 @@
+import { commandEnvironment } from '@moult/aws';
+import {
+  type Account,
+  accessSettings,
+  type AdoptedCluster,
+  adoptedChange,
+  adoptedCluster,
+  applyChange,
+  type Change,
+  type ClusterSession,
+  confirmer,
+  type DefinedCluster,
+  definedCluster,
+  type DefinedInvocation,
+  type Interrupts,
+  loadClusters,
+  planChange,
+  printJson,
+  provisionedChange,
+  rehearseAdopted,
+  releaseInvocation,
+  repairDefined,
+  requireAdoptedAs,
+  rollBackDefined,
+  selectCluster,
+  selectClusters,
+  terminalOf,
+  withAccount,
+  withDefinitionKeys,
+  withSavedRoute,
+  withSession,
+} from '@moult/operator';
+import { say } from '@moult/operator/errors';
+import { CommandFailed, type ExitCode } from '@moult/service';
+import type { DefinedCommandName } from './defined-commands.js';
+import { sayError } from './error-report.js';
+import { adoptedWorks, withManagedAdopted } from './run-cluster-command.js';
+import { runReleaseCommand } from './run-release-command.js';
+
+/** The options, as Commander parses them. */
+interface Options {
+  readonly cluster?: string;
+  readonly out?: string;
+  readonly json?: true;
+  readonly yes?: true;
+  readonly rehearsal?: string;
+  readonly skipRehearsal?: string;
+  readonly writes?: boolean;
+}
+
+/** A verb, and its operands after the environment. */
+interface Verb {
+  readonly name: DefinedCommandName;
+  readonly operands: readonly string[];
+}
+
+/** These verbs make changes for minutes, so their credentials must not expire midway. */
+const lasting: ReadonlySet<string> = new Set(['abort', 'apply', 'repair', 'resume', 'rollback']);
+
+/** Runs a verb for the clusters of the working folder. The first operand is the environment. Returns the exit code. */
+export async function runDefinedCommand(
+  name: DefinedCommandName,
+  given: Omit<DefinedInvocation, 'folder'>,
+  [environment = '', ...operands]: readonly string[],
+): Promise<number> {
+  const invocation = { ...given, environment: commandEnvironment(given.environment), folder: process.cwd() };
+  const { cluster, out, json }: Options = invocation.options;
+  const all = await loadClusters(invocation.folder);
+  const coversAll = ['plan', 'status'].includes(name) && out === undefined && json === undefined;
+  const chosen = coversAll
+    ? selectClusters(all, { cluster, environment })
+    : [selectCluster(all, { cluster, environment })];
+  const codes: number[] = [];
+  for (const written of chosen) {
+    if (chosen.length > 1) say(`── ${written.name}`);
+    const run = async (): Promise<number> => {
+      const defined = await definedCluster(invocation, written, environment);
+      return (defined.adopted === null ? runProvisioned : runAdopted)(defined, { name, operands });
+    };
+    const code = await run().catch((error: unknown) => sayError(withDefinitionKeys(error)));
+    if (code === 130) return code;
+    codes.push(code);
+  }
+  // A failure outranks pending changes.
+  return codes.find((code) => code !== 0 && code !== 2) ?? Math.max(...codes);
+}
+
+function runProvisioned(cluster: DefinedCluster, { name, operands }: Verb): Promise<number> {
+  const options: Options = cluster.invocation.options;
+  const onSession = (work: (session: ClusterSession) => Promise<ExitCode>): Promise<ExitCode> =>
+    withSession(
+      {
+        ...releaseInvocation(cluster, name, 'working-tree'),
+        ...(lasting.has(name) ? { credentials: 'to-last' } : {}),
+      },
+      (session) => work({ ...session, writes: options.writes === false ? 'left' : 'tried', report: 'on' }),
+    );
+  switch (name) {
+    case 'plan':
+    case 'apply':
+      return onSession(async (session) =>
+        runChange(await provisionedChange(cluster, session), { name, operands }, options, session.interrupts),
+      );
+    case 'rollback':
+      return onSession((session) => {
+        const next = cluster.hints.other('rollback', '--yes');
+        const confirm = confirmer({ yes: options.yes === true, next }, terminalOf(session.interrupts.first));
+        return rollBackDefined(cluster, session, confirm);
+      });
+    case 'repair':
+      return onSession((session) => repairDefined(cluster, session));
+    default:
+      return runReleaseCommand(name, { ...releaseInvocation(cluster, name, 'recorded'), operands });
+  }
+}
+
+function runChange(
+  change: Change,
+  { name, operands: [saved] }: Verb,
+  options: Options,
+  { first }: Interrupts,
+): Promise<ExitCode> {
+  const { out, rehearsal, skipRehearsal } = options;
+  if (name === 'plan')
+    return planChange(change, {
+      out,
+      rehearsal,
+      answer: options.json === true ? printJson : () => undefined,
+    });
+  const next = `${change.cluster.hints.again} --yes`;
+  const confirm = confirmer({ yes: options.yes === true, next }, terminalOf(first));
+  return applyChange(change, { saved, rehearsal, skipRehearsal, confirm });
+}
+
+function runAdopted(cluster: DefinedCluster, { name, operands }: Verb): Promise<number> {
+  const options: Options = cluster.invocation.options;
+  const { image, service } = cluster.definition;
+  if (name === 'plan' || name === 'apply') {
+    const target = { ...options, image: image.id ?? '', serviceVersion: service.version };
+    return withAdopted(cluster, name, (account, record) =>
+      withManagedAdopted({ account, cluster: record }, target, (managed) =>
+        runChange(
+          adoptedChange(cluster, { account, record }, managed),
+          { name, operands },
+          options,
+          account.interrupts,
+        ),
+      ),
+    );
+  }
+  // Safety rule: `destroy` is not among them, because the cluster's resources belong to its owner.
+  if (!Object.hasOwn(adoptedWorks, name)) {
+    const because = `${cluster.definition.name} is adopted, so ${name} does not apply: its resources and secrets belong to their owner. moult cluster release ${cluster.adopted ?? ''} makes Moult forget it.`;
+    throw CommandFailed.of('not-supported', 4, because);
+  }
+  const work = adoptedWorks[name as keyof typeof adoptedWorks];
+  const typed = name === 'policy' ? { ...options, checkImage: true as const } : options;
+  return withAdopted(cluster, name, (account, record) => work(account, record, typed, operands));
+}
+
+/** Checks the image of an adopted cluster in place of a rehearsal. `copy` is a second path for the record. */
+export function rehearseAdoptedCluster(cluster: DefinedCluster, copy?: string): Promise<number> {
+  return withAdopted(cluster, 'rehearse', (account, record) =>
+    rehearseAdopted(cluster, { account, record }, copy),
+  );
+}
+
+function withAdopted(
+  cluster: DefinedCluster,
+  name: string,
+  work: (account: Account, record: AdoptedCluster) => Promise<number>,
+): Promise<number> {
+  const { options, environment, services } = cluster.invocation;
+  const adopted = cluster.adopted ?? '';
+  return withAccount(
+    {
+      // As options, the definition's settings override variables, and flags override them.
+      options: { ...accessSettings(cluster.access), ...options },
+      typed: cluster.hints,
+      environment,
+      services,
+      ...(lasting.has(name) ? { credentials: 'to-last' } : {}),
+      ...(name === 'connect' ? { interrupts: 'unsaid' } : {}),
+    },
+    async (account) => {
+      const record = await adoptedCluster(account, adopted);
+      requireAdoptedAs(cluster, { account, record });
+      return work(await withSavedRoute(account, adopted), record);
+    },
+  );
+}

@@ -1,0 +1,75 @@
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { definedCluster, loadClusters } from '@moult/operator';
+import { expect, onTestFinished, test } from 'vitest';
+import { builtInServices } from '../built-in.js';
+import { init } from './init.js';
+
+const invocation = (folder: string, options = {}) => ({
+  args: [],
+  options,
+  environment: {},
+  services: builtInServices,
+  folder,
+});
+const names = builtInServices.map(({ name }) => name);
+
+async function emptyFolder(): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'moult-init-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  return folder;
+}
+
+async function prodOf(folder: string) {
+  const [written] = await loadClusters(folder);
+  return written && definedCluster(invocation(folder), written, 'prod');
+}
+
+test.each(names)(
+  'init %s writes a valid cluster with authentication, whose prod requires a rehearsal',
+  async (name) => {
+    const folder = await emptyFolder();
+    await init(invocation(folder), name.toUpperCase());
+    expect(await prodOf(folder)).toMatchObject({
+      requireRehearsal: true,
+      definition: { service: { name }, authentication: true },
+    });
+  },
+);
+
+test.each(names)('the example of %s is valid', async (name) => {
+  const folder = resolve(import.meta.dirname, '../../../../infra/examples', name);
+  expect((await prodOf(folder))?.definition.service.name).toBe(name);
+});
+
+test('the file imports the package that is installed', async () => {
+  const folder = await emptyFolder();
+  await mkdir(join(folder, 'node_modules/@moult/source'), { recursive: true });
+  await init(invocation(folder), 'etcd');
+  expect(await readFile(join(folder, 'moult.config.ts'), 'utf8')).toContain("from '@moult/source'");
+});
+
+test('an existing file is kept, and no other is written', async () => {
+  const folder = await emptyFolder();
+  await writeFile(join(folder, 'moult.config.ts'), 'mine');
+  await expect(init(invocation(folder, { ci: 'github' }), 'etcd')).rejects.toThrow(
+    'moult.config.ts already exists',
+  );
+  expect(existsSync(join(folder, '.github'))).toBe(false);
+  await init(invocation(folder, { ci: 'github' }), undefined);
+  expect(existsSync(join(folder, '.github/workflows/moult.yml'))).toBe(true);
+  expect(await readFile(join(folder, 'moult.config.ts'), 'utf8')).toBe('mine');
+});
+
+test.each([
+  [{ name: "x'; process.exit(1); '" }, 'etcd', 'name: must be 1 to 20'],
+  [{ name: 'consul' }, 'etcd', 'name: is reserved'],
+  [{ serviceVersion: '9.0.0' }, 'etcd', 'service.version: '],
+  [{}, 'redis', 'Name one of the services'],
+])('init with %j for %s is refused', async (options, service, message) => {
+  const folder = await emptyFolder();
+  await expect(init(invocation(folder, options), service)).rejects.toThrow(message);
+  expect(existsSync(join(folder, 'moult.config.ts'))).toBe(false);
+});

@@ -1,0 +1,100 @@
+import { existsSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+import { variable } from '@moult/aws';
+import {
+  checkDefinition,
+  type ClusterDefinition,
+  definedCluster,
+  type DefinedInvocation,
+} from '@moult/operator';
+import { say } from '@moult/operator/errors';
+import { CommandFailed, type ExitCode } from '@moult/service';
+import { githubWorkflows } from './github-workflows.js';
+
+interface InitOptions {
+  readonly name?: string;
+  readonly serviceVersion?: string;
+  readonly ci?: 'github';
+}
+
+/** The packages that export `defineCluster`. An installation from git is called `@moult/source`. */
+const packages = ['@moult/moult', '@moult/source', '@moult/cli'] as const;
+
+/** Writes a configuration file for a service, CI workflows, or both. If one of the files exists, it writes none. */
+export async function init(invocation: DefinedInvocation, service: string | undefined): Promise<ExitCode> {
+  const { folder } = invocation;
+  const { ci }: InitOptions = invocation.options;
+  const files: Readonly<Record<string, string>> = {
+    ...(service === undefined && ci !== undefined
+      ? {}
+      : {
+          'moult.config.ts': configText(await newDefinition(invocation, service), installedPackage(folder)),
+        }),
+    ...(ci === undefined ? {} : githubWorkflows),
+  };
+  const existing = Object.keys(files).filter((path) => existsSync(join(folder, path)));
+  if (existing.length > 0) {
+    const sentences = existing.map(
+      (path) => `${path} already exists. Edit it, or move it away. Nothing was written.`,
+    );
+    throw CommandFailed.of('invalid-input', 1, sentences);
+  }
+  // Moult's local folder holds logs, and snapshots with the service's data.
+  const ignore = existsSync(join(folder, '.moult/.gitignore')) ? {} : { '.moult/.gitignore': '*\n' };
+  for (const [path, text] of Object.entries({ ...files, ...ignore })) {
+    await mkdir(dirname(join(folder, path)), { recursive: true });
+    await writeFile(join(folder, path), text, { flag: 'wx' });
+  }
+  for (const path of Object.keys(files)) say(`wrote ${path}`);
+  if (service !== undefined)
+    say(`next: ${variable(invocation.environment, 'MOULT_COMMAND') ?? 'npx moult'} rehearse`);
+  return 0;
+}
+
+/** The definition to write, validated like one that was read. */
+async function newDefinition(
+  invocation: DefinedInvocation,
+  given: string | undefined,
+): Promise<ClusterDefinition> {
+  const { name, serviceVersion }: InitOptions = invocation.options;
+  const offered = invocation.services.filter(({ images }) => images !== undefined);
+  const entry = offered.find((one) => one.name === given?.toLowerCase());
+  if (entry?.images === undefined) {
+    const known = offered.map((one) => one.name).join(', ');
+    throw CommandFailed.of('invalid-input', 1, `Name one of the services ${known}: moult init SERVICE.`);
+  }
+  const region = variable(invocation.environment, 'AWS_REGION');
+  const definition = checkDefinition({
+    name: name ?? entry.name,
+    service: { name: entry.name, version: serviceVersion ?? (await entry.images()).defaultVersion },
+    ...(region === undefined ? {} : { region }),
+    environments: { staging: {} },
+  });
+  await definedCluster(invocation, definition, null);
+  return definition;
+}
+
+function installedPackage(folder: string): string {
+  const paths = createRequire(join(folder, 'moult.config.ts')).resolve.paths(packages[0]) ?? [];
+  return packages.find((name) => paths.some((path) => existsSync(join(path, name)))) ?? packages[0];
+}
+
+/** The values were validated, so none of them needs escaping. */
+function configText({ name, service, region }: ClusterDefinition, from: string): string {
+  return `import { defineCluster } from '${from}';
+
+export const cluster = defineCluster({
+  name: '${name}',
+  // To upgrade, edit the version. Then rehearse, build and apply.
+  service: { name: '${service.name}', version: '${service.version}' },
+${region === undefined ? '' : `  region: '${region}',\n`}  nodes: 3,
+  instanceType: 't3.small',
+  environments: {
+    staging: {},
+    prod: { requireRehearsal: true },
+  },
+});
+`;
+}

@@ -1,0 +1,72 @@
+import {
+  columnLines,
+  definedCluster,
+  type DefinedInvocation,
+  loadClusters,
+  printJson,
+  selectClusters,
+} from '@moult/operator';
+import type { ExitCode } from '@moult/service';
+
+/** One cluster in one environment, as `list --json` prints it. */
+interface ListEntry {
+  readonly cluster: string;
+  readonly environment: string;
+  readonly service: string;
+  readonly version: string;
+  readonly region: string | null;
+  /** The pinned image. Null if it was not built yet. */
+  readonly image: string | null;
+  readonly adopted: boolean;
+  readonly requireRehearsal: boolean;
+}
+
+/** Validates the configuration file, and prints each cluster in each environment. */
+export async function list(invocation: DefinedInvocation): Promise<ExitCode> {
+  const entries: ListEntry[] = [];
+  for (const written of selectClusters(await loadClusters(invocation.folder), {})) {
+    for (const environment of Object.keys(written.environments)) {
+      const { definition, access, pinned, adopted, requireRehearsal } = await definedCluster(
+        invocation,
+        written,
+        environment,
+      );
+      entries.push({
+        cluster: definition.name,
+        environment,
+        service: definition.service.name,
+        version: definition.service.version,
+        region: access.region ?? null,
+        image: definition.image.id ?? pinned?.imageId ?? null,
+        adopted: adopted !== null,
+        requireRehearsal,
+      });
+    }
+  }
+  if (invocation.options['json'] === true) printJson(entries);
+  else process.stdout.write(`${columnLines([heading, ...entries.map(rowOf)]).join('\n')}\n`);
+  return 0;
+}
+
+const heading = ['CLUSTER', 'ENVIRONMENT', 'SERVICE', 'REGION', 'IMAGE', 'NOTES'];
+
+function rowOf({
+  cluster,
+  environment,
+  service,
+  version,
+  region,
+  image,
+  adopted,
+  requireRehearsal,
+}: ListEntry): string[] {
+  const notes = [...(adopted ? ['adopted'] : []), ...(requireRehearsal ? ['requires a rehearsal'] : [])];
+  return [
+    cluster,
+    environment,
+    `${service} ${version}`,
+    region ?? '-',
+    image ?? 'not built',
+    notes.join(', '),
+  ];
+}

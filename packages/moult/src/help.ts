@@ -1,0 +1,29 @@
+import type { Program } from './index.js';
+
+/** The output of `moult --help`. It fits a terminal of 24 lines and 80 columns. Pure. */
+export function shortHelp(programs: readonly Program[]): string {
+  const first = programs.flatMap(({ name, operands, says }) =>
+    operands === undefined ? [] : [row(`${name} ${operands}`, says, 16)],
+  );
+  return `Usage: moult <command> [options]
+
+Replaces the machines of a cluster one at a time; its data stays.
+
+${first.join('\n')}
+
+${row('adopt NAME', 'upgrade a cluster that Moult did not create', 16)}
+${row('help COMMAND', "show a command's options and an example", 16)}
+${row('help all', 'list every command: run control, releases, tools', 16)}
+
+Start with moult init, then moult rehearse. Neither needs an AWS account.
+`;
+}
+
+/** The output of `moult help all`. Pure. */
+export function fullHelp(programs: readonly Program[]): string {
+  return `Usage: moult <command> [options]\n\nCommands:\n${programs.map(({ name, says }) => row(name, says, 20)).join('\n')}\n`;
+}
+
+function row(term: string, text: string, width: number): string {
+  return `  ${term.padEnd(width)}${text}`;
+}

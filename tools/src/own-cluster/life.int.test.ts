@@ -1,0 +1,223 @@
+import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import {
+  DescribeImagesCommand,
+  DescribeTagsCommand,
+  TerminateInstancesCommand,
+  waitUntilInstanceTerminated,
+} from '@aws-sdk/client-ec2';
+import { clusterInstances, listResources } from '@moult/aws';
+import { etcdService } from '@moult/cli';
+import { bakerySubnet, Laboratory } from '@moult/laboratory';
+import { execa } from 'execa';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { bundleMoult } from '../bundle/bundle-moult.js';
+import { firstSteps, TeamFolder } from './team-folder.js';
+
+// The tests are the steps of one story, in order.
+const stepMs = 900_000;
+const values = new Map([['orders/1', 'paid']]);
+
+let team: TeamFolder;
+let lab: Laboratory;
+let build: string;
+const cleanUp: (() => PromiseLike<void>)[] = [];
+
+beforeAll(async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'moult-packed-'));
+  cleanUp.push(() => rm(folder, { recursive: true }));
+  await cp(
+    resolve(import.meta.dirname, '../../../packages/moult/package.json'),
+    join(folder, 'package.json'),
+  );
+  await bundleMoult(join(folder, 'dist'));
+  const { stdout: tarball } = await execa('npm', ['pack', '--silent'], { cwd: folder });
+  team = await TeamFolder.install(join(folder, tarball));
+  cleanUp.push(() => team[Symbol.asyncDispose]());
+}, stepMs);
+afterAll(async () => {
+  for (const step of cleanUp.toReversed()) await step();
+}, stepMs);
+
+const instances = (environment: string, cluster = 'orders') =>
+  clusterInstances(lab.clients.ec2Reads, { environment, cluster });
+const ids = async (environment: string, cluster?: string) =>
+  (await instances(environment, cluster)).map(({ id }) => id).sort();
+const images = async (environment: string) => [
+  ...new Set((await instances(environment)).map(({ image }) => image)),
+];
+
+async function onNode(environment: string, command: string): Promise<string> {
+  const [instance = ''] = await ids(environment);
+  return lab.rootOn(instance, command);
+}
+
+async function missingValues(): Promise<readonly string[]> {
+  await using opened = await lab.openForObservation('prod', 'orders');
+  return await etcdService.members(opened.reach).missing(values);
+}
+
+test(
+  'from the packed package, a team defines and rehearses its own cluster',
+  async () => {
+    await firstSteps(team);
+    expect(
+      (await readFile(join(team.path, 'moult.config.ts'), 'utf8')).split('\n').length,
+    ).toBeLessThanOrEqual(30);
+  },
+  stepMs,
+);
+
+test(
+  'apply creates staging and prod from one pinned image, with the file and the setting',
+  async () => {
+    lab = await Laboratory.open(etcdService, 3, [], { imageStore: join(team.path, '.moult/images') });
+    cleanUp.push(() => lab[Symbol.asyncDispose]());
+    // The laboratory also sets ENV and MOULT_DATA_VOLUME_GIB, which a definition ignores.
+    team.variables = { ...lab.env('dev'), MOULT_HOME: '', MOULT_NODES: '5' };
+    build = `build --subnet ${await bakerySubnet(lab.clients.ec2)}`;
+    await team.moult('infra-setup create');
+    expect(await team.moult('plan staging', 4)).toContain('next: npx moult build staging --cluster orders');
+    await team.moult(build);
+    expect(await team.moult('apply staging', 1)).toContain('reason: confirmation-required');
+    expect(await ids('staging')).toEqual([]);
+    await team.moult('apply staging --yes');
+    await team.moult('apply prod --yes');
+    expect(await ids('prod')).toHaveLength(3);
+    expect(await images('prod')).toEqual(await images('staging'));
+    expect(await readFile(join(team.path, 'moult.lock.json'), 'utf8')).toContain((await images('prod'))[0]);
+    expect(await onNode('prod', 'cat /etc/motd')).toContain('payments team');
+    expect(await onNode('prod', 'curl -s 127.0.0.1:2381/metrics | grep ^etcd_server_quota')).toContain(
+      '5.36870912e+08',
+    );
+    await using opened = await lab.openForObservation('prod', 'orders');
+    await etcdService.members(opened.reach).write(values);
+    await team.moult('plan prod');
+  },
+  stepMs,
+);
+
+test(
+  'prod refuses the next version until it is rehearsed, and a stale plan too',
+  async () => {
+    await team.edit('3.5.16', '3.5.30');
+    await team.moult(build);
+    const before = await ids('prod');
+    expect(await team.moult('plan prod --out plan.json', 2)).toContain(
+      'service.version: "3.5.16" → "3.5.30"',
+    );
+    expect(await team.moult('apply prod plan.json', 4)).toContain('reason: not-rehearsed');
+    expect(await team.moult('rehearse prod')).toMatch(/3\.5\.16 → 3\.5\.30[^]*PASSED/);
+    await team.edit("'t3.small'", "'t3.medium'");
+    expect(await team.moult('apply prod plan.json', 4)).toContain('reason: stale-plan');
+    await team.edit("'t3.medium'", "'t3.small'");
+    expect(await ids('prod')).toEqual(before);
+    await team.moult('apply prod plan.json');
+    expect(await team.moult('status prod')).toContain('3.5.30');
+    expect(await missingValues()).toEqual([]);
+    expect(await team.moult('apply prod plan.json', 4)).toContain('reason: stale-plan');
+  },
+  stepMs,
+);
+
+test('every resource has the tags, including those that the upgrade made', async () => {
+  const { ec2Reads } = lab.clients;
+  const resources = await listResources(ec2Reads, 'prod');
+  const own = {
+    Owners: ['self'],
+    Filters: [{ Name: 'tag:moult:image', Values: ['etcd'] }],
+    ImageIds: await images('prod'),
+  };
+  const { Images = [] } = await ec2Reads.send(new DescribeImagesCommand(own));
+  const snapshots = Images.flatMap(({ BlockDeviceMappings = [] }) =>
+    BlockDeviceMappings.flatMap(({ Ebs }) => Ebs?.SnapshotId ?? []),
+  );
+  const { Tags = [] } = await ec2Reads.send(
+    new DescribeTagsCommand({ Filters: [{ Name: 'key', Values: ['team'] }] }),
+  );
+  const tagged = new Set(Tags.map(({ ResourceId }) => ResourceId));
+  expect(resources.map(({ kind }) => kind)).toEqual(
+    expect.arrayContaining(['instance', 'volume', 'snapshot', 'vpc']),
+  );
+  expect(
+    [...resources.map(({ id }) => id), ...own.ImageIds, ...snapshots].filter((id) => !tagged.has(id)),
+  ).toEqual([]);
+});
+
+test(
+  'tags and a port change in place, and removing them restores the default',
+  async () => {
+    const { ec2Reads } = lab.clients;
+    const Filters = [{ Name: 'key', Values: ['tier'] }];
+    const tiers = async () =>
+      ((await ec2Reads.send(new DescribeTagsCommand({ Filters }))).Tags ?? []).map(
+        ({ ResourceId }) => ResourceId,
+      );
+    const before = await ids('staging');
+    const kept = "service: { version: '3.5.16' }";
+    const more = `${kept}, tags: { tier: 'two' }, monitoring: { ports: [{ port: 9100, from: ['10.9.0.0/16'] }] }`;
+    await team.edit('staging: {}', `staging: { ${more} }`);
+    await team.moult(build);
+    await team.moult('apply staging --yes');
+    expect(await tiers()).toEqual(
+      expect.arrayContaining((await listResources(ec2Reads, 'staging')).map(({ id }) => id)),
+    );
+    expect(await lab.object('terraform/staging/orders')).toContain('10.9.0.0/16');
+    await team.edit(more, kept);
+    await team.moult('apply staging --yes');
+    expect((await tiers()).filter((id) => !/^(ami|snap)-/.test(id ?? ''))).toEqual([]);
+    expect(await lab.object('terraform/staging/orders')).not.toContain('10.9.0.0/16');
+    expect(await ids('staging')).toEqual(before);
+  },
+  stepMs,
+);
+
+test(
+  'rollback returns prod to the recorded definition, whatever the file says',
+  async () => {
+    await team.moult('rollback prod');
+    expect(await images('prod')).toEqual(await images('staging'));
+    expect(await team.moult('status prod')).not.toMatch(/ 3\.5\.30 /);
+    expect(await missingValues()).toEqual([]);
+  },
+  stepMs,
+);
+
+test(
+  'repair replaces a lost node without the pending upgrade',
+  async () => {
+    const [lost = ''] = await ids('prod');
+    await lab.clients.ec2.send(new TerminateInstancesCommand({ InstanceIds: [lost] }));
+    await waitUntilInstanceTerminated(
+      { client: lab.clients.ec2Reads, maxWaitTime: 120, minDelay: 1, maxDelay: 2 },
+      { InstanceIds: [lost] },
+    );
+    await team.moult('repair prod');
+    expect(await ids('prod')).toHaveLength(3);
+    expect(await images('prod')).toEqual(await images('staging'));
+    await team.moult('destroy prod --yes --delete-data');
+    expect(await listResources(lab.clients.ec2Reads, 'prod')).toEqual([]);
+    expect((await lab.objectNames()).filter((name) => /prod\/orders\/(definition|files)/.test(name))).toEqual(
+      [],
+    );
+  },
+  stepMs,
+);
+
+test(
+  'destroying one of two clusters in an environment leaves the other whole',
+  async () => {
+    await team.edit('3.5.30', '3.5.16');
+    await team.edit('\n});', "\n});\nexport const billing = defineCluster({ ...cluster, name: 'billing' });");
+    await team.moult(build);
+    expect(await team.moult('apply staging --yes', 1)).toContain('add --cluster');
+    await team.moult('apply staging --cluster billing --yes');
+    const billing = await ids('staging', 'billing');
+    await team.moult('destroy staging --cluster orders --yes --delete-data');
+    expect(await ids('staging')).toEqual([]);
+    expect(await ids('staging', 'billing')).toEqual(billing);
+    await team.moult('plan staging --cluster billing');
+  },
+  stepMs,
+);

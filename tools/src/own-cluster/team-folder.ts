@@ -1,0 +1,93 @@
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { execa } from 'execa';
+import { expect } from 'vitest';
+
+const root = resolve(import.meta.dirname, '../../..');
+
+/** The exit code and the combined output of a command. */
+export interface Ended {
+  readonly code: number | undefined;
+  readonly said: string;
+}
+
+/** The repository of a team that has only installed Moult. Commands get none of the checkout's variables. */
+export class TeamFolder implements AsyncDisposable {
+  readonly path: string;
+  /** Further variables of every command. */
+  variables: Readonly<Record<string, string>> = {};
+
+  private constructor(path: string) {
+    this.path = path;
+  }
+
+  /** Installs npm specifiers into an empty folder. */
+  static async install(...specs: readonly string[]): Promise<TeamFolder> {
+    const folder = new TeamFolder(await mkdtemp(join(tmpdir(), 'moult-team-')));
+    await folder.write('package.json', '{ "private": true }\n');
+    const { code, said } = await folder.run('npm', 'install', '--no-audit', '--no-fund', ...specs);
+    expect(code, said).toBe(0);
+    return folder;
+  }
+
+  async run(program: string, ...args: readonly string[]): Promise<Ended> {
+    const { PATH, HOME } = process.env;
+    const env = { PATH, HOME, ...this.variables };
+    const options = {
+      cwd: this.path,
+      env,
+      extendEnv: false,
+      reject: false,
+      all: true,
+      stdin: 'ignore',
+    } as const;
+    const { exitCode, all } = await execa(program, args, options);
+    return { code: exitCode, said: all };
+  }
+
+  /** Runs `moult`, expects the exit code, and returns the output. */
+  async moult(line: string, expected = 0): Promise<string> {
+    const { code, said } = await this.run(join(this.path, 'node_modules/.bin/moult'), ...line.split(' '));
+    expect(code, `moult ${line}\n${said}`).toBe(expected);
+    return said;
+  }
+
+  typeCheck(): Promise<Ended> {
+    const tsc = join(root, 'node_modules/typescript/bin/tsc');
+    return this.run(process.execPath, tsc, '--noEmit', '--strict', '--module', 'nodenext', 'moult.config.ts');
+  }
+
+  write(name: string, text: string): Promise<void> {
+    return writeFile(join(this.path, name), text);
+  }
+
+  /** Replaces text in `moult.config.ts`. */
+  async edit(from: string, to: string): Promise<void> {
+    const text = await readFile(join(this.path, 'moult.config.ts'), 'utf8');
+    expect(text).toContain(from);
+    await this.write('moult.config.ts', text.replace(from, to));
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return rm(this.path, { recursive: true, force: true });
+  }
+}
+
+/** A team's first steps: `init`, a type check, a file, a service setting and tags, and a rehearsal. */
+export async function firstSteps(team: TeamFolder): Promise<void> {
+  await team.moult('init etcd --name orders --service-version 3.5.16');
+  expect(await team.typeCheck()).toEqual({ code: 0, said: '' });
+  await team.edit('nodes: 3', 'nodes: 4');
+  expect((await team.typeCheck()).said).toContain("Type '4' is not assignable");
+  await team.write('motd', 'orders: ask the payments team\n');
+  await team.edit("version: '3.5.16'", "version: '3.5.16', settings: { 'quota-backend-bytes': 536870912 }");
+  await team.edit(
+    'nodes: 4,',
+    `image: { files: [{ from: 'motd', to: '/etc/motd' }] },
+  tags: { team: 'payments' },
+  volume: { sizeGiB: 1 },`,
+  );
+  expect(await team.typeCheck()).toEqual({ code: 0, said: '' });
+  expect(await team.moult('rehearse')).toContain('PASSED');
+}

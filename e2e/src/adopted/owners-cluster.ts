@@ -29,6 +29,8 @@ export interface Ended {
 
 /** A cluster as its owner has made it, with Terraform alone and with images that know nothing of Moult. */
 export class OwnersCluster implements AsyncDisposable {
+  /** The folder that `moult` runs in. */
+  workingFolder: string = workspace;
   readonly place: RehearsalCloud;
   /** Ids of the owner's images. */
   readonly images: Readonly<Record<'v1' | 'v2', string>>;
@@ -158,8 +160,8 @@ export class OwnersCluster implements AsyncDisposable {
     onLine: (line: string, stop: (signal?: NodeJS.Signals) => void) => void = () => undefined,
     env: Readonly<Record<string, string>> = {},
   ): Promise<Ended> {
-    const child = execa(process.execPath, ['packages/cli/dist/main.js', ...args], {
-      cwd: workspace,
+    const child = execa(process.execPath, [join(workspace, 'packages/cli/dist/main.js'), ...args], {
+      cwd: this.workingFolder,
       env: {
         ...this.#env,
         MOULT_IDENTITY_FILE: this.identity,

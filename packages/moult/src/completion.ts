@@ -46,7 +46,7 @@ function within(
     );
   if (typed.at(-1) === '--cluster') return listed('cluster');
   const top = ask(name, '--help');
-  const subcommands = matches(/^Commands:\n[^]*/m.exec(top)?.[0] ?? '', /^ {2}([a-z][\w-]*)/gm);
+  const subcommands = subcommandsIn(top);
   if (current.startsWith('-'))
     return matches(
       subcommands.includes(second) ? ask(name, second, '--help') : top,
@@ -55,6 +55,10 @@ function within(
   if (typed.length > 1) return [];
   if (/^Usage: .*[<[]environment[>\]]/.test(top)) return listed('environment');
   return /^ {2}\w+ +one of (.*)/m.exec(top)?.[1]?.split(', ') ?? subcommands;
+}
+
+function subcommandsIn(help: string): readonly string[] {
+  return matches(/^Commands:\n[^]*/m.exec(help)?.[0] ?? '', /^ {2}([a-z][\w-]*)/gm);
 }
 
 function matches(text: string, pattern: RegExp): readonly string[] {

@@ -1,6 +1,5 @@
-import { cp, mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import {
   DescribeImagesCommand,
   DescribeTagsCommand,
@@ -10,9 +9,7 @@ import {
 import { clusterInstances, listResources } from '@moult/aws';
 import { etcdService } from '@moult/cli';
 import { bakerySubnet, Laboratory } from '@moult/laboratory';
-import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { bundleMoult } from '../bundle/bundle-moult.js';
 import { firstSteps, TeamFolder } from './team-folder.js';
 
 // The tests are the steps of one story, in order.
@@ -25,15 +22,7 @@ let build: string;
 const cleanUp: (() => PromiseLike<void>)[] = [];
 
 beforeAll(async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'moult-packed-'));
-  cleanUp.push(() => rm(folder, { recursive: true }));
-  await cp(
-    resolve(import.meta.dirname, '../../../packages/moult/package.json'),
-    join(folder, 'package.json'),
-  );
-  await bundleMoult(join(folder, 'dist'));
-  const { stdout: tarball } = await execa('npm', ['pack', '--silent'], { cwd: folder });
-  team = await TeamFolder.install(join(folder, tarball));
+  team = await TeamFolder.installPacked();
   cleanUp.push(() => team[Symbol.asyncDispose]());
 }, stepMs);
 afterAll(async () => {
@@ -178,6 +167,7 @@ test(
   async () => {
     await team.moult('rollback prod');
     expect(await images('prod')).toEqual(await images('staging'));
+    await team.moult('plan prod', 2);
     expect(await team.moult('status prod')).not.toMatch(/ 3\.5\.30 /);
     expect(await missingValues()).toEqual([]);
   },

@@ -1,8 +1,9 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { expect } from 'vitest';
+import { bundleMoult } from '../bundle/bundle-moult.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 
@@ -29,6 +30,19 @@ export class TeamFolder implements AsyncDisposable {
     const { code, said } = await folder.run('npm', 'install', '--no-audit', '--no-fund', ...specs);
     expect(code, said).toBe(0);
     return folder;
+  }
+
+  /** Packs `@moult/moult` from the sources, and installs the tarball into an empty folder. */
+  static async installPacked(): Promise<TeamFolder> {
+    const folder = await mkdtemp(join(tmpdir(), 'moult-packed-'));
+    try {
+      await cp(join(root, 'packages/moult/package.json'), join(folder, 'package.json'));
+      await bundleMoult(join(folder, 'dist'));
+      const { stdout: tarball } = await execa('npm', ['pack', '--silent'], { cwd: folder });
+      return await TeamFolder.install(join(folder, tarball));
+    } finally {
+      await rm(folder, { recursive: true });
+    }
   }
 
   async run(program: string, ...args: readonly string[]): Promise<Ended> {

@@ -9,8 +9,8 @@ const tests: readonly RegExp[] = [
   /\/(test-support|testing)\//,
   /^e2e\/src\/(adopted|clients-network)\//,
   /^e2e\/src\/benchmark\/replace-root-volumes\.ts$/,
-  /^infra\/laboratory\//,
-  /^tools\/src\/(released|saved|mutations)\//,
+  /^infra\/(examples|laboratory)\//,
+  /^tools\/src\/(own-cluster|released|saved|mutations)\//,
   /^tools\/src\/workspace\/lint-sins\.ts$/,
 ];
 

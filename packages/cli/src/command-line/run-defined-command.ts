@@ -95,23 +95,18 @@ function runProvisioned(cluster: DefinedCluster, { name, operands }: Verb): Prom
       },
       (session) => work({ ...session, writes: options.writes === false ? 'left' : 'tried', report: 'on' }),
     );
-  switch (name) {
-    case 'plan':
-    case 'apply':
-      return onSession(async (session) =>
-        runChange(await provisionedChange(cluster, session), { name, operands }, options, session.interrupts),
-      );
-    case 'rollback':
-      return onSession((session) => {
-        const next = cluster.hints.other('rollback', '--yes');
-        const confirm = confirmer({ yes: options.yes === true, next }, terminalOf(session.interrupts.first));
-        return rollBackDefined(cluster, session, confirm);
-      });
-    case 'repair':
-      return onSession((session) => repairDefined(cluster, session));
-    default:
-      return runReleaseCommand(name, { ...releaseInvocation(cluster, name, 'recorded'), operands });
-  }
+  if (name === 'plan' || name === 'apply')
+    return onSession(async (session) =>
+      runChange(await provisionedChange(cluster, session), { name, operands }, options, session.interrupts),
+    );
+  if (name === 'rollback')
+    return onSession((session) => {
+      const next = cluster.hints.other('rollback', '--yes');
+      const confirm = confirmer({ yes: options.yes === true, next }, terminalOf(session.interrupts.first));
+      return rollBackDefined(cluster, session, confirm);
+    });
+  if (name === 'repair') return onSession((session) => repairDefined(cluster, session));
+  return runReleaseCommand(name, { ...releaseInvocation(cluster, name, 'recorded'), operands });
 }
 
 function runChange(

@@ -45,19 +45,9 @@ export async function definedCluster(
 ): Promise<DefinedCluster> {
   const { services, folder } = invocation;
   const target = await resolveCluster(written, environment, folder);
-  const { name, service, image } = target.definition;
-  const entry = services.find((one) => one.name === service.name);
-  const known = services.map((one) => one.name);
-  const refuse = (key: string, message: string): CommandFailed => invalidDefinition(name, [{ key, message }]);
-  if (entry === undefined) throw refuse('service.name', `must be one of ${known.join(', ')}`);
-  if (name !== service.name && known.includes(name))
-    throw refuse('name', `is reserved for the service ${name}: choose another one`);
-  const images = target.adopted === null ? await entry.images?.() : null;
-  if (images === undefined)
-    throw refuse('service.name', 'has no image recipe, so its clusters can only be adopted');
-  const problems = images?.problems({ ...service, architecture: image.architecture, base: image.base }) ?? [];
-  if (problems.length > 0)
-    throw invalidDefinition(environment === null ? name : `${name} in ${environment}`, problems);
+  const { name } = target.definition;
+  const entry = serviceEntry(services, target.definition);
+  const images = target.adopted === null ? await checkedImages(entry, target) : null;
   return {
     ...target,
     invocation,
@@ -66,6 +56,32 @@ export async function definedCluster(
     hints: definedHints(invocation, { cluster: name, environment: environment ?? 'ENVIRONMENT' }),
     home: resolve(folder, pathVariable(invocation.environment, 'MOULT_HOME') ?? '.moult'),
   };
+}
+
+function serviceEntry(services: readonly ServiceEntry[], { name, service }: ResolvedCluster): ServiceEntry {
+  const entry = services.find((one) => one.name === service.name);
+  const known = services.map((one) => one.name);
+  if (entry === undefined)
+    throw invalidDefinition(name, [{ key: 'service.name', message: `must be one of ${known.join(', ')}` }]);
+  if (name === service.name || !known.includes(name)) return entry;
+  throw invalidDefinition(name, [
+    { key: 'name', message: `is reserved for the service ${name}: choose another one` },
+  ]);
+}
+
+async function checkedImages(
+  entry: ServiceEntry,
+  { definition, environment }: ClusterTarget,
+): Promise<ServiceImages> {
+  const { name, service, image } = definition;
+  if (entry.images === undefined)
+    throw invalidDefinition(name, [
+      { key: 'service.name', message: 'has no image recipe, so its clusters can only be adopted' },
+    ]);
+  const images = await entry.images();
+  const problems = images.problems({ ...service, architecture: image.architecture, base: image.base });
+  if (problems.length === 0) return images;
+  throw invalidDefinition(environment === null ? name : `${name} in ${environment}`, problems);
 }
 
 /**

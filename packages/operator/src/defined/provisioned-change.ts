@@ -10,6 +10,7 @@ import {
   currentStackState,
   recordsOf,
 } from '../provisioned/session/cluster-session.js';
+import type { StackState } from '../provisioned/session/stack-state.js';
 import { cautionLine } from '../render/plan-lines.js';
 import { describeRun } from '../rollout/next-action.js';
 import { planCluster } from '../rollout/plan.js';
@@ -18,6 +19,7 @@ import { upgradeCluster } from '../rollout/upgrade.js';
 import { irreversibleSteps, refusedEdits } from './change-notes.js';
 import type { DefinedCluster } from './context.js';
 import {
+  appliedDeployment,
   type Deployed,
   type DeploymentRecord,
   isCurrent,
@@ -63,7 +65,8 @@ export function decideChange({ record, releases }: Running, wanted: Deployed): C
 /** Reads the step from what an environment runs to the working tree's definition. Changes nothing. */
 export async function provisionedChange(cluster: DefinedCluster, opened: ClusterSession): Promise<Change> {
   const wanted = await wantedDeployment(cluster, opened);
-  const [running, basis] = await Promise.all([readRunning(opened), basisOf(cluster, opened, wanted)]);
+  const running = await readRunning(opened);
+  const basis = await basisOf(cluster, opened, wanted, await currentStackState(opened));
   const { from, record, upgrade } = decideChange(running, wanted);
   const session = deployedSession(cluster, opened, { to: wanted, from: record.previous });
   const managed = await readProvisioned(session);
@@ -80,13 +83,15 @@ export async function provisionedChange(cluster: DefinedCluster, opened: Cluster
       if (from !== null) sayEdits(session, from, wanted);
       const code = await planCluster(managed, answer);
       // A change may affect only the record, or Terraform's outputs.
-      return isRecorded ? code : 2;
+      const isApplied =
+        running.record !== null && digestOf(appliedDeployment(running.record)) === digestOf(wanted);
+      return isApplied ? code : 2;
     },
     apply: async ({ verify, override = record.override }) => {
       let isWritten = false;
-      const beforeApply = async (leased: ClusterSession): Promise<void> => {
+      const beforeApply: ClusterSession['beforeApply'] = async (leased, state) => {
         if (isWritten) return;
-        verify(await basisOf(cluster, leased, wanted));
+        verify(await basisOf(cluster, leased, wanted, state));
         await recordDeployment(
           leased,
           override === undefined ? record : { ...record, override },
@@ -135,13 +140,11 @@ async function basisOf(
   cluster: DefinedCluster,
   session: ClusterSession,
   wanted: Deployed,
+  state: StackState | null,
 ): Promise<PlanBasis> {
   const { account = '', config, clients } = session;
   const id = clusterId(session);
-  const [state, instances] = await Promise.all([
-    currentStackState(session),
-    clusterInstances(clients.ec2Reads, id),
-  ]);
+  const instances = await clusterInstances(clients.ec2Reads, id);
   return {
     cluster: [account, config.region, id.environment, id.cluster].join('/'),
     // The key pair may come from a variable, and it is part of every instance.

@@ -61,10 +61,27 @@ export async function resolveCluster(
   const place = { environment: environment ?? 'default', access, isAdopted: adopted !== null };
   const problems = resolvedProblems(plain, place);
   if (problems.length > 0) throw invalidDefinition(where, problems);
-  const pinned = (await readLockFile(imageFolder))[plain.name]?.[recipeDigest(plain)] ?? null;
+  return {
+    ...(await withPin(plain, imageFolder)),
+    contents,
+    environment,
+    access,
+    requireRehearsal,
+    adopted,
+    imageFolder,
+  };
+}
+
+async function withPin(
+  plain: ResolvedCluster,
+  folder: string,
+): Promise<Pick<ClusterTarget, 'definition' | 'pinned'>> {
+  const pinned = (await readLockFile(folder))[plain.name]?.[recipeDigest(plain)] ?? null;
   const refreshed = pinned?.refreshed;
-  const definition = refreshed === undefined ? plain : { ...plain, image: { ...image, refreshed } };
-  return { definition, contents, environment, access, requireRehearsal, adopted, imageFolder, pinned };
+  return {
+    pinned,
+    definition: refreshed === undefined ? plain : { ...plain, image: { ...plain.image, refreshed } },
+  };
 }
 
 /** Objects are merged key by key. Any other override replaces the value. */

@@ -71,9 +71,9 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
     await stack.keepTainted(state?.taintedVolumes ?? []);
     const plan = await stack.explained(await stack.plan());
     // Partial resources of an interrupted apply may be replaced as long as there is no data to lose.
-    if (state?.description != null || holdsData) refuseForbidden(plan.changes, chosen.spec);
+    if (existing !== null || holdsData) refuseForbidden(plan.changes, chosen.spec);
     for (const line of changeLines(plan.changes, existing === null ? 'new' : 'stands')) session.say(line);
-    await session.beforeApply?.(session);
+    await session.beforeApply?.(session, state);
     await stack.apply(plan);
     const description = await readApplied(session, plan.changes);
     await holdServiceAddresses(stores.ec2, description, session.typed);

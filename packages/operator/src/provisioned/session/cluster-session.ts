@@ -47,8 +47,8 @@ export interface ClusterSession {
   readonly onEvent?: (event: RunEvent) => void;
   /** Called with every observation of the cluster, for reports. */
   readonly onSeen?: (sight: Sight) => void;
-  /** Called under the lease, just before Terraform applies a release. If it rejects, nothing is applied. */
-  readonly beforeApply?: (leased: ClusterSession) => Promise<void>;
+  /** Called under the lease, just before Terraform applies a release, with the state from when the lease was taken. If it rejects, nothing is applied. */
+  readonly beforeApply?: (leased: ClusterSession, state: StackState | null) => Promise<void>;
   /** Called with the changes of each Terraform plan once it is applied; an empty list if the plan had none. */
   readonly onApplied?: (changes: readonly PlannedChange[]) => void;
   /** Whether writes are probed while nodes are replaced. Default: they are not. */

@@ -1,0 +1,43 @@
+import { dirname } from 'node:path';
+import { builtInServices, rehearseAdoptedCluster } from '@moult/cli';
+import { definedCluster, loadClusters, selectCluster } from '@moult/operator';
+import { expect, test } from 'vitest';
+import { OwnersCluster } from './owners-cluster.js';
+
+test('an adopted cluster takes the verbs of a defined one, and check-image stands in for its rehearsal', async () => {
+  await using owner = await OwnersCluster.make('etcd', (line) => process.stdout.write(`${line}\n`));
+  const moult = async (line: string, expected = 0): Promise<string> => {
+    const { code, said, data } = await owner.moult(line.split(' '));
+    expect(code, said).toBe(expected);
+    return said + data;
+  };
+  const definition = {
+    name: 'legacy',
+    service: { name: 'etcd', version: '3.5.16' },
+    image: { id: owner.images.v2 },
+    environments: { prod: { adopted: 'kv', requireRehearsal: true } },
+  };
+  const text = `import { defineCluster } from '@moult/moult';\nexport default defineCluster(${JSON.stringify(definition)});\n`;
+  const folder = dirname(await owner.keep('moult.config.ts', text));
+  owner.workingFolder = folder;
+  expect(await moult('apply prod --yes', 1)).toContain('reason: not-adopted');
+
+  await owner.onNodes('until etcdctl endpoint health; do sleep 1; done');
+  await moult('adopt kv --tag Role=etcd --reached-at private --terraform ignores-ami --yes');
+  expect(await moult('destroy prod --yes', 4)).toContain('reason: not-supported');
+  expect(await moult('plan prod --out plan.json', 2)).toContain('cannot be rolled back');
+  expect(await moult('apply prod plan.json', 4)).toContain('reason: not-rehearsed');
+
+  const environment = {
+    ...owner.place.access.env,
+    MOULT_IDENTITY_FILE: owner.identity,
+    MOULT_HOME: `${folder}/home`,
+  };
+  const invocation = { args: [], options: {}, environment, services: builtInServices, folder };
+  const written = selectCluster(await loadClusters(folder), {});
+  expect(await rehearseAdoptedCluster(await definedCluster(invocation, written, 'prod'))).toBe(0);
+
+  await moult('apply prod plan.json');
+  expect(await moult('status prod')).toContain('3.5.16');
+  await moult('plan prod');
+}, 1_200_000);

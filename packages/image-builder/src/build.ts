@@ -1,6 +1,7 @@
 import type { EndpointGone } from '@moult/aws';
 import { listImages, type CatalogueImage } from './catalogue/images.js';
 import { makeNewest } from './catalogue/make-newest.js';
+import { firstEncryptedWith } from './catalogue/sharing.js';
 import { contentDigest } from './definition/digest.js';
 import type { LoadedDefinition } from './definition/load.js';
 import { obtainAll } from './steps/obtain-all.js';
@@ -47,6 +48,7 @@ async function buildOrFind(loaded: LoadedDefinition, given: BuildSettings): Prom
     build: name,
     owner: settings.owner,
     expires: new Date(settings.now().getTime() + buildLifetimeMs),
+    tags: settings.tags,
   };
   const base = await step(context, 'find base', (tell) =>
     onceAnswering(() => findBase(settings.ec2, definition, settings), { signal: settings.signal, tell }),
@@ -85,14 +87,15 @@ async function buildOrFind(loaded: LoadedDefinition, given: BuildSettings): Prom
 
 /** The image that the build would make, if there is one. From now on it is the one that upgrades take. */
 async function unchanged(
-  { ec2, now, watch }: BuildSettings,
+  { ec2, now, watch, kmsKey }: BuildSettings,
   { name, version }: Pick<LoadedDefinition['definition'], 'name' | 'version'>,
   digest: string,
 ): Promise<CatalogueImage | undefined> {
   const usable = (await listImages(ec2, { name, version })).filter(
     ({ status, state }) => (status === 'tested' || status === 'released') && state === 'available',
   );
-  const known = usable.find((image) => image.digest === digest);
+  const same = usable.filter((image) => image.digest === digest);
+  const known = kmsKey === undefined ? same[0] : await firstEncryptedWith(ec2, same, kmsKey);
   if (known === undefined) return undefined;
   if ((await makeNewest(ec2, known, { among: usable, now: now() })) === 'made')
     watch({ kind: 'note', text: `${known.imageId} is unchanged; from now on upgrades take it again` });

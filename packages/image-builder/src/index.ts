@@ -22,13 +22,16 @@ export {
 } from '@moult/aws';
 export type { BuildResult } from './build/result.js';
 export type { BuildMode, BuildSettings } from './build/settings.js';
-export { tagKeys } from './build/tags.js';
+export { tagKeys, tagRecord, tags as tagList } from './build/tags.js';
 export { stepsAsWaits, Waits, type Wait } from './build/waits.js';
 export { changeStatus, listImages, type CatalogueImage, type ImageQuery } from './catalogue/images.js';
 export { imagesInUse } from './catalogue/images-in-use.js';
 export type { OrphanSnapshot } from './catalogue/orphans.js';
 export { decidePrune, prune, type Pruned, type PruneVerdict } from './catalogue/prune.js';
 export { removeImage } from './catalogue/remove-image.js';
+export { describeImage, shareImage, snapshotIds } from './catalogue/sharing.js';
+export { directories as buildDirectories } from './cli/options.js';
+export { watchFor } from './cli/watch-for.js';
 export { mayBecome, parseStatus, type ImageStatus } from './build/status.js';
 export { imageCommands, type ImageCommandContext } from './cli/image-commands.js';
 export { onInterrupt } from './cli/interrupt.js';

@@ -118,3 +118,5 @@ export { releaseInvocation } from './defined/sessions.js';
 export { moultBuild } from './program/moult-build.js';
 export { withDefinitionKeys } from './definition/problems.js';
 export { columnLines } from './render/column-lines.js';
+export { openBuildContext } from './build/build-context.js';
+export { buildImages } from './build/build-images.js';

@@ -29,6 +29,10 @@ export interface BuildSettings {
   readonly subnetId?: string | undefined;
   /** Who may reach the build's instances over SSH, as a /32. Default: this machine, as they see it. */
   readonly admit?: string | undefined;
+  /** Extra tags for everything that the build creates. They are not part of the digest. */
+  readonly tags?: Readonly<Record<string, string>> | undefined;
+  /** The ARN of the KMS key that encrypts the image. Default: the account's default key for EBS. */
+  readonly kmsKey?: string | undefined;
   /** Take a source only in this kind. */
   readonly sourceKind?: SourceVariant['kind'] | undefined;
   readonly keepOnFailure: boolean;

@@ -13,6 +13,8 @@ export const tagKeys = {
   vpcBlocks: 'moult:vpc-blocks',
   /** ISO 8601: on an image that a build found unchanged after others of its name and version were built. It counts as new from then on. */
   found: 'moult:found',
+  /** The prefix of one key for each account that an image is shared with. */
+  sharedWith: 'moult:shared-with:',
   /** On everything temporary, and on an image until it is published. */
   build: 'moult:build',
   buildOwner: 'moult:build-owner',
@@ -29,10 +31,13 @@ export interface BuildMark {
   readonly build: string;
   readonly owner: Owner;
   readonly expires: Date;
+  /** The user's own tags. */
+  readonly tags?: Readonly<Record<string, string>> | undefined;
 }
 
 export function markTags(mark: BuildMark): Tag[] {
   return tags({
+    ...mark.tags,
     Name: `moult-build-${mark.build}`,
     [tagKeys.build]: mark.build,
     [tagKeys.buildOwner]: ownerText(mark.owner),

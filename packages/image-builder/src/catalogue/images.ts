@@ -2,6 +2,7 @@ import { CreateTagsCommand, DescribeImagesCommand, type EC2Client, type Image } 
 import { BuildRefused } from '../build-refused.js';
 import { tagKeys, tagRecord, tags } from '../build/tags.js';
 import { mayBecome, parseStatus, type ImageStatus } from '../build/status.js';
+import { stopSharing } from './sharing.js';
 
 /** An image of ours, as its tags tell it. */
 export interface CatalogueImage {
@@ -80,6 +81,8 @@ export async function changeStatus(
   if (!mayBecome(image.status, to)) {
     throw new BuildRefused('catalogue', `${imageId} is ${image.status}: from there it cannot become ${to}.`);
   }
+  // Safety rule: other accounts cannot see the status tag, so they lose access instead. This comes first, so that a failure can be retried.
+  if (to === 'revoked') await stopSharing(ec2, imageId);
   await ec2.send(new CreateTagsCommand({ Resources: [imageId], Tags: tags({ [tagKeys.status]: to }) }));
   return { ...image, status: to };
 }

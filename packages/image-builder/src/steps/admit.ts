@@ -4,6 +4,7 @@ import { egressAddress, refuseJump } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { BuildRefused } from '../build-refused.js';
 import type { BuildSettings } from '../build/settings.js';
+import { tags } from '../build/tags.js';
 import { childEnvironment } from '../child-environment.js';
 import { overBastion } from './over-bastion.js';
 
@@ -38,14 +39,22 @@ export async function whoIsAdmitted(
 
 /** Lets this machine, and no other, reach port 22 of the group's instances. */
 export async function admit(
-  { ec2, environment, admit: known }: Pick<BuildSettings, 'ec2' | 'environment' | 'admit'>,
+  {
+    ec2,
+    environment,
+    admit: known,
+    tags: own,
+  }: Pick<BuildSettings, 'ec2' | 'environment' | 'admit' | 'tags'>,
   groupId: string,
   address: string,
 ): Promise<string> {
   const cidr = oneAddress(known ?? `${await ownAddress(environment, address)}/32`);
   const rule = { IpProtocol: 'tcp', FromPort: 22, ToPort: 22, IpRanges: [{ CidrIp: cidr }] };
+  const Tags = tags(own ?? {});
+  const tagged =
+    Tags.length === 0 ? {} : { TagSpecifications: [{ ResourceType: 'security-group-rule' as const, Tags }] };
   await ec2
-    .send(new AuthorizeSecurityGroupIngressCommand({ GroupId: groupId, IpPermissions: [rule] }))
+    .send(new AuthorizeSecurityGroupIngressCommand({ GroupId: groupId, IpPermissions: [rule], ...tagged }))
     .catch((error: unknown) => {
       // The second instance of a build is reached from the same address as the first.
       if (!(error instanceof Error && error.name === 'InvalidPermission.Duplicate')) throw error;

@@ -3,7 +3,7 @@ import { type _InstanceType, RunInstancesCommand, type RunInstancesCommandOutput
 import { failureOf, poll } from '@moult/aws';
 import { BuildRefused } from '../build-refused.js';
 import type { BuildRun } from '../build/run.js';
-import { markTags } from '../build/tags.js';
+import { markTags, tags } from '../build/tags.js';
 import type { Access } from './access.js';
 import type { Launch } from './launch.js';
 
@@ -44,11 +44,14 @@ export async function runInstance(run: LaunchedBy, access: Access, what: Launch)
 }
 
 function launchCommand(
-  { mark, loaded, base }: LaunchedBy,
+  { mark, loaded, base, settings }: LaunchedBy,
   access: Access,
   what: Launch,
 ): RunInstancesCommand {
   const Tags = markTags(mark);
+  const own = tags(mark.tags ?? {});
+  // The image's snapshot inherits the key of the root volume.
+  const key = settings.kmsKey === undefined ? {} : { KmsKeyId: settings.kmsKey };
   return new RunInstancesCommand({
     ImageId: what.imageId,
     // A type that this SDK has not heard of yet is EC2's to judge.
@@ -67,11 +70,12 @@ function launchCommand(
       InstanceMetadataTags: 'enabled',
     },
     BlockDeviceMappings: [
-      { DeviceName: base.rootDevice, Ebs: { Encrypted: true, DeleteOnTermination: true } },
+      { DeviceName: base.rootDevice, Ebs: { Encrypted: true, ...key, DeleteOnTermination: true } },
     ],
     TagSpecifications: [
       { ResourceType: 'instance', Tags },
       { ResourceType: 'volume', Tags },
+      ...(own.length === 0 ? [] : [{ ResourceType: 'network-interface' as const, Tags: own }]),
     ],
   });
 }

@@ -1,4 +1,4 @@
-import { DescribeImagesCommand, type EC2Client } from '@aws-sdk/client-ec2';
+import { DescribeImagesCommand, type EC2Client, type Image } from '@aws-sdk/client-ec2';
 import type { PinnedImage } from '../definition/lock-file.js';
 
 /** The tag on a copy of a pinned image. Its value is the id of the original. */
@@ -11,13 +11,20 @@ export async function localImageId(
   place: { readonly account: string | undefined; readonly region: string },
 ): Promise<string | null> {
   if (pinned.account === place.account && pinned.region === place.region) return pinned.imageId;
+  const [oldest] = await copiesOf(ec2, pinned, 'available');
+  return oldest?.ImageId ?? null;
+}
+
+/** The copies of a pinned image that the account owns in the client's region, oldest first. */
+export async function copiesOf(
+  ec2: EC2Client,
+  pinned: PinnedImage,
+  state: 'available' | 'pending',
+): Promise<readonly Image[]> {
   const Filters = [
     { Name: `tag:${copyOfTag}`, Values: [pinned.imageId] },
-    { Name: 'state', Values: ['available'] },
+    { Name: 'state', Values: [state] },
   ];
   const { Images = [] } = await ec2.send(new DescribeImagesCommand({ Owners: ['self'], Filters }));
-  const [oldest] = Images.toSorted((one, other) =>
-    (one.CreationDate ?? '').localeCompare(other.CreationDate ?? ''),
-  );
-  return oldest?.ImageId ?? null;
+  return Images.toSorted((one, other) => (one.CreationDate ?? '').localeCompare(other.CreationDate ?? ''));
 }

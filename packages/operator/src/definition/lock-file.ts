@@ -13,6 +13,10 @@ export interface PinnedImage {
   readonly serviceVersion: string;
   /** The name of the base image, for reviewers. */
   readonly base: string;
+  /** The image's `moult:sources` tag. Copies need it, and another account cannot read the original's tags. */
+  readonly sources?: string;
+  /** The image's `moult:vpc-blocks` tag, for the same reason. */
+  readonly vpcBlocks?: string;
   /** The time of the last `build --refresh` (ISO 8601). */
   readonly refreshed?: string;
 }
@@ -32,6 +36,8 @@ const schema = z.object({
         region: z.string(),
         serviceVersion: z.string(),
         base: z.string(),
+        sources: z.string().exactOptional(),
+        vpcBlocks: z.string().exactOptional(),
         refreshed: z.iso.datetime().exactOptional(),
       }),
     ),

@@ -1,0 +1,68 @@
+import {
+  CreateTagsCommand,
+  DescribeImagesCommand,
+  DescribeSnapshotsCommand,
+  type EC2Client,
+  type Image,
+  ModifyImageAttributeCommand,
+  ModifySnapshotAttributeCommand,
+} from '@aws-sdk/client-ec2';
+import { tagKeys, tagRecord, tags } from '../build/tags.js';
+
+/** An image that this account owns or may launch. Undefined if EC2 does not list it. */
+export async function describeImage(ec2: EC2Client, imageId: string): Promise<Image | undefined> {
+  // Unlike `ImageIds`, a filter does not fail for a missing image.
+  const Filters = [{ Name: 'image-id', Values: [imageId] }];
+  const { Images = [] } = await ec2.send(new DescribeImagesCommand({ Filters, IncludeDeprecated: true }));
+  return Images[0];
+}
+
+/** The ids of an image's snapshots. Pure. */
+export function snapshotIds(image: Image | undefined): readonly string[] {
+  return (image?.BlockDeviceMappings ?? []).flatMap(({ Ebs }) => Ebs?.SnapshotId ?? []);
+}
+
+/** The first of these images whose snapshots are all encrypted with the key that has this ARN. */
+export async function firstEncryptedWith<One extends { readonly imageId: string }>(
+  ec2: EC2Client,
+  images: readonly One[],
+  kmsKey: string,
+): Promise<One | undefined> {
+  for (const image of images) {
+    const SnapshotIds = [...snapshotIds(await describeImage(ec2, image.imageId))];
+    if (SnapshotIds.length === 0) continue;
+    const { Snapshots = [] } = await ec2.send(new DescribeSnapshotsCommand({ SnapshotIds }));
+    if (Snapshots.every(({ KmsKeyId }) => KmsKeyId === kmsKey)) return image;
+  }
+  return undefined;
+}
+
+/**
+ * Allows another account to launch and copy an image. Idempotent. A copy also needs access to the snapshots:
+ * https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/how-ami-copy-works.html#copy-ami-across-accounts
+ */
+export async function shareImage(ec2: EC2Client, image: Image, account: string): Promise<void> {
+  // The tag comes first, so that a revocation finds the account even if this process is killed.
+  const Tags = tags({ [`${tagKeys.sharedWith}${account}`]: 'true' });
+  await ec2.send(new CreateTagsCommand({ Resources: [image.ImageId ?? ''], Tags }));
+  await changePermissions(ec2, image, { Add: [{ UserId: account }] });
+}
+
+/** Withdraws an image from every account that {@link shareImage} shared it with. Their copies are not affected. */
+export async function stopSharing(ec2: EC2Client, imageId: string): Promise<void> {
+  const image = await describeImage(ec2, imageId);
+  const Remove = Object.keys(tagRecord(image?.Tags))
+    .filter((key) => key.startsWith(tagKeys.sharedWith))
+    .map((key) => ({ UserId: key.slice(tagKeys.sharedWith.length) }));
+  if (image !== undefined && Remove.length > 0) await changePermissions(ec2, image, { Remove });
+}
+
+async function changePermissions(
+  ec2: EC2Client,
+  image: Image,
+  change: Partial<Record<'Add' | 'Remove', { UserId: string }[]>>,
+): Promise<void> {
+  await ec2.send(new ModifyImageAttributeCommand({ ImageId: image.ImageId, LaunchPermission: change }));
+  for (const SnapshotId of snapshotIds(image))
+    await ec2.send(new ModifySnapshotAttributeCommand({ SnapshotId, CreateVolumePermission: change }));
+}

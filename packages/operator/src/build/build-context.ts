@@ -1,0 +1,107 @@
+import { join } from 'node:path';
+import { EC2Client } from '@aws-sdk/client-ec2';
+import { callerIdentity, closeClients, environmentSettings, newClients, thisProcess } from '@moult/aws';
+import {
+  build,
+  buildDirectories,
+  type BuildResult,
+  type BuildSettings,
+  watchFor,
+} from '@moult/image-builder';
+import type { CloudAccess } from '../account/cloud-access.js';
+import { cloudFor } from '../account/cloud-for.js';
+import { credentialsFailed } from '../account/credentials-failed.js';
+import type { Config } from '../config/config.js';
+import { type DefinedCluster, definedConfig } from '../defined/context.js';
+import { say } from '../program/say.js';
+
+/** The settings of a build that depend on the definition. */
+export type BakeSettings = Pick<BuildSettings, 'ec2' | 'kmsKey' | 'onSources' | 'tags'>;
+
+/** The effects of `moult build` on the cloud. */
+export interface BuildContext {
+  /** The account of the credentials. */
+  readonly account: string;
+  /** A client that retries. Every call that `build` makes with it is idempotent. */
+  readonly ec2: (region: string) => Promise<EC2Client>;
+  /** Builds and boot-tests the image of a definition, or finds it unchanged. */
+  readonly bake: (
+    cluster: DefinedCluster,
+    settings: BakeSettings,
+  ) => Promise<Pick<BuildResult, 'base' | 'imageId'>>;
+  readonly say: (line: string) => void;
+  readonly signal: AbortSignal;
+  readonly now: () => Date;
+}
+
+/** The cloud and the region of an environment. A build needs no key pair, so a placeholder stands in for it. */
+export function locationOf(cluster: DefinedCluster): Pick<Config, 'cloud' | 'region'> {
+  return definedConfig(cluster, cluster.definition, { keyPair: 'unused' });
+}
+
+/**
+ * Authenticates in the region of an environment.
+ * @throws {CommandFailed} (1) if that fails.
+ */
+export async function openBuildContext(
+  first: DefinedCluster,
+  signal: AbortSignal,
+): Promise<BuildContext & Disposable> {
+  const { environment } = first.invocation;
+  const location = locationOf(first);
+  const cloud = await cloudFor(location, environment);
+  if (cloud.notice !== undefined) say(cloud.notice);
+  const account = await accountOf(cloud);
+  const opened: EC2Client[] = [];
+  return {
+    account,
+    ec2: async (region) => {
+      const { client } = await cloudFor({ cloud: location.cloud, region }, environment);
+      const ec2 = new EC2Client({ ...environmentSettings(environment), ...client, maxAttempts: 5 });
+      opened.push(ec2);
+      return ec2;
+    },
+    bake: (cluster, settings) => bake(cluster, { ...settings, signal }),
+    say,
+    signal,
+    now: () => new Date(),
+    [Symbol.dispose]: () => {
+      for (const ec2 of opened) ec2.destroy();
+    },
+  };
+}
+
+async function accountOf(cloud: CloudAccess): Promise<string> {
+  const clients = newClients(cloud.client);
+  try {
+    return (await callerIdentity(clients.sts)).account;
+  } catch (error) {
+    throw credentialsFailed(error, cloud);
+  } finally {
+    closeClients(clients);
+  }
+}
+
+async function bake(
+  cluster: DefinedCluster,
+  settings: BakeSettings & Pick<BuildSettings, 'signal'>,
+): Promise<BuildResult> {
+  const { images, imageFolder: folder, home, invocation } = cluster;
+  if (images === null) throw new Error('An adopted cluster has no image recipe.');
+  const { environment } = invocation;
+  const options: { readonly subnet?: string; readonly admit?: string } = invocation.options;
+  const { imageDefinition } = await import('../defined/image-definition.js');
+  return build(await imageDefinition(cluster, images, { folder, substitute: false }), {
+    ...settings,
+    mode: 'publish',
+    watch: watchFor({ screen: process.stderr }, {}),
+    cacheDir: buildDirectories(environment).cacheDir,
+    logDir: join(home, 'logs'),
+    subnetId: options.subnet,
+    admit: options.admit,
+    keepOnFailure: false,
+    environment,
+    owner: thisProcess(),
+    now: () => new Date(),
+  });
+}

@@ -1,0 +1,122 @@
+import { join, relative } from 'node:path';
+import {
+  type DefinedCluster,
+  definedCluster,
+  type DefinedInvocation,
+  requireAccount,
+} from '../defined/context.js';
+import { loadClusters, selectClusters } from '../definition/load.js';
+import { lockFileName, readLockFile, writeLockFile } from '../definition/lock-file.js';
+import { shellWord } from '../render/shell-word.js';
+import type { BuildContext } from './build-context.js';
+import { pinImage } from './pin-image.js';
+import { placeOf, provideImage, shareWith } from './provide-image.js';
+import {
+  imageTagsFor,
+  isCovered,
+  isInstalled,
+  needsBuild,
+  type PinOptions,
+  type Recipe,
+  recipesOf,
+  withoutUnusedPins,
+} from './recipes.js';
+
+/** One run of `moult build`. */
+export interface BuildRequest {
+  readonly invocation: DefinedInvocation;
+  /** Default: every environment. */
+  readonly environment: string | undefined;
+  readonly say: (line: string) => void;
+  /** Called once, with the first environment that needs the cloud. */
+  readonly open: (first: DefinedCluster) => Promise<BuildContext & Disposable>;
+}
+
+interface Run {
+  readonly context: BuildContext;
+  readonly options: PinOptions;
+  readonly environment: string | undefined;
+  /** The folders whose lock file has changed so far. */
+  readonly changed: Set<string>;
+}
+
+/**
+ * Builds and pins the images that the lock file lacks, and copies or shares them for the selected environments.
+ * @throws {CommandFailed} at the first problem. Earlier pins are kept.
+ */
+export async function buildImages({ invocation, environment, say, open }: BuildRequest): Promise<void> {
+  const options: PinOptions & { readonly cluster?: string } = invocation.options;
+  const chosen = selectClusters(await loadClusters(invocation.folder), {
+    cluster: options.cluster,
+    environment,
+  });
+  // All environments are resolved, because the others also decide where an image is built and which pins are in use.
+  const clusters = await Promise.all(
+    chosen.map((written) =>
+      Promise.all(Object.keys(written.environments).map((name) => definedCluster(invocation, written, name))),
+    ),
+  );
+  const selected = clusters.flat().filter((one) => isSelected(one, environment));
+  for (const one of selected.filter(({ adopted }) => adopted !== null))
+    say(`${placeOf(one)}: skipped, because an adopted cluster has its own image`);
+  const first = selected.find(({ adopted }) => adopted === null);
+  if (first === undefined) return;
+  using context = await open(first);
+  const run: Run = { context, options, environment, changed: new Set() };
+  const toCopy: DefinedCluster[] = [];
+  try {
+    for (const environments of clusters) {
+      const provisioned = environments.filter(({ adopted }) => adopted === null);
+      for (const recipe of recipesOf(provisioned)) toCopy.push(...(await buildRecipe(run, recipe)));
+      if (options.locked !== true) await dropUnusedPins(run, provisioned);
+    }
+  } finally {
+    // Also after a failure: the next run finds the pin, and would not mention the file.
+    if (run.changed.size > 0)
+      say(`${lockFileName} has changed. Commit it, so that every environment runs these images.`);
+  }
+  const files = [...run.changed].map((folder) => relative(invocation.folder, join(folder, lockFileName)));
+  if (files.length > 0) say(`next: git add ${files.map(shellWord).join(' ')}`);
+  for (const one of toCopy) {
+    say(`${placeOf(one)} needs a run with credentials of the account ${one.access.account ?? ''}.`);
+    say(`next: ${one.hints.other('build')}`);
+  }
+}
+
+function isSelected(cluster: DefinedCluster, environment: string | undefined): boolean {
+  return environment === undefined || cluster.environment === environment;
+}
+
+/** Returns the selected environments that need the credentials of another account. */
+async function buildRecipe(run: Run, recipe: Recipe): Promise<readonly DefinedCluster[]> {
+  const { context, options, environment } = run;
+  const selected = recipe.filter((one) => isSelected(one, environment));
+  if (selected.length === 0) return [];
+  let { pinned } = recipe[0];
+  if (needsBuild(recipe, options)) {
+    const builder = recipe.find((one) => isCovered(one, context.account));
+    pinned =
+      builder === undefined ? null : await pinImage(context, { recipe, builder }, options.refresh === true);
+    if (pinned !== null) run.changed.add(recipe[0].imageFolder);
+  }
+  for (const cluster of selected) {
+    const request = pinned === null ? null : { cluster, pinned, tags: imageTagsFor(recipe, cluster) };
+    if (request !== null && isCovered(cluster, context.account)) await provideImage(context, request);
+    else if (request?.pinned.account === context.account) await shareWith(context, request);
+    // These credentials can do nothing for the environment, which is an error if it was named.
+    else if (environment !== undefined) requireAccount(cluster, context.account);
+  }
+  return selected.filter((one) => !isCovered(one, context.account));
+}
+
+async function dropUnusedPins({ changed }: Run, environments: readonly DefinedCluster[]): Promise<void> {
+  for (const { imageFolder, definition } of environments) {
+    if (isInstalled(imageFolder)) continue;
+    const lock = await readLockFile(imageFolder);
+    const users = environments.filter((one) => one.imageFolder === imageFolder);
+    const kept = withoutUnusedPins(lock, definition.name, users);
+    if (kept === lock) continue;
+    await writeLockFile(imageFolder, kept);
+    changed.add(imageFolder);
+  }
+}

@@ -1,0 +1,65 @@
+import { type BuildResult, describeImage, tagKeys, tagRecord } from '@moult/image-builder';
+import { CommandFailed } from '@moult/service';
+import type { DefinedCluster } from '../defined/context.js';
+import { type PinnedImage, readLockFile, writeLockFile } from '../definition/lock-file.js';
+import { recipeDigest, type ResolvedCluster } from '../definition/resolved.js';
+import { type BuildContext, locationOf } from './build-context.js';
+import { imageTagsFor, type Recipe, requireUsableKey } from './recipes.js';
+
+/**
+ * Builds a recipe's image in the region of `builder`, and writes its pin to the lock file.
+ * @throws {CommandFailed} before an instance is launched, if the image could not be shared or would hold another version.
+ */
+export async function pinImage(
+  context: BuildContext,
+  { recipe, builder }: { readonly recipe: Recipe; readonly builder: DefinedCluster },
+  refresh: boolean,
+): Promise<PinnedImage> {
+  const { account } = context;
+  const { region } = locationOf(builder);
+  requireUsableKey(recipe, builder, { account, region });
+  // The time is part of the image's version, so the builder cannot find the previous image unchanged.
+  const refreshed = refresh ? { refreshed: context.now().toISOString() } : {};
+  const definition = { ...builder.definition, image: { ...builder.definition.image, ...refreshed } };
+  const { name, service } = definition;
+  context.say(`${name}: building ${service.name} ${service.version} in ${region}`);
+  const ec2 = await context.ec2(region);
+  const { imageId, base } = await context.bake(
+    { ...builder, definition },
+    {
+      ec2,
+      tags: imageTagsFor(recipe, builder),
+      kmsKey: builder.access.kmsKey,
+      onSources: (sources) => requireVersion(service, sources),
+    },
+  );
+  const tags = tagRecord((await describeImage(ec2, imageId))?.Tags);
+  const { [tagKeys.sources]: sources, [tagKeys.vpcBlocks]: vpcBlocks } = tags;
+  const pinned: PinnedImage = {
+    imageId,
+    account,
+    region,
+    serviceVersion: service.version,
+    base: base.name,
+    ...(sources === undefined ? {} : { sources }),
+    ...(vpcBlocks === undefined ? {} : { vpcBlocks }),
+    ...refreshed,
+  };
+  // Read only now, because a build takes minutes and another command may have changed the file.
+  const lock = await readLockFile(builder.imageFolder);
+  const pins = { ...lock[name], [recipeDigest(definition)]: pinned };
+  await writeLockFile(builder.imageFolder, { ...lock, [name]: pins });
+  context.say(`${name}: pinned ${imageId}`);
+  return pinned;
+}
+
+/** Safety rule: a pinned image holds the version that the definition names, and never a fallback. */
+function requireVersion(
+  { name, version }: ResolvedCluster['service'],
+  sources: BuildResult['sources'],
+): void {
+  const found = sources.find((source) => source.name === name)?.version;
+  if (found === version) return;
+  const because = `The definition names ${name} ${version}, but the image would hold ${found ?? 'an unknown version'}. Build where the publisher's download is reachable, or change service.version.`;
+  throw CommandFailed.of('source', 4, because);
+}

@@ -1,0 +1,81 @@
+import { CreateTagsCommand, type EC2Client, type Image } from '@aws-sdk/client-ec2';
+import { describeImage, shareImage, snapshotIds, tagKeys, tagList, tagRecord } from '@moult/image-builder';
+import { CommandFailed } from '@moult/service';
+import type { DefinedCluster } from '../defined/context.js';
+import { type BuildContext, locationOf } from './build-context.js';
+import { type CopyRequest, ensureCopy } from './copy-image.js';
+import { requireKeyIn } from './recipes.js';
+
+/**
+ * Makes a pinned image available to an environment that the credentials cover, with a copy if it is in another region or account.
+ * @throws {CommandFailed} (4) if the original or the copy is missing or revoked.
+ */
+export async function provideImage(context: BuildContext, request: CopyRequest): Promise<void> {
+  const { cluster, pinned, tags } = request;
+  const { region } = locationOf(cluster);
+  const ec2 = await context.ec2(region);
+  let image = await usableOriginal(context, request);
+  if (pinned.account !== context.account || pinned.region !== region) {
+    requireKeyIn(cluster, region);
+    image = await ensureCopy(context, ec2, request);
+    requireTested(image, cluster);
+  }
+  await addTags(ec2, image, tags);
+  context.say(`${placeOf(cluster)}: ${image.ImageId ?? ''} is available in ${region}`);
+}
+
+/**
+ * Shares a pinned image of the credentials' account with the account of an environment.
+ * @throws {CommandFailed} (4) if it is missing, revoked, or encrypted with the default key.
+ */
+export async function shareWith(context: BuildContext, request: CopyRequest): Promise<void> {
+  const { cluster, pinned } = request;
+  const account = cluster.access.account ?? '';
+  const image = await usableOriginal(context, request);
+  await shareImage(await context.ec2(pinned.region), image, account).catch((error: unknown) => {
+    if (!(error instanceof Error) || !['InvalidParameter', 'OperationNotPermitted'].includes(error.name))
+      throw error;
+    const because = `${pinned.imageId} cannot be shared with ${account}: ${error.message} If it is encrypted with the default key, set kmsKey in the environment that builds it, and build it again.`;
+    throw CommandFailed.of('request-rejected', 4, because, cluster.hints.other('build', '--refresh'));
+  });
+  context.say(`${placeOf(cluster)}: shared ${pinned.imageId} with the account ${account}`);
+}
+
+/** Safety rule: a missing or revoked original is not used, copied or shared. */
+async function usableOriginal(context: BuildContext, { cluster, pinned }: CopyRequest): Promise<Image> {
+  const { imageId, account, region } = pinned;
+  const image = await describeImage(await context.ec2(region), imageId);
+  const isOwn = account === context.account;
+  if (image?.State === 'available') {
+    // Another account's tags are invisible. Its image is listed only while it is shared, and revoking it ends that.
+    if (isOwn) requireTested(image, cluster);
+    return image;
+  }
+  if (isOwn) throw unusable(`The pinned image ${imageId} no longer exists in ${region}.`, cluster);
+  const because = `The pinned image ${imageId} of the account ${account} is not shared with ${context.account}, or was revoked or deleted. Set account in this environment, and run the next command with credentials of ${account}.`;
+  throw CommandFailed.of('image-not-found', 4, because, cluster.hints.other('build'));
+}
+
+function requireTested({ ImageId = '', Tags }: Image, cluster: DefinedCluster): void {
+  const status = tagRecord(Tags)[tagKeys.status] ?? 'not tagged as tested';
+  if (status !== 'tested' && status !== 'released')
+    throw unusable(`The image ${ImageId} of ${placeOf(cluster)} is ${status}.`, cluster);
+}
+
+function unusable(problem: string, { hints }: DefinedCluster): CommandFailed {
+  const because = `${problem} Build and pin a new one with --refresh.`;
+  return CommandFailed.of('image-not-found', 4, because, hints.other('build', '--refresh'));
+}
+
+/** Makes no change if the image has the tags, so that a pipeline needs only read access for an unchanged image. */
+async function addTags(ec2: EC2Client, image: Image, tags: CopyRequest['tags']): Promise<void> {
+  const present = tagRecord(image.Tags);
+  if (Object.entries(tags).every(([key, value]) => present[key] === value)) return;
+  const Resources = [image.ImageId ?? '', ...snapshotIds(image)];
+  await ec2.send(new CreateTagsCommand({ Resources, Tags: tagList(tags) }));
+}
+
+/** Names an environment in a message: `orders in prod`. Pure. */
+export function placeOf({ definition, environment }: DefinedCluster): string {
+  return `${definition.name} in ${environment ?? ''}`;
+}

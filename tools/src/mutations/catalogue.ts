@@ -1,6 +1,7 @@
 import { addressInvariants } from './data/addresses.js';
 import { adoptionInvariants } from './data/adoption.js';
 import { clusterNameInvariants } from './data/cluster-names.js';
+import { definitionInvariants } from './data/definitions.js';
 import { emptyStartInvariants } from './data/empty-start.js';
 import { leaseInvariants } from './data/leases.js';
 import { postgresInvariants } from './data/postgres.js';
@@ -39,6 +40,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...leaseInvariants,
   ...secretInvariants,
   ...addressInvariants,
+  ...definitionInvariants,
   ...rollbackInvariants,
   ...adoptionInvariants,
   ...postgresInvariants,

@@ -1,0 +1,135 @@
+import { consul } from '@moult/consul-probe/service';
+import { expect, test, vi } from 'vitest';
+import { applyStack } from '../provisioned/rollout/apply-stack.js';
+import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import { resolved } from '../testing/definitions.js';
+import { fakeTerraform } from '../testing/fake-terraform.js';
+import { recordedSession, stateKey } from '../testing/recorded-session.js';
+import { description, instances } from '../testing/test-session.js';
+import type { DefinedCluster } from './context.js';
+import { readDeployment, releaseName, writeDeployment } from './deployment-record.js';
+import { definedHints } from './hints.js';
+import { applyChange } from './plan-and-apply.js';
+import { provisionedChange } from './provisioned-change.js';
+import { rollBackDefined } from './recover.js';
+import { releaseInvocation } from './sessions.js';
+
+const terraform = vi.hoisted(() => ({ folder: '' }));
+
+// Only Terraform's part of each command runs: there are no nodes to observe.
+vi.mock('@moult/cluster-stack', async (original) => ({
+  ...(await original<object>()),
+  synthesiseCluster: () => terraform.folder,
+}));
+vi.mock('../rollout/plan.js', () => ({ planCluster: () => Promise.resolve(2) }));
+vi.mock('../provisioned/commands/create.js', () => ({
+  create: (session: ClusterSession) => applyStack(session).then(() => 0),
+}));
+vi.mock('../provisioned/commands/operate.js', () => ({
+  rollback: (session: ClusterSession) => {
+    const { previous: release = session.release } = session.release;
+    return applyStack({ ...session, release, config: release.config ?? session.config }).then(() => 0);
+  },
+}));
+
+const { imageId } = description;
+const of = (version: string, changes = {}) =>
+  resolved(version, { name: 'consul', service: { name: 'consul', version, settings: {} }, ...changes });
+const [older, newer] = [of('1.7.3'), of('1.8.7', { volume: { sizeGiB: 16, type: 'gp3' } })];
+
+function scene(answers = {}) {
+  const recorded = recordedSession(answers);
+  const fake = fakeTerraform({ ...recorded.session, account: '111111111111' });
+  terraform.folder = fake.folder;
+  const invocation = { args: [], options: {}, environment: {}, services: [], folder: '.' };
+  const cluster: DefinedCluster = {
+    definition: newer,
+    contents: new Map(),
+    environment: 'prod',
+    access: {
+      region: 'us-east-1',
+      keyPair: 'operator',
+      account: '111111111111',
+      operatorCidr: '10.7.0.1/32',
+    },
+    requireRehearsal: true,
+    adopted: null,
+    imageFolder: '.',
+    pinned: {
+      imageId,
+      account: '111111111111',
+      region: 'us-east-1',
+      serviceVersion: '1.8.7',
+      base: 'debian',
+    },
+    invocation,
+    service: consul,
+    images: null,
+    hints: definedHints(invocation, { cluster: 'consul', environment: 'prod' }),
+    home: fake.folder,
+  };
+  return { ...fake, store: recorded.store, cluster, records: recordsOf(fake.session) };
+}
+
+test('apply records the definition, and then applies Terraform', async () => {
+  const { cluster, session, records, commands } = scene();
+  await applyChange(await provisionedChange(cluster, session), { confirm: () => Promise.resolve(true) });
+  expect(commands()).toContain('apply');
+  expect(await readDeployment(records)).toMatchObject({ current: { definition: newer, imageId } });
+});
+
+test('a state that changes after the plan stops apply under the lease', async () => {
+  const { cluster, session, records, store, commands } = scene();
+  const confirm = () => {
+    store.objects.set(stateKey, `${store.objects.get(stateKey) ?? ''} `);
+    return Promise.resolve(true);
+  };
+  await expect(applyChange(await provisionedChange(cluster, session), { confirm })).rejects.toMatchObject({
+    reasons: ['stale-plan'],
+  });
+  expect(commands()).not.toContain('apply');
+  expect(await readDeployment(records)).toBeNull();
+});
+
+test('an upgrade of running instances needs its rehearsal', async () => {
+  const current = { definition: older, imageId };
+  const Tags = [{ Key: 'moult:release', Value: releaseName(current) }];
+  const { cluster, session, records } = scene({
+    DescribeInstancesCommand: { Reservations: [{ Instances: instances.map((one) => ({ ...one, Tags })) }] },
+  });
+  await writeDeployment(records, { version: 1, current, previous: null, direction: 'forward' });
+  await expect(
+    applyChange(await provisionedChange(cluster, session), { confirm: () => Promise.resolve(true) }),
+  ).rejects.toMatchObject({
+    reasons: ['not-rehearsed'],
+  });
+});
+
+test('an unpinned definition is never applied with the newest image', async () => {
+  const { cluster, session } = scene();
+  await expect(provisionedChange({ ...cluster, pinned: null }, session)).rejects.toMatchObject({
+    reasons: ['image-not-found'],
+  });
+});
+
+test('after a rollback, commands use the previous definition with the grown volumes', async () => {
+  const { cluster, session, records } = scene();
+  const [current, previous] = [
+    { definition: newer, imageId },
+    { definition: older, imageId },
+  ];
+  await writeDeployment(records, { version: 1, current, previous, direction: 'forward' });
+  await rollBackDefined(cluster, session, () => Promise.resolve(true));
+  expect(await releaseInvocation(cluster, 'status', 'recorded').defined?.session(session)).toMatchObject({
+    release: { name: releaseName(previous) },
+    config: { dataVolumeGiB: 16 },
+  });
+});
+
+test('no command opens an environment in another account', async () => {
+  const { cluster, session } = scene();
+  const { defined } = releaseInvocation(cluster, 'destroy', 'recorded');
+  await expect(defined?.session({ ...session, account: '222222222222' })).rejects.toMatchObject({
+    reasons: ['other-account'],
+  });
+});

@@ -1,5 +1,16 @@
-import { guestFiles, guestMasked, guestPackages, guestUnits } from '@moult/guest-files/edition-1';
-import { defineImage, type ImageDefinitionInput, type SourceVariant } from '@moult/image-builder';
+import {
+  guestFiles,
+  guestFolders,
+  guestMasked,
+  guestPackages,
+  guestUnits,
+} from '@moult/guest-files/edition-1';
+import {
+  defineImage,
+  type ImageDefinitionInput,
+  recipeFolder,
+  type SourceVariant,
+} from '@moult/image-builder';
 
 /** What of a Consul image differs from version to version. */
 export interface ConsulImageOptions {
@@ -52,6 +63,7 @@ export function consulImage({ version, base, consul }: ConsulImageOptions): Imag
     base: { name: base, owners: debianOwners },
     parameters: { PACKAGES: packages.join(' '), UNITS: enabled.join(' '), MASKED: guestMasked.join(' ') },
     sources: [{ name: 'consul', variants: consul }],
+    folders: { ...guestFolders, '../shared-1': recipeFolder(import.meta.dirname) },
     files: [
       ...guestFiles({ base }),
       ...library.map((name) => ({

@@ -1,5 +1,5 @@
-import { consulImage as firstEdition, debianConsul } from '@moult/consul-images/shared-1';
-import type { ImageDefinitionInput } from '@moult/image-builder';
+import { type ImageDefinitionInput, recipeFolder } from '@moult/image-builder';
+import { consulImage as firstEdition, debianConsul } from '../shared-1/index.js';
 import { hashicorpRelease } from './hashicorp-release.js';
 
 /** What of a Consul image differs from version to version. */
@@ -21,6 +21,7 @@ export function consulImage({ version, base, consul }: ConsulImageOptions): Imag
   const first = firstEdition({ version, base, consul: [] });
   return {
     ...first,
+    folders: { ...first.folders, '../shared-2': recipeFolder(import.meta.dirname) },
     files: [
       ...(first.files ?? []).flatMap((file) => {
         if (file.to === `${library}/consul-join`) return [];

@@ -1,5 +1,11 @@
-import { guestFiles, guestMasked, guestPackages, guestUnits } from '@moult/guest-files/edition-1';
-import { defineImage, type ImageDefinitionInput } from '@moult/image-builder';
+import {
+  guestFiles,
+  guestFolders,
+  guestMasked,
+  guestPackages,
+  guestUnits,
+} from '@moult/guest-files/edition-1';
+import { defineImage, type ImageDefinitionInput, recipeFolder } from '@moult/image-builder';
 import type { EtcdSources } from './etcd-sources.js';
 
 /** What of an etcd image differs from version to version. */
@@ -9,6 +15,9 @@ export interface EtcdImageOptions {
   readonly base: string;
   readonly etcd: EtcdSources;
 }
+
+/** The folder with the files of this edition, for recipes that run etcd beside another service. */
+export const etcdFolder: string = recipeFolder(import.meta.dirname);
 
 /** Debian's own account on AWS (https://wiki.debian.org/Cloud/AmazonEC2Image), and the local cloud's. */
 const debianOwners = ['136693071363', 'amazon'];
@@ -32,6 +41,7 @@ export function etcdImage({ version, base, etcd }: EtcdImageOptions): ImageDefin
       { name: 'etcd', variants: [etcd.server] },
       { name: 'etcdctl', variants: [etcd.client] },
     ],
+    folders: { ...guestFolders, '../shared-1': etcdFolder },
     files: [
       ...guestFiles({ base }),
       { from: from('files/lib/service.sh'), to: '/usr/lib/moult/service.sh' },

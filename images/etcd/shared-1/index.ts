@@ -1,2 +1,2 @@
-export { etcdImage, type EtcdImageOptions } from './etcd-image.js';
+export { etcdFolder, etcdImage, type EtcdImageOptions } from './etcd-image.js';
 export { debianEtcd, type EtcdSources } from './etcd-sources.js';

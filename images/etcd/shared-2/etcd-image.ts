@@ -1,5 +1,5 @@
-import { debianEtcd, etcdImage as firstEdition } from '@moult/etcd-images/shared-1';
-import type { ImageDefinitionInput, PublishedRelease } from '@moult/image-builder';
+import { type ImageDefinitionInput, type PublishedRelease, recipeFolder } from '@moult/image-builder';
+import { debianEtcd, etcdImage as firstEdition } from '../shared-1/index.js';
 
 /** What of an etcd image differs from version to version. */
 export interface EtcdImageOptions {
@@ -19,6 +19,7 @@ export function etcdImage({ version, base, etcd, standIn }: EtcdImageOptions): I
   const first = firstEdition({ version, base, etcd: debianEtcd['3.5.16'] });
   return {
     ...first,
+    folders: { ...first.folders, '../shared-2': recipeFolder(import.meta.dirname) },
     sources: [
       { name: 'etcd', release, variants: debian === undefined ? [] : [debian.server] },
       { name: 'etcdctl', release, variants: debian === undefined ? [] : [debian.client] },

@@ -1,13 +1,17 @@
-import type { ImageDefinitionInput } from '@moult/image-builder';
+import { type Folders, type ImageDefinitionInput, recipeFolder } from '@moult/image-builder';
 
 type Files = NonNullable<ImageDefinitionInput['files']>;
 
+// The digests of released images include these paths.
 const own = '../../guest/edition-1/files';
+
+/** The `folders` of a definition that uses {@link guestFiles}. */
+export const guestFolders: Folders = { '../../guest/edition-1': recipeFolder(import.meta.dirname) };
 
 /**
  * What a machine needs to be a node, whatever service it runs: its settings, its secrets, its volume, its address, and the
- * patience to wait for them; and the right time, where an image installs `/usr/lib/moult/chrony.conf` as chrony's own. Paths are
- * relative to the folder of an image definition two folders deep (`images/etcd/v1`). `base`: name pattern of the Debian below.
+ * patience to wait for them; and the right time, where an image installs `/usr/lib/moult/chrony.conf` as chrony's own. Add
+ * {@link guestFolders} to the definition's `folders`. `base`: name pattern of the Debian below.
  *
  * An image adds `/usr/lib/moult/service.sh`, which sets `service` (its systemd unit, its user and its folder on the
  * volume) and defines `ask_keeps_data`, which sets `keeps_data` to yes or no, `service_secrets`, which fetches the secrets of

@@ -1,5 +1,12 @@
-import { guestFiles, guestMasked, guestPackages, guestUnits } from '@moult/guest-files/edition-1';
-import { defineImage, type ImageDefinitionInput } from '@moult/image-builder';
+import { etcdFolder } from '@moult/etcd-images/shared-1';
+import {
+  guestFiles,
+  guestFolders,
+  guestMasked,
+  guestPackages,
+  guestUnits,
+} from '@moult/guest-files/edition-1';
+import { defineImage, type ImageDefinitionInput, recipeFolder } from '@moult/image-builder';
 import type { PostgresSources } from './postgres-sources.js';
 
 /** What of a PostgreSQL image differs from version to version. */
@@ -34,6 +41,11 @@ export function postgresImage({ version, base, sources }: PostgresImageOptions):
       MASKED: guestMasked.join(' '),
     },
     sources: sources.sources,
+    folders: {
+      ...guestFolders,
+      '../shared-1': recipeFolder(import.meta.dirname),
+      '../../etcd/shared-1': etcdFolder,
+    },
     files: [
       ...guestFiles({ base }),
       { from: from('files/lib/service.sh'), to: '/usr/lib/moult/service.sh' },

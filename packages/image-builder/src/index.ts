@@ -38,6 +38,7 @@ export { onInterrupt } from './cli/interrupt.js';
 export { terminal, type Terminal } from './cli/terminal.js';
 export { defineImage, type ImageDefinition, type ImageDefinitionInput } from './definition/definition.js';
 export { contentDigest, definitionDigest } from './definition/digest.js';
+export { type Folders, recipeFolder } from './definition/folders.js';
 export { checkDefinition, loadDefinition, type LoadedDefinition } from './definition/load.js';
 export { withServiceVersion } from './definition/service-version.js';
 export type { LockedFile, SourceLock } from './definition/source-lock.js';

@@ -93,14 +93,19 @@ export { controlRun } from './rollout/control-run.js';
 export { rulesForRun } from './rollout/execute-run.js';
 export { journal, type JournalOptions } from './rollout/journal.js';
 export type { ManagedCluster } from './rollout/managed-cluster.js';
-export { clusterValues, observerOf } from './rollout/members.js';
+export { clusterValues, noMembersSeen, observerOf } from './rollout/members.js';
 export { planCluster } from './rollout/plan.js';
 export { rollBackCluster } from './rollout/rollback.js';
 export { clusterStatus } from './rollout/status.js';
 export { upgradeCluster } from './rollout/upgrade.js';
 export { type ClusterDefinition, defineCluster } from './config/define-cluster.js';
 export { checkDefinition, loadClusters, selectCluster, selectClusters } from './definition/load.js';
-export { type RehearsalRecord, writeRehearsalRecord } from './definition/rehearsal-record.js';
+export {
+  readRehearsalRecord,
+  rehearsalPath,
+  type RehearsalRecord,
+  writeRehearsalRecord,
+} from './definition/rehearsal-record.js';
 export { type ClusterSource, imageIdentity, type ResolvedCluster } from './definition/resolved.js';
 export { accessSettings } from './definition/settings.js';
 export { adoptedChange, rehearseAdopted, requireAdoptedAs } from './defined/adopted-change.js';
@@ -111,6 +116,7 @@ export {
   type DefinedInvocation,
 } from './defined/context.js';
 export { definedRelease } from './defined/defined-release.js';
+export { imageDefinition } from './defined/image-definition.js';
 export { applyChange, type Change, planChange } from './defined/plan-and-apply.js';
 export { provisionedChange, runningSource } from './defined/provisioned-change.js';
 export { repairDefined, rollBackDefined } from './defined/recover.js';
@@ -120,3 +126,5 @@ export { withDefinitionKeys } from './definition/problems.js';
 export { columnLines } from './render/column-lines.js';
 export { openBuildContext } from './build/build-context.js';
 export { buildImages } from './build/build-images.js';
+export { differences } from './definition/differences.js';
+export { refusedEdits } from './defined/change-notes.js';

@@ -32,6 +32,8 @@ const declarationSchema = z.strictObject({
   /** The line for its command in `moult --help`. Default: the package's description. */
   summary: z.string().optional(),
   image: z.strictObject({ name, version: name }).optional(),
+  /** The service whose image recipe this package exports from `./cluster`. */
+  recipe: name.optional(),
   /** The tag of a release's container image. Default: `COMMAND:latest`. */
   container: z.string().optional(),
   rehearsals: z.record(name, rehearsalSchema).default({}),

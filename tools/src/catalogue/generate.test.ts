@@ -15,7 +15,9 @@ test('the generated lists match the manifests (otherwise: npm run catalogue)', a
 test('a new service package is added to the command line, with its dependency', async () => {
   const copy = await mkdtemp(join(tmpdir(), 'catalogue-'));
   onTestFinished(() => rm(copy, { recursive: true }));
-  const configuration = await glob('{e2e,infra/*,packages/*}/{package,tsconfig*}.json', { cwd: root });
+  const configuration = await glob('{e2e,images/*,infra/*,packages/*}/{package,tsconfig*}.json', {
+    cwd: root,
+  });
   for (const path of [...configuration, ...Object.keys(generatedModules), '.oxfmtrc.json'])
     await cp(join(root, path), join(copy, path));
   await mkdir(join(copy, 'packages/kv-probe'));

@@ -29,7 +29,7 @@ export async function staleFiles(root: string): Promise<ReadonlyMap<string, stri
       folder: 'packages/cli',
       section: 'dependencies',
       tsconfig: 'tsconfig.lib.json',
-      of: catalogue.services,
+      of: [...catalogue.services, ...catalogue.projects.filter(({ recipe }) => recipe !== undefined)],
     },
     {
       folder: 'e2e',
@@ -82,14 +82,25 @@ function withReferences(text: string, folder: string, projects: readonly Project
   return literal({ ...config, references: [...config.references, ...missing] }, null, 2);
 }
 
-function builtInServices({ services }: Catalogue): string {
-  const entries = services.map(
-    (one) => `{ name: '${one.service}', load: async () => (await import('${one.package}/service')).service }`,
-  );
-  return `import type { ServiceDefinition } from '@moult/service';
+function builtInServices({ services, projects }: Catalogue): string {
+  const entries = services.map((one) => {
+    const images = projects.find(({ recipe }) => recipe === one.service);
+    const members = [
+      `name: '${one.service}'`,
+      `load: async () => (await import('${one.package}/service')).service`,
+      images === undefined ? '' : `images: async () => (await import('${images.package}/cluster')).images`,
+    ];
+    return `{${members.join()}}`;
+  });
+  return `import type { ServiceImages } from '@moult/image-builder';
+import type { ServiceDefinition } from '@moult/service';
 
 /** The services that ship with Moult. Each is loaded on demand. */
-export const builtInServices: readonly { readonly name: string; load(): Promise<ServiceDefinition> }[] = [${entries.join()}];`;
+export const builtInServices: readonly {
+  readonly name: string;
+  load(): Promise<ServiceDefinition>;
+  readonly images?: () => Promise<ServiceImages>;
+}[] = [${entries.join()}];`;
 }
 
 function builtInPrograms({ releases, services }: Catalogue): string {

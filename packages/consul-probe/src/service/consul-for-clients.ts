@@ -36,6 +36,7 @@ export const consulClientPorts: readonly ClientPort[] = [
 /** Provisioning for images with TLS and ACLs. */
 export const networkProvisioning: Provisioning = {
   ...loopbackProvisioning,
+  clientPorts: consulClientPorts,
   instanceTags: (cluster) => ({
     ...loopbackProvisioning.instanceTags(cluster),
     'moult:secrets': bootSecrets,

@@ -43,6 +43,7 @@ const client: ClientSupport = {
 const provisioning: Provisioning = {
   loginUser: etcdService.loginUser,
   peerPorts: etcdService.peerPorts.map((port) => ({ name: 'peers', port, protocol: 'tcp' })),
+  clientPorts: etcdClientPorts,
   // Instance tags list the members, so no EC2 call is needed.
   awsCalls: ['ssm'],
   instanceTags: ({ nodes }) => etcdService.instanceTags(nodes),

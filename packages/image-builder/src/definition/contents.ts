@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
-import { join } from 'node:path';
 import { uploadLimitBytes } from '@moult/aws';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { BuildRefused } from '../build-refused.js';
 import type { ImageDefinition } from './definition.js';
+import { locate } from './folders.js';
 import { lengthWithin, readLimited } from './read-limited.js';
 import { readableBy, readerAt, type Reader } from './saved-text.js';
 
@@ -15,13 +15,15 @@ const wholeLimitBytes = 4 * 1024 * 1024 * 1024;
 
 /**
  * Reads them all once, so that what was digested is what is uploaded. Scripts are read as their interpreter needs them, whatever
- * editor saved them; every other file is taken to the byte.
+ * editor saved them; every other file is taken to the byte. Paths in `given` are not read from disk.
  */
 export async function readContents(
-  definition: Pick<ImageDefinition, 'files' | 'provision' | 'tests'>,
+  definition: Pick<ImageDefinition, 'files' | 'folders' | 'provision' | 'tests'>,
   folder: string,
   file: string,
+  given: Contents = new Map(),
 ): Promise<Contents> {
+  const onDisk = (path: string): string => locate(path, folder, definition.folders);
   const script = (): Reader => 'interpreter';
   const named = [
     // First the files: what is both placed and run is a script.
@@ -51,7 +53,10 @@ export async function readContents(
   // All lengths first: what is too long is refused before anything of it is read.
   const lengths = new Map<string, number>();
   for (const one of named) {
-    lengths.set(one.path, await orRefused(one, lengthWithin(join(folder, one.path), uploadLimitBytes)));
+    lengths.set(
+      one.path,
+      given.get(one.path)?.length ?? (await orRefused(one, lengthWithin(onDisk(one.path), uploadLimitBytes))),
+    );
   }
   if ([...lengths.values()].reduce((sum, length) => sum + length, 0) > wholeLimitBytes) {
     const most = `${wholeLimitBytes / 1024 ** 3} GiB`;
@@ -60,7 +65,9 @@ export async function readContents(
   const contents = new Map<string, Buffer>();
   for (const one of named) {
     const bytes =
-      contents.get(one.path) ?? (await orRefused(one, readLimited(join(folder, one.path), uploadLimitBytes)));
+      contents.get(one.path) ??
+      given.get(one.path) ??
+      (await orRefused(one, readLimited(onDisk(one.path), uploadLimitBytes)));
     contents.set(one.path, readableBy(one.readerOf(bytes), bytes));
   }
   return contents;

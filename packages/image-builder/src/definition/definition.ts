@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { Folders } from './folders.js';
 import { sourceSchema, type Source } from './source.js';
 
 /** A file of the definition's folder and where it goes on the image. */
@@ -50,6 +51,8 @@ export interface ImageDefinition {
    * build is asked for them. What an image is made of does not depend on it.
    */
   readonly serves?: { readonly from: string; readonly to: string } | undefined;
+  /** The locations of files that a package ships, by path prefix. They are not part of the digest. */
+  readonly folders?: Folders | undefined;
   readonly files: readonly ImageFile[];
   readonly provision: readonly Script[];
   readonly tests: readonly ImageTest[];
@@ -85,6 +88,7 @@ export const definitionSchema: z.ZodType<ImageDefinition> = z.strictObject({
   secrets: z.array(z.string().regex(/^[A-Z][A-Z0-9_]*$/, 'must be upper case')).default([]),
   sources: z.array(sourceSchema).default([]),
   serves: z.strictObject({ from: versionBound, to: versionBound }).optional(),
+  folders: z.record(relative, z.string().min(1)).optional(),
   files: z
     .array(
       z.strictObject({

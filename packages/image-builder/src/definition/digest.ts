@@ -7,7 +7,7 @@ import { sha256 } from './contents.js';
  */
 export function definitionDigest({ definition, contents }: LoadedDefinition): string {
   const files = [...contents].map(([path, bytes]) => [path, sha256(bytes)]).sort();
-  return sha256(canonical({ definition: { ...definition, serves: undefined }, files }));
+  return sha256(canonical({ definition: { ...definition, serves: undefined, folders: undefined }, files }));
 }
 
 /**

@@ -43,6 +43,8 @@ export async function checkDefinition(
     readonly file: string;
     readonly folder: string;
     readonly parameters?: Readonly<Record<string, string>>;
+    /** Files that are already in memory, by the path that the definition gives them. */
+    readonly contents?: Contents;
   },
 ): Promise<LoadedDefinition> {
   const { file, folder, parameters = {} } = place;
@@ -54,7 +56,7 @@ export async function checkDefinition(
     throw new BuildRefused('definition', `${file}: there is no parameter ${unknown}; it has: ${known}.`);
   }
   const definition = { ...parsed.data, parameters: { ...parsed.data.parameters, ...parameters } };
-  const contents = await readContents(definition, folder, file);
+  const contents = await readContents(definition, folder, file, place.contents);
   const hasRelease = definition.sources.some(({ release }) => release !== undefined);
   return hasRelease ? { definition, contents, lock: await readLock(folder) } : { definition, contents };
 }

@@ -1,4 +1,5 @@
 import type { ImageDefinitionInput } from './definition.js';
+import type { SourceLock } from './source-lock.js';
 
 /** The choices of a team for the image of a service. */
 export interface ServiceImageRequest {
@@ -15,6 +16,8 @@ export interface ServiceImageRequest {
 export interface ServiceImages {
   /** The version that `moult init` writes. */
   readonly defaultVersion: string;
+  /** Checksums of the publisher's files that ship with the recipe. They take precedence over a team's `sources.lock.json`. */
+  readonly checksums?: SourceLock['files'];
   /** The reasons why a request cannot be built. `key` is the key of the cluster definition: `service.version`. */
   problems(request: ServiceImageRequest): readonly { readonly key: string; readonly message: string }[];
   /** The definition for a request that has no problems. */

@@ -37,6 +37,8 @@ export async function fetchDebian(
       `Dir::Etc::SourceList=${list}`,
       'Dir::Etc::SourceParts=-',
       `Dir::Cache=${join(state, 'cache')}`,
+      `APT::Architecture=${variant.architecture}`,
+      `APT::Architectures=${variant.architecture}`,
       'Acquire::Check-Valid-Until=false',
       'APT::Sandbox::User=root',
       'APT::Get::List-Cleanup=false',

@@ -49,6 +49,7 @@ const provisioning: Provisioning = {
     { name: 'postgres', port: databasePort, protocol: 'tcp' },
     { name: 'patroni', port: patroniPort, protocol: 'tcp' },
   ],
+  clientPorts: postgresClientPorts,
   awsCalls: ['ssm'],
   instanceTags: ({ nodes }) => etcd.instanceTags(nodes),
   ensureSecrets: async (secrets, { nodes }, now) => {

@@ -1,0 +1,88 @@
+import {
+  type Arm64Packages,
+  baseName,
+  clusterImage,
+  type ReservedSettings,
+  settingProblems,
+  versionProblems,
+} from '@moult/guest-files/cluster';
+import { recipeFolder, type ServiceImages } from '@moult/image-builder';
+import type { debianEtcd } from '../shared-1/index.js';
+import { etcdImage } from '../shared-2/index.js';
+
+const defaultVersion = '3.5.30';
+
+const reserved: readonly ReservedSettings[] = [
+  {
+    keys: [
+      'name',
+      'initial-*',
+      'discovery*',
+      'proxy*',
+      'force-new-cluster',
+      'strict-reconfig-check',
+      'config-file',
+    ],
+    message:
+      'is set by Moult, which manages the membership: remove it, and use nodes for the size of the cluster',
+  },
+  {
+    keys: ['listen-*', 'advertise-*', 'enable-grpc-gateway'],
+    message:
+      'is set by Moult, which assigns the addresses: remove it, and use network, clients or monitoring.ports',
+  },
+  {
+    keys: ['data-dir', 'wal-dir', 'unsafe-no-fsync'],
+    message: 'is set by Moult, which keeps the data durable on the data volume: remove it, and use volume',
+  },
+  {
+    keys: [
+      '*-transport-security',
+      '*cert-*',
+      '*key-file',
+      '*ca-file',
+      '*auto-tls',
+      '*skip-client-san-verification',
+    ],
+    message: 'is set by Moult, which issues the certificates: remove it, and use authentication',
+  },
+  {
+    keys: ['heartbeat-interval', 'election-timeout', 'pre-vote'],
+    message: 'is set by Moult, whose health checks depend on the election timing: remove it',
+  },
+];
+
+/** The newest Debian package that is not newer than the version, preferably of the same minor version. */
+function fallbackFor(version: string): keyof typeof debianEtcd {
+  if (version.startsWith('3.4.')) return '3.4.23';
+  return version.localeCompare('3.5.30', 'en', { numeric: true }) < 0 ? '3.5.16' : '3.5.30';
+}
+
+/** The arm64 builds of the Debian packages. */
+export const arm64: Arm64Packages = {
+  'etcd-client 3.4.23-4+b4': '3f1bcd6d47e2c9eaa274c5bb2f7b2ebc090226dc10dde00e13e32d0b03d137d7',
+  'etcd-client 3.5.16-4': '56c3527045c4ddd0aca5a572897b9a72e43a015cb09a01c79acc08eda17904ca',
+  'etcd-client 3.5.30-2': '65cfed5f190e8f99239a0e9911b1b1fa9aca484e80856b8afb3310f2ca619733',
+  'etcd-server 3.4.23-4+b4': '821e59be145fa42bd72b3e003d275640947c3d824b4c06b1ed2a01a631d555a1',
+  'etcd-server 3.5.16-4': '5e21469a4f59f1cb2ed7af9c6eb9dda7d9734809c011cfa8a39b34f82a161a32',
+  'etcd-server 3.5.30-2': 'c9f0208925c51d44ba026367930c67a1fd2bef12d162e8b99d249f42242f7100',
+};
+
+/** The image recipe for etcd clusters. */
+export const images: ServiceImages = {
+  defaultVersion,
+  problems: ({ version, settings }) => [
+    ...versionProblems(version, { from: '3.4', to: '3.7', example: defaultVersion }),
+    ...settingProblems(settings, reserved),
+  ],
+  image: (request) => {
+    const { version } = request;
+    const recipe = etcdImage({
+      version,
+      base: baseName(request, 12),
+      etcd: version,
+      standIn: fallbackFor(version),
+    });
+    return clusterImage(recipe, request, { folder: recipeFolder(import.meta.dirname), arm64 });
+  },
+};

@@ -1,0 +1,37 @@
+import type { ServiceImageRequest, ServiceImages } from '@moult/image-builder';
+
+/** A reason why a recipe refuses a request. */
+export type Problem = ReturnType<ServiceImages['problems']>[number];
+
+/** Settings that a team cannot set. In `keys`, `*` matches any text. `message` completes a sentence that starts with the key. */
+export interface ReservedSettings {
+  readonly keys: readonly string[];
+  readonly message: string;
+}
+
+/** Refuses reserved settings. Keys must be lower case, because the services ignore case and would accept a reserved key in upper case. */
+export function settingProblems(
+  settings: ServiceImageRequest['settings'],
+  reserved: readonly ReservedSettings[],
+): readonly Problem[] {
+  return Object.keys(settings).flatMap((name) => {
+    const key = `service.settings.${name}`;
+    if (!/^[a-z][a-z0-9_.-]*$/.test(name))
+      return [{ key, message: 'is not a valid name: use lower-case letters, digits, "_", "-" and "."' }];
+    const matches = (pattern: string): boolean => new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(name);
+    const rule = reserved.find(({ keys }) => keys.some(matches));
+    return rule === undefined ? [] : [{ key, message: rule.message }];
+  });
+}
+
+/** Refuses a version unless it is exact and its `MAJOR.MINOR` is in the range, which includes both ends. */
+export function versionProblems(
+  version: string,
+  { from, to, example }: { readonly from: string; readonly to: string; readonly example: string },
+): readonly Problem[] {
+  const [, series] = /^(\d+\.\d+)\.\d+(?:[-+][0-9a-z.+-]+)?$/.exec(version) ?? [];
+  const compare = (one: string, other: string): number => one.localeCompare(other, 'en', { numeric: true });
+  if (series !== undefined && compare(series, from) >= 0 && compare(series, to) <= 0) return [];
+  const message = `must be an exact version from ${from} to ${to}, such as ${example}`;
+  return [{ key: 'service.version', message }];
+}

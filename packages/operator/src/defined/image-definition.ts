@@ -1,0 +1,85 @@
+import { posix } from 'node:path';
+import {
+  checkDefinition,
+  type ImageDefinitionInput,
+  type LoadedDefinition,
+  type ServiceImages,
+} from '@moult/image-builder';
+import { invalidDefinition } from '../definition/problems.js';
+import {
+  type ClusterSource,
+  imageIdentity,
+  type ResolvedFile,
+  type ResolvedImage,
+} from '../definition/resolved.js';
+
+/** Moult's scripts and the files that they generate. */
+const reservedFolder = '/usr/lib/moult/';
+
+/**
+ * The builder's input for a cluster: the service's recipe, followed by the team's files, scripts and tests from `source.contents`.
+ * `folder` holds `sources.lock.json`. With `substitute`, another version of the service may be installed if the named one is unreachable.
+ * @throws {CommandFailed} (1) if the recipe refuses the definition, or a file would replace one of the recipe.
+ */
+export async function imageDefinition(
+  source: ClusterSource,
+  images: ServiceImages,
+  options: { readonly folder: string; readonly substitute: boolean },
+): Promise<LoadedDefinition> {
+  const { name, service, image } = source.definition;
+  const request = { ...service, architecture: image.architecture, base: image.base };
+  // A stored definition was validated by the build of Moult that stored it, which may have had other rules.
+  const problems = images.problems(request);
+  if (problems.length > 0) throw invalidDefinition(name, problems);
+  const recipe = images.image(request);
+  const conflicts = conflictsWith(recipe, image);
+  if (conflicts.length > 0) throw invalidDefinition(name, conflicts);
+
+  const contents = new Map<string, Buffer>();
+  const add = (list: string, index: number, { from, sha256 }: ResolvedFile): string => {
+    const bytes = source.contents.get(sha256);
+    if (bytes === undefined) throw new Error(`The content of ${from} (${sha256}) is missing.`);
+    const path = `${list}/${String(index)}/${posix.basename(from)}`;
+    contents.set(path, bytes);
+    return path;
+  };
+  const files = image.files.map((file, at) => ({
+    from: add('files', at, file),
+    to: file.to,
+    mode: file.mode,
+  }));
+  const scripts = image.scripts.map((file, at) => ({ script: add('scripts', at, file) }));
+  const tests = image.tests.map((file, at) => ({ script: add('tests', at, file) }));
+  const composed: ImageDefinitionInput = {
+    ...recipe,
+    ...imageIdentity(source.definition),
+    files: [...(recipe.files ?? []), ...files],
+    provision: [...(recipe.provision ?? []), ...scripts],
+    tests: [...recipe.tests, ...tests],
+  };
+  const loaded = await checkDefinition(composed, {
+    file: `The image of ${name}`,
+    folder: options.folder,
+    contents,
+  });
+  const { lock } = loaded;
+  return {
+    ...loaded,
+    lock: lock && { path: lock.path, files: { ...lock.files, ...images.checksums } },
+    exactly: options.substitute ? undefined : service.version,
+  };
+}
+
+function conflictsWith(
+  recipe: ImageDefinitionInput,
+  { files }: ResolvedImage,
+): readonly { readonly key: string; readonly message: string }[] {
+  const taken = new Set(recipe.files?.map(({ to }) => to));
+  return files.flatMap(({ to }, index) => {
+    // On Debian, /lib is a link to /usr/lib.
+    const path = posix.normalize(to).replace(/^\/lib\//, '/usr/lib/');
+    if (!taken.has(path) && !path.startsWith(reservedFolder)) return [];
+    const message = `is ${to}, which belongs to Moult: choose another path, or use service.settings or a systemd drop-in`;
+    return [{ key: `image.files[${String(index)}].to`, message }];
+  });
+}

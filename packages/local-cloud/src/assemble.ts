@@ -3,6 +3,7 @@ import type { Context } from './context.js';
 import { tagLagMs } from './faults/effects.js';
 import type { Faults } from './faults/faults.js';
 import { NotVisibleYet } from './faults/not-visible-yet.js';
+import { peerImages } from './image-store/peer-images.js';
 import { createImageStore, noImageStore } from './image-store/store-images.js';
 import type { NetworkPartition } from './firewall/partitions.js';
 import { keepTraffic } from './firewall/keep-traffic.js';
@@ -18,9 +19,6 @@ import { motoLaunches } from './moto/launches.js';
 import { motoNetworks } from './moto/networks.js';
 import type { RoleKeys } from './context.js';
 import type { Settings } from './options.js';
-
-/** moto's account; every resource here belongs to it. */
-export const accountId = '123456789012';
 
 /** The running parts a context is made of. */
 export interface Parts {
@@ -51,7 +49,7 @@ export function assemble(settings: Settings, parts: Parts): Context {
   );
   const cuts = new Map<string, NetworkPartition>();
   return {
-    accountId,
+    accountId: settings.accountId,
     region: settings.region,
     store,
     host: parts.host,
@@ -65,6 +63,7 @@ export function assemble(settings: Settings, parts: Parts): Context {
       settings.imageStore === undefined
         ? noImageStore
         : createImageStore({ folder: settings.imageStore, store, host: parts.host }),
+    peerImages: peerImages(settings),
     traffic: keepTraffic({
       plane: parts.moto,
       host: parts.host,

@@ -1,4 +1,3 @@
-import { accountId } from './assemble.js';
 import { firstBaseImageId } from './base-image.js';
 import type { Context } from './context.js';
 import type { DamagedImage } from './image-store/folder.js';
@@ -18,7 +17,7 @@ import { Teardown } from './teardown.js';
 export class LocalCloud implements AsyncDisposable {
   readonly endpoint: string;
   readonly region: string;
-  readonly accountId: string = accountId;
+  readonly accountId: string;
   readonly cloudId: string;
   /** Repeat a run's delays with this. */
   readonly seed: number;
@@ -42,6 +41,7 @@ export class LocalCloud implements AsyncDisposable {
   private constructor(settings: Settings, parts: CloudParts) {
     this.endpoint = parts.endpoint;
     this.region = settings.region;
+    this.accountId = settings.accountId;
     this.cloudId = settings.cloudId;
     this.seed = settings.seed;
     this.credentials = parts.credentials;

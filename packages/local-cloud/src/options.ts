@@ -8,6 +8,9 @@ import { omit } from './model/omit.js';
 import type { LatencyName } from './model/latency.js';
 import type { RunningCloud } from './running-clouds.js';
 
+/** moto's account id, which a cloud has unless it is given another one. */
+export const defaultAccountId = '123456789012';
+
 /** What a host of machines is told about the cloud it belongs to. */
 export interface HostWiring {
   readonly cloudId: string;
@@ -62,6 +65,8 @@ export interface StartOptions {
    * profiles, and nothing else in common. It keeps them, so it must outlive this one. Default: an account of its own.
    */
   readonly accountOf?: Pick<RunningCloud, 'endpoint' | 'credentials'>;
+  /** Twelve digits. Images can be shared between clouds whose ids differ. With `accountOf`, give that cloud's id. Default `123456789012`. */
+  readonly accountId?: string;
   /** Another host of machines than this machine's container engine. */
   readonly host?: (wiring: HostWiring) => Promise<MachineHost>;
 }
@@ -83,6 +88,7 @@ export interface Settings {
   /** Absolute. */
   readonly imageStore: string | undefined;
   readonly throttling: 'ec2' | 'off';
+  readonly accountId: string;
   readonly accountOf: Pick<RunningCloud, 'endpoint' | 'credentials'> | undefined;
 }
 
@@ -106,6 +112,10 @@ const schema = z.object({
   baseImage: z.union([z.boolean(), z.literal('at-launch')]).default(true),
   baseImages: z.enum(['plain', 'debian-amis']).default('plain'),
   throttling: z.enum(['ec2', 'off']).optional(),
+  accountId: z
+    .string()
+    .regex(/^\d{12}$/, 'must be twelve digits')
+    .default(defaultAccountId),
   accountOf: z
     .object({
       endpoint: z.string().regex(/^http:\/\/127\.0\.0\.1:\d{1,5}$/, 'must be the endpoint of a local cloud'),

@@ -11,6 +11,8 @@ export interface RunningCloud {
   readonly endpoint: string;
   readonly region: string;
   readonly credentials: AccessKey;
+  /** Absent for the default id. */
+  readonly accountId?: string;
   /** The process that owns it. */
   readonly pid: number;
   /** ISO 8601, when it was ready. */
@@ -25,6 +27,7 @@ const schema: z.ZodType<Announcement> = z.object({
   endpoint: z.url(),
   region: z.string(),
   credentials: z.object({ accessKeyId: z.string(), secretAccessKey: z.string() }),
+  accountId: z.string().exactOptional(),
   pid: z.int(),
   since: z.string(),
   startTime: z.string(),

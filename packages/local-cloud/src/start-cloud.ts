@@ -1,6 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { accountId, assemble } from './assemble.js';
+import { assemble } from './assemble.js';
 import { provideBaseImages } from './base-image.js';
 import type { Context } from './context.js';
 import type { DamagedImage } from './image-store/folder.js';
@@ -11,6 +11,8 @@ import { roleCredentialSeconds } from './faults/effects.js';
 import { Faults } from './faults/faults.js';
 import { gateway } from './endpoint/gateway.js';
 import { KeyRing, type AccessKey } from './endpoint/keys.js';
+import { answerPeer } from './endpoint/peer-route.js';
+import { peerImagesPath } from './image-store/peer-images.js';
 import { listen, type Endpoint } from './endpoint/server.js';
 import { admitMembersOfDefaultVpc } from './firewall/default-group.js';
 import { factsBySource } from './imds-view.js';
@@ -22,7 +24,7 @@ import { enforcementHere } from './machines/traffic-self-test.js';
 import { sharedAccount } from './endpoint/shared-account.js';
 import { MotoClient, type SharedAccount } from './moto/client.js';
 import { startMoto } from './moto/process.js';
-import type { HostWiring, Settings, StartOptions } from './options.js';
+import { defaultAccountId, type HostWiring, type Settings, type StartOptions } from './options.js';
 import { announce, withdraw } from './running-clouds.js';
 import { RoleCredentialStore } from './role-credentials.js';
 import { systemClock } from './model/clock.js';
@@ -64,7 +66,13 @@ export async function startCloud(
   const { endpoint, credentials, motoVersion } = plane;
   const software = [...context.host.software, { name: 'moto', version: motoVersion ?? 'unknown' }];
   const { cloudId, region, registryDir } = settings;
-  await announce(registryDir, { cloudId, endpoint: endpoint.url, region, credentials });
+  await announce(registryDir, {
+    cloudId,
+    endpoint: endpoint.url,
+    region,
+    credentials,
+    ...ownAccountId(settings),
+  });
   teardown.add(() => withdraw(registryDir, cloudId));
   return {
     endpoint: endpoint.url,
@@ -77,6 +85,10 @@ export async function startCloud(
     software,
     teardown,
   };
+}
+
+function ownAccountId({ accountId }: Settings): { readonly accountId?: string } {
+  return accountId === defaultAccountId ? {} : { accountId };
 }
 
 /** What answers calls: an endpoint that is not served yet, the keys it takes, and moto behind it. */
@@ -104,7 +116,7 @@ async function startControlPlane(
   keys.admit(credentials.accessKeyId, 'root');
   // The host's self-test takes as long as moto's start, so they go side by side; the host asks for the outcome.
   if (options.host === undefined) void enforcementHere();
-  const server = await startMoto(settings.cloudId, process.env);
+  const server = await startMoto(settings.cloudId, process.env, ownAccountId(settings).accountId);
   teardown.add(() => server[Symbol.asyncDispose]());
   const moto = new MotoClient(server.port, settings.region, account);
   const { port: motoPort, version: motoVersion } = server;
@@ -118,7 +130,7 @@ async function startMachines(
   { endpoint, keys, moto, faults, signal, teardown }: Plane & Failing & { readonly teardown: Teardown },
 ): Promise<Context> {
   const roles = new RoleCredentialStore(moto, keys, {
-    accountId,
+    accountId: settings.accountId,
     region: settings.region,
     clock: systemClock,
     signal,
@@ -157,11 +169,13 @@ function serve(
 ): void {
   const every = allFaults(context.faults, machineFaults);
   const api = gateway({ context, motoPort, account, keys, log });
-  endpoint.serve((exchange) =>
-    exchange.url.pathname.startsWith(controlPath)
+  endpoint.serve((exchange) => {
+    const { pathname } = exchange.url;
+    if (pathname === peerImagesPath) return answerPeer(context, credentials.secretAccessKey, exchange);
+    return pathname.startsWith(controlPath)
       ? control(every, credentials.secretAccessKey, exchange)
-      : api(exchange),
-  );
+      : api(exchange);
+  });
 }
 
 /** What is made to go wrong, and the end of all that waits for it. */

@@ -96,6 +96,7 @@ function rootSnapshot(
     sizeGiB: root?.sizeGiB ?? 8,
     state: 'pending',
     encrypted: root?.encrypted ?? false,
+    ...(root?.kmsKeyId === undefined ? {} : { kmsKeyId: root.kmsKeyId }),
     description,
     startTime: context.clock.now(),
     content: { kind: 'root', hostImageId: imageId },
@@ -135,7 +136,8 @@ function deviceOf(volume: Volume | undefined, device: string, snapshot: Snapshot
   };
 }
 
-function tagAll(context: Context, imageId: string, given: Readonly<Record<string, Tags>>): void {
+/** Tags a new image and its snapshots. */
+export function tagAll(context: Context, imageId: string, given: Readonly<Record<string, Tags>>): void {
   const { images, tags } = context.store;
   if (given['image'] !== undefined) tags.put(imageId, given['image']);
   for (const { snapshotId } of images.get(imageId)?.devices ?? []) {

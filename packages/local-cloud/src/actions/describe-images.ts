@@ -1,8 +1,9 @@
-import { filterParams, matcher, type FilterTable } from '../model/filter.js';
+import type { Context } from '../context.js';
+import { type Filter, filterParams, matcher, type FilterTable } from '../model/filter.js';
 import { page, pageParams } from '../model/page.js';
 import { timestamp } from '../model/clock.js';
 import type { Image } from '../model/image.js';
-import { items } from '../protocol/answer.js';
+import { items, type XmlNode } from '../protocol/answer.js';
 import { flag, ids, list, text } from '../protocol/params.js';
 import { imageOwner, imageXml } from '../views/image.js';
 import { defineAction, type Action } from './action.js';
@@ -47,7 +48,8 @@ export const describeImages: Action = defineAction({
     Filter: filterParams,
     ...pageParams,
   },
-  run({ store, accountId }, params) {
+  async run(context, params) {
+    const { store, accountId } = context;
     const tagsOf = (image: Image) => store.tags.seen(image.id) ?? {};
     const matches = matcher(filters(accountId), params.Filter, tagsOf);
     const owned = (image: Image) =>
@@ -60,6 +62,24 @@ export const describeImages: Action = defineAction({
       (image) => image.state !== 'deregistered' && owned(image) && executable(image) && matches(image),
     );
     const { members, nextToken } = page(all, params);
-    return { imagesSet: items(members.map((image) => imageXml(image, accountId, tagsOf(image)))), nextToken };
+    const isOpen = [params.ImageId, params.Owner, params.ExecutableBy].every((given) => given === undefined);
+    const shared = isOpen ? await sharedImages(context, params.Filter) : [];
+    const own = members.map((image) => imageXml(image, accountId, tagsOf(image)));
+    return { imagesSet: items([...own, ...shared]), nextToken };
   },
 });
+
+/** The images of other accounts that the filter `image-id` names. As on EC2, their tags are invisible. */
+async function sharedImages(context: Context, given: readonly Filter[] = []): Promise<readonly XmlNode[]> {
+  const { store, region, accountId: account } = context;
+  const named = given.find(({ name }) => name === 'image-id')?.values ?? [];
+  const unknown = named.filter((id) => store.images.get(id) === undefined);
+  const found = await Promise.all(unknown.map((imageId) => context.peerImages(region, { imageId, account })));
+  return found.flatMap((peer) => {
+    if (peer === undefined) return [];
+    const image: Image = { ...peer.image, state: 'available', owner: 'self' };
+    return matcher(filters(peer.ownerId), given, () => ({}))(image)
+      ? [imageXml(image, peer.ownerId, {})]
+      : [];
+  });
+}

@@ -3,6 +3,7 @@ import type { Action } from './action.js';
 import { assignPrivateIpAddresses } from './assign-private-ip-addresses.js';
 import { associateIamInstanceProfile } from './associate-iam-instance-profile.js';
 import { attachVolume } from './attach-volume.js';
+import { copyImage } from './copy-image.js';
 import { createImage } from './create-image.js';
 import { createLaunchTemplateVersion } from './create-launch-template-version.js';
 import { createManagedPrefixList } from './create-managed-prefix-list.js';
@@ -55,6 +56,7 @@ import {
   revokeSecurityGroupEgress,
   revokeSecurityGroupIngress,
 } from './security-group-rules.js';
+import { modifyImageAttribute, modifySnapshotAttribute } from './share-image.js';
 import { startInstances } from './start-instances.js';
 import { stopInstances } from './stop-instances.js';
 import { terminateInstances } from './terminate-instances.js';
@@ -68,6 +70,7 @@ export const ownedActions: ReadonlyMap<string, Action> = new Map(
     attachVolume,
     authorizeSecurityGroupEgress,
     authorizeSecurityGroupIngress,
+    copyImage,
     createImage,
     createLaunchTemplateVersion,
     createManagedPrefixList,
@@ -105,11 +108,13 @@ export const ownedActions: ReadonlyMap<string, Action> = new Map(
     disassociateIamInstanceProfile,
     getConsoleOutput,
     getSubnetCidrReservations,
+    modifyImageAttribute,
     modifyInstanceAttribute,
     modifyInstanceMetadataOptions,
     modifyManagedPrefixList,
     modifyNetworkInterfaceAttribute,
     modifySecurityGroupRules,
+    modifySnapshotAttribute,
     modifyVolume,
     rebootInstances,
     registerImage,
@@ -144,7 +149,6 @@ export const refusedActions: ReadonlySet<string> = new Set([
   'BundleInstance',
   'CancelSpotInstanceRequests',
   'ConfirmProductInstance',
-  'CopyImage',
   'CopySnapshot',
   'CreateFleet',
   'CreateInstanceExportTask',
@@ -168,13 +172,11 @@ export const refusedActions: ReadonlySet<string> = new Set([
   'ImportSnapshot',
   'ImportVolume',
   'ModifyFleet',
-  'ModifyImageAttribute',
   'ModifyInstanceCapacityReservationAttributes',
   'ModifyInstanceCreditSpecification',
   'ModifyInstanceMaintenanceOptions',
   'ModifyInstancePlacement',
   'ModifyPrivateDnsNameOptions',
-  'ModifySnapshotAttribute',
   'ModifyVolumeAttribute',
   'MonitorInstances',
   'ReplaceIamInstanceProfileAssociation',

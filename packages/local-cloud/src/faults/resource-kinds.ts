@@ -71,7 +71,7 @@ const kinds: Readonly<Record<ResourceKind, Kind>> = {
     "The root volume replacement task '%' does not exist.",
   ),
   image: byId(
-    ['CreateImage', 'RegisterImage'],
+    ['CopyImage', 'CreateImage', 'RegisterImage'],
     'imageId',
     'InvalidAMIID.NotFound',
     "The image id '[%]' does not exist",

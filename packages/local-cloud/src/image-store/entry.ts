@@ -4,10 +4,10 @@ import type { Tags } from '../model/store.js';
 import type { Snapshot } from '../model/volume.js';
 
 /** An image of a store as far as its record goes: it is available, and it is the account's own. */
-type KeptImage = Omit<Image, 'state' | 'stateReason' | 'owner'>;
+type KeptImage = Omit<Image, 'state' | 'stateReason' | 'owner' | 'sharedWith'>;
 
 /** A snapshot that a kept image's devices name. */
-type KeptSnapshot = Omit<Snapshot, 'state'>;
+type KeptSnapshot = Omit<Snapshot, 'state' | 'sharedWith'>;
 
 /** One image of a store, with everything that a later cloud needs to offer it again. */
 export interface Entry {

@@ -113,9 +113,9 @@ function entryOf(store: Store, image: Image, content: string): Entry {
   });
   return {
     format: 1,
-    image: omit(image, 'state', 'stateReason', 'owner'),
+    image: omit(image, 'state', 'stateReason', 'owner', 'sharedWith'),
     content,
-    snapshots: snapshots.map((snapshot) => omit(snapshot, 'state')),
+    snapshots: snapshots.map((snapshot) => omit(snapshot, 'state', 'sharedWith')),
     tags: Object.fromEntries(tagged),
   };
 }

@@ -31,6 +31,8 @@ export interface Image {
   readonly sriovNetSupport?: 'simple';
   readonly bootMode: string;
   readonly sourceInstanceId?: string;
+  /** The other accounts that may use it. */
+  readonly sharedWith?: readonly string[];
   /** Milliseconds since the epoch. */
   readonly createdAt: number;
 }

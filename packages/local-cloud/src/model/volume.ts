@@ -52,4 +52,6 @@ export interface Snapshot {
   /** Milliseconds since the epoch. */
   readonly startTime: number;
   readonly content: SnapshotContent;
+  /** The other accounts that may use it. */
+  readonly sharedWith?: readonly string[];
 }

@@ -85,7 +85,11 @@ async function onPath(command: string, path: string): Promise<string | undefined
 export function serveCommand(
   source: MotoSource,
   port: number,
-  { cloudId, container }: { readonly cloudId: string; readonly container: string },
+  {
+    cloudId,
+    container,
+    accountId,
+  }: { readonly cloudId: string; readonly container: string; readonly accountId?: string | undefined },
 ): readonly [string, ...string[]] {
   const listen = ['-H', '127.0.0.1', '-p', String(port)];
   switch (source.kind) {
@@ -98,6 +102,7 @@ export function serveCommand(
         ...(['docker', 'run', '--rm', '--name', container, '--label', `${label.cloud}=${cloudId}`] as const),
         // A process has this from its environment; a container sees nothing of that one.
         ...['--env', 'MOTO_EC2_LOAD_DEFAULT_AMIS=false'],
+        ...(accountId === undefined ? [] : ['--env', `MOTO_ACCOUNT_ID=${accountId}`]),
         ...['-p', `127.0.0.1:${port}:5000`, source.image],
       ];
   }

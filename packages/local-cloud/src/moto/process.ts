@@ -38,8 +38,12 @@ const watchdog = [
 ].join('\n');
 
 /** Starts moto on a free loopback port and waits until it answers; throws a sentence when there is none, or an old one. */
-export async function startMoto(cloudId: string, env: NodeJS.ProcessEnv): Promise<MotoServer> {
-  const server = await serveMoto(await findMoto(env['PATH'] ?? ''), cloudId, env);
+export async function startMoto(
+  cloudId: string,
+  env: NodeJS.ProcessEnv,
+  accountId?: string,
+): Promise<MotoServer> {
+  const server = await serveMoto(await findMoto(env['PATH'] ?? ''), cloudId, env, accountId);
   try {
     refuseOld(server);
     return server;
@@ -54,6 +58,7 @@ export async function serveMoto(
   source: MotoSource,
   cloudId: string,
   env: NodeJS.ProcessEnv,
+  accountId?: string,
 ): Promise<MotoServer> {
   const port = await freePort();
   const container = `local-cloud-${cloudId}-moto`;
@@ -63,7 +68,7 @@ export async function serveMoto(
     watchdog,
     'moto-watchdog',
     cleanup,
-    ...serveCommand(source, port, { cloudId, container }),
+    ...serveCommand(source, port, { cloudId, container, accountId }),
   ];
   const child = spawn('/bin/sh', args, {
     // A process group of its own: Ctrl-C in the terminal reaches us first, and we end moto after the machines.
@@ -72,6 +77,7 @@ export async function serveMoto(
     env: {
       ...childEnvironment(source.kind === 'container' ? 'docker' : 'moto', env),
       MOTO_EC2_LOAD_DEFAULT_AMIS: 'false',
+      ...(accountId === undefined ? {} : { MOTO_ACCOUNT_ID: accountId }),
     },
   });
   const stderr = keepTail(child);

@@ -1,0 +1,32 @@
+import { z } from 'zod';
+import type { Context } from '../context.js';
+import { errorMessage } from '../error-message.js';
+import { authorized } from '../fault-control/control.js';
+import { offerImage } from '../image-store/peer-images.js';
+import { ApiError } from '../protocol/error.js';
+import { ids } from '../protocol/params.js';
+import { readBody } from './body.js';
+import type { Exchange } from './server.js';
+
+const requestSchema = z.object({ imageId: z.string(), account: z.string(), keepAs: ids.image.optional() });
+
+/** Answers another cloud's request for an image. The token is the secret of this cloud's root key. */
+export async function answerPeer(
+  context: Context,
+  token: string,
+  { incoming, response }: Exchange,
+): Promise<void> {
+  const answer = (status: number, body: unknown): void => {
+    response.writeHead(status, { 'content-type': 'application/json', connection: 'close' });
+    response.end(JSON.stringify(body));
+  };
+  try {
+    if (!authorized(incoming.headers.authorization, token))
+      throw new ApiError('AuthFailure', "The secret of the cloud's root key is required.", 401);
+    const request = requestSchema.parse(JSON.parse((await readBody(incoming, 1024)).toString('utf8')));
+    answer(200, await offerImage(context, request));
+  } catch (cause) {
+    const { code, status } = cause instanceof ApiError ? cause : { code: 'InternalError', status: 500 };
+    answer(status, { code, message: errorMessage(cause) });
+  }
+}

@@ -39,7 +39,10 @@ const [older, newer] = [of('1.7.3'), of('1.8.7', { volume: { sizeGiB: 16, type: 
 
 function scene(answers = {}) {
   const recorded = recordedSession(answers);
-  const fake = fakeTerraform({ ...recorded.session, account: '111111111111' });
+  const fake = fakeTerraform(
+    { ...recorded.session, account: '111111111111' },
+    { changes: [{ type: 'aws_launch_template', action: 'update' }] },
+  );
   terraform.folder = fake.folder;
   const invocation = { args: [], options: {}, environment: {}, services: [], folder: '.' };
   const cluster: DefinedCluster = {

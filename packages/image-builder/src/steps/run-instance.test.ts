@@ -6,7 +6,7 @@ import { runInstance } from './run-instance.js';
 const access = { subnetId: 'subnet-1', groupId: 'sg-1', keyName: 'build', privateKey: '' };
 const what = { role: 'build', imageId: 'ami-1', userData: '' };
 
-function launchAgainst(codes: readonly string[]) {
+function launchAgainst(codes: readonly string[], { kmsKey, tags }: Partial<BuildRun['settings']> = {}) {
   const left = [...codes];
   const { ec2, calls } = fakeEc2(() => {
     const code = left.shift();
@@ -14,8 +14,8 @@ function launchAgainst(codes: readonly string[]) {
     return { Instances: [{ InstanceId: 'i-1' }] };
   });
   const run = {
-    settings: { ec2 },
-    mark: { build: 'b', owner: { host: 'h', pid: 1, started: 1 }, expires: new Date(0) },
+    settings: { ec2, kmsKey },
+    mark: { build: 'b', owner: { host: 'h', pid: 1, started: 1 }, expires: new Date(0), tags },
     loaded: { definition: { instanceType: 't3.small' } },
     base: { rootDevice: '/dev/xvda' },
   } as unknown as BuildRun;
@@ -33,4 +33,17 @@ test('what will be refused again is told at once', async () => {
   const { instance, calls } = launchAgainst(['InvalidParameterValue']);
   await expect(instance).rejects.toThrow('InvalidParameterValue');
   expect(calls).toHaveLength(1);
+});
+
+test("the root volume gets the KMS key, and every resource of the launch the user's tags", async () => {
+  const { instance, calls } = launchAgainst([], { kmsKey: 'arn:key', tags: { team: 'payments' } });
+  await instance;
+  const Tags: unknown = expect.arrayContaining([{ Key: 'team', Value: 'payments' }]);
+  expect(calls[0]?.input).toMatchObject({
+    BlockDeviceMappings: [{ Ebs: { Encrypted: true, KmsKeyId: 'arn:key' } }],
+    TagSpecifications: ['instance', 'volume', 'network-interface'].map((ResourceType) => ({
+      ResourceType,
+      Tags,
+    })),
+  });
 });

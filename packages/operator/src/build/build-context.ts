@@ -13,6 +13,7 @@ import { cloudFor } from '../account/cloud-for.js';
 import { credentialsFailed } from '../account/credentials-failed.js';
 import type { Config } from '../config/config.js';
 import { type DefinedCluster, definedConfig } from '../defined/context.js';
+import { imageDefinition } from '../defined/image-definition.js';
 import { say } from '../program/say.js';
 
 /** The settings of a build that depend on the definition. */
@@ -90,7 +91,6 @@ async function bake(
   if (images === null) throw new Error('An adopted cluster has no image recipe.');
   const { environment } = invocation;
   const options: { readonly subnet?: string; readonly admit?: string } = invocation.options;
-  const { imageDefinition } = await import('../defined/image-definition.js');
   return build(await imageDefinition(cluster, images, { folder, substitute: false }), {
     ...settings,
     mode: 'publish',

@@ -1,4 +1,5 @@
 import { CreateTagsCommand, type EC2Client, type Image } from '@aws-sdk/client-ec2';
+import { poll } from '@moult/aws';
 import { describeImage, shareImage, snapshotIds, tagKeys, tagList, tagRecord } from '@moult/image-builder';
 import { CommandFailed } from '@moult/service';
 import type { DefinedCluster } from '../defined/context.js';
@@ -44,7 +45,7 @@ export async function shareWith(context: BuildContext, request: CopyRequest): Pr
 /** Safety rule: a missing or revoked original is not used, copied or shared. */
 async function usableOriginal(context: BuildContext, { cluster, pinned }: CopyRequest): Promise<Image> {
   const { imageId, account, region } = pinned;
-  const image = await describeImage(await context.ec2(region), imageId);
+  const image = await publishedImage(await context.ec2(region), imageId, context.signal);
   const isOwn = account === context.account;
   if (image?.State === 'available') {
     // Another account's tags are invisible. Its image is listed only while it is shared, and revoking it ends that.
@@ -54,6 +55,19 @@ async function usableOriginal(context: BuildContext, { cluster, pinned }: CopyRe
   if (isOwn) throw unusable(`The pinned image ${imageId} no longer exists in ${region}.`, cluster);
   const because = `The pinned image ${imageId} of the account ${account} is not shared with ${context.account}, or was revoked or deleted. Set account in this environment, and run the next command with credentials of ${account}.`;
   throw CommandFailed.of('image-not-found', 4, because, cluster.hints.other('build'));
+}
+
+/** Reads are eventually consistent, so an image that was published a moment ago may still be listed as a candidate. */
+function publishedImage(ec2: EC2Client, imageId: string, signal: AbortSignal): Promise<Image | undefined> {
+  return poll<Image | undefined>(
+    async () => {
+      const image = await describeImage(ec2, imageId);
+      return tagRecord(image?.Tags)[tagKeys.status] === 'candidate'
+        ? { kind: 'not-yet', because: 'it has not passed its boot test' }
+        : { kind: 'done', value: image };
+    },
+    { what: `the image ${imageId}`, everyMs: 500, deadlineMs: 60_000, signal, isFatal: () => true },
+  );
 }
 
 function requireTested({ ImageId = '', Tags }: Image, cluster: DefinedCluster): void {

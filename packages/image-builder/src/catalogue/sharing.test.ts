@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { tags } from '../build/tags.js';
+import { fakeEc2 } from '../testing/fake-ec2.js';
+import { changeStatus } from './images.js';
+import { firstEncryptedWith } from './sharing.js';
+
+const BlockDeviceMappings = [{ Ebs: { SnapshotId: 'snap-1' } }];
+
+test.each([
+  [
+    'a shared image ends its sharing first',
+    { 'moult:shared-with:222222222222': 'true' },
+    ['ModifyImageAttribute', 'ModifySnapshotAttribute', 'CreateTags'],
+  ],
+  ['any other image needs no further permission', {}, ['CreateTags']],
+])('revoking %s', async (_, more, expected) => {
+  const Tags = tags({ 'moult:status': 'tested', ...more });
+  const { ec2, calls } = fakeEc2(() => ({ Images: [{ ImageId: 'ami-1', Tags, BlockDeviceMappings }] }));
+  await changeStatus(ec2, 'ami-1', 'revoked');
+  expect(calls.map(({ action }) => action).filter((action) => action !== 'DescribeImages')).toEqual(expected);
+});
+
+test('an image under another key is passed over', async () => {
+  const keys = ['default', 'wanted'];
+  const { ec2 } = fakeEc2(({ action }) =>
+    action === 'DescribeImages'
+      ? { Images: [{ BlockDeviceMappings }] }
+      : { Snapshots: [{ KmsKeyId: keys.shift() }] },
+  );
+  const images = [{ imageId: 'ami-1' }, { imageId: 'ami-2' }];
+  expect(await firstEncryptedWith(ec2, images, 'wanted')).toEqual({ imageId: 'ami-2' });
+});

@@ -1,0 +1,66 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { etcd } from '@moult/etcd-probe/service';
+import type { ServiceImages } from '@moult/image-builder';
+import { onTestFinished } from 'vitest';
+import type { BuildContext } from '../build/build-context.js';
+import { buildImages } from '../build/build-images.js';
+import type { ClusterDefinition } from '../config/define-cluster.js';
+import { type PinnedImage, readLockFile } from '../definition/lock-file.js';
+
+/** The account and the effects of a test's `moult build`. */
+export type BuildCloud = Pick<BuildContext, 'account' | 'bake' | 'ec2'>;
+
+/** A temporary folder in which `moult build` runs. */
+export interface BuildProject {
+  readonly folder: string;
+  /** Writes the configuration file. Each entry overrides keys of an etcd cluster `orders`. */
+  define(...clusters: readonly Partial<ClusterDefinition>[]): Promise<void>;
+  /** Returns the printed lines. */
+  build(
+    cloud: BuildCloud,
+    environment?: string,
+    options?: Readonly<Record<string, unknown>>,
+  ): Promise<string>;
+  pins(cluster?: string): Promise<readonly PinnedImage[]>;
+}
+
+const images: ServiceImages = {
+  defaultVersion: '3.5.16',
+  problems: () => [],
+  image: () => {
+    throw new Error('The test provides the image.');
+  },
+};
+const services = [{ name: 'etcd', load: () => Promise.resolve(etcd), images: () => Promise.resolve(images) }];
+const orders: ClusterDefinition = {
+  name: 'orders',
+  service: { name: 'etcd', version: '3.5.16' },
+  region: 'eu-north-1',
+  environments: { staging: {}, prod: {} },
+};
+
+/** Creates a project that is removed after the test. */
+export async function buildProject(): Promise<BuildProject> {
+  const folder = await mkdtemp(join(tmpdir(), 'moult-build-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  return {
+    folder,
+    define: (...clusters) => {
+      const list = JSON.stringify(clusters.map((one) => ({ ...orders, ...one })));
+      const text = `import { defineCluster } from '@moult/moult';\nexport const all = ${list}.map(defineCluster);\n`;
+      return writeFile(join(folder, 'moult.config.ts'), text);
+    },
+    build: async (cloud, environment, options = {}) => {
+      const lines: string[] = [];
+      const say = (line: string): void => void lines.push(line);
+      const { signal } = new AbortController();
+      const context = { ...cloud, say, signal, now: () => new Date(), [Symbol.dispose]: () => undefined };
+      const invocation = { args: ['build'], options, environment: {}, services, folder };
+      await buildImages({ invocation, environment, say, open: () => Promise.resolve(context) });
+      return lines.join('\n');
+    },
+    pins: async (cluster = 'orders') => Object.values((await readLockFile(folder))[cluster] ?? {}),
+  };
+}

@@ -9,6 +9,9 @@ const scripts = [...folders, 'shared-2/provision'].flatMap((folder) =>
   readdirSync(join(root, folder)).map((name) => join(folder, name)),
 );
 
-test.each(scripts)('%s has none of the sins of a shell script', (script) => {
-  expect(shellSins(join(root, script))).toEqual([]);
-});
+test.each([...scripts, 'cluster/apply-settings', 'cluster/test-settings.sh'])(
+  '%s has none of the sins of a shell script',
+  (script) => {
+    expect(shellSins(join(root, script))).toEqual([]);
+  },
+);

@@ -8,6 +8,9 @@ const scripts = ['files/lib', 'provision', 'tests'].flatMap((folder) =>
   readdirSync(join(root, 'shared-1', folder)).map((name) => join('shared-1', folder, name)),
 );
 
-test.each(scripts)('%s has none of the sins of a shell script', (script) => {
-  expect(shellSins(join(root, script))).toEqual([]);
-});
+test.each([...scripts, 'cluster/apply-settings', 'cluster/test-settings.sh'])(
+  '%s has none of the sins of a shell script',
+  (script) => {
+    expect(shellSins(join(root, script))).toEqual([]);
+  },
+);

@@ -45,6 +45,20 @@ export const image = defineImage({ name: 'demo', version: '', base: { name: 'deb
   },
 );
 
+test("an image.ts in any folder can extend one of Moult's recipes", async () => {
+  const own = join(folder, 'own', 'extended');
+  await mkdir(own, { recursive: true });
+  const text = `import { consulImage } from '@moult/consul-images/shared-2';
+const consul = consulImage({ version: 'v9', base: 'debian-12-amd64-*', consul: '1.8.7' });
+export const image = { ...consul, tests: [...consul.tests, { script: 'missing.sh' }] };\n`;
+  await writeFile(join(own, 'image.ts'), text);
+  const env = { AWS_ENDPOINT_URL: 'http://127.0.0.1:9', AWS_REGION: 'us-east-1' };
+  const args = [join(folder, 'one/main.js'), 'image', 'build', own];
+  const { stderr } = await execa(process.execPath, args, { cwd: folder, env, reject: false });
+  // The last test is looked up after every file of the recipe.
+  expect(stderr).toContain('missing.sh cannot be read');
+});
+
 const images = ['consul', 'etcd', 'postgres'].flatMap((service) =>
   ['v1', 'v2', 'v3'].map((version) => `${service}/${version}`),
 );

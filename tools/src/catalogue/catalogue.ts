@@ -46,6 +46,7 @@ const manifestSchema = z.object({
   description: z.string().default(''),
   bin: z.record(z.string(), z.string()).default({}),
   dependencies: z.record(z.string(), z.string()).default({}),
+  exports: z.record(z.string(), z.unknown()).default({}),
   moult: declarationSchema,
 });
 
@@ -59,6 +60,8 @@ export interface Project extends z.infer<typeof declarationSchema> {
   readonly command: string | undefined;
   readonly summary: string;
   readonly dependencies: readonly string[];
+  /** The specifiers of its editions of image recipes, such as `@moult/kv-images/shared-1`. */
+  readonly editions: readonly string[];
 }
 
 /** The services and releases of a workspace. */
@@ -114,7 +117,7 @@ function parseProject({ path, text }: TextFile): readonly Project[] {
   if (!('moult' in json)) return [];
   const parsed = manifestSchema.safeParse(json);
   if (!parsed.success) throw new Error(`${path}: ${z.prettifyError(parsed.error)}`);
-  const { name: packageName, version, description, bin, dependencies, moult } = parsed.data;
+  const { name: packageName, version, description, bin, dependencies, exports, moult } = parsed.data;
   const [command] = Object.keys(bin);
   const summary = moult.summary ?? description;
   return [
@@ -126,6 +129,9 @@ function parseProject({ path, text }: TextFile): readonly Project[] {
       command,
       summary,
       dependencies: Object.keys(dependencies),
+      editions: Object.keys(exports)
+        .filter((path) => /^\.\/(shared|edition)-\d+$/.test(path))
+        .map((path) => packageName + path.slice(1)),
     },
   ];
 }

@@ -29,7 +29,10 @@ export async function staleFiles(root: string): Promise<ReadonlyMap<string, stri
       folder: 'packages/cli',
       section: 'dependencies',
       tsconfig: 'tsconfig.lib.json',
-      of: [...catalogue.services, ...catalogue.projects.filter(({ recipe }) => recipe !== undefined)],
+      of: [
+        ...catalogue.services,
+        ...catalogue.projects.filter(({ recipe, editions }) => recipe !== undefined || editions.length > 0),
+      ],
     },
     {
       folder: 'e2e',
@@ -92,6 +95,9 @@ function builtInServices({ services, projects }: Catalogue): string {
     ];
     return `{${members.join()}}`;
   });
+  const recipes = projects.flatMap(({ editions }) =>
+    editions.map((one) => `'${one}': () => import('${one}')`),
+  );
   return `import type { ServiceImages } from '@moult/image-builder';
 import type { ServiceDefinition } from '@moult/service';
 
@@ -100,7 +106,10 @@ export const builtInServices: readonly {
   readonly name: string;
   load(): Promise<ServiceDefinition>;
   readonly images?: () => Promise<ServiceImages>;
-}[] = [${entries.join()}];`;
+}[] = [${entries.join()}];
+
+/** The recipes that an image.ts may import without installing their packages. */
+export const builtInRecipes: Readonly<Record<string, () => Promise<object>>> = {${recipes.join()}};`;
 }
 
 function builtInPrograms({ releases, services }: Catalogue): string {

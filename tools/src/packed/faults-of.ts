@@ -12,10 +12,18 @@ export async function faultsOf(tarball: Uint8Array<ArrayBuffer>): Promise<string
     pack: { tarball: tarball.slice().buffer },
     strict: true,
   });
-  const checked = await checkPackage(createPackageFromTarballData(tarball));
+  const excludeEntrypoints = sourceOnly(pkg.exports);
+  const checked = await checkPackage(createPackageFromTarballData(tarball), { excludeEntrypoints });
   const typing =
     checked.types === false ? ['it has no types'] : checked.problems.filter(matters).map(inWords);
   return [...messages.map((one) => formatMessage(one, pkg, { color: false }) ?? one.code), ...typing];
+}
+
+/** The subpaths that resolve only in this repository, such as test support. */
+function sourceOnly(exports: unknown): string[] {
+  return Object.entries(exports ?? {})
+    .filter(([, target]) => Object.keys(Object(target) as object).join() === '@moult/source')
+    .map(([subpath]) => subpath);
 }
 
 function matters(problem: Problem): boolean {

@@ -9,7 +9,7 @@ const publicManifest = z.object({
 
 /** Folders of all packages that are published, from the workspace's own, sorted. */
 export async function publicFolders(root: string): Promise<string[]> {
-  const manifests = await glob('{packages,infra}/*/package.json', { cwd: root });
+  const manifests = await glob('{packages,infra,images}/*/package.json', { cwd: root });
   const folders = manifests.sort().map(async (path) => {
     const manifest: unknown = JSON.parse(await readFile(join(root, path), 'utf8'));
     return publicManifest.safeParse(manifest).success ? [dirname(path)] : [];

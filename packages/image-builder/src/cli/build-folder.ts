@@ -2,7 +2,7 @@ import type { EC2Client } from '@aws-sdk/client-ec2';
 import { thisProcess } from '@moult/aws';
 import { build } from '../build.js';
 import type { BuildResult } from '../build/result.js';
-import { loadDefinition, type LoadedDefinition } from '../definition/load.js';
+import { loadDefinition, type LoadedDefinition, type ProvidedModules } from '../definition/load.js';
 import { withServiceVersion } from '../definition/service-version.js';
 import { directories, parametersOf, type BuildFlags } from './options.js';
 import type { Terminal } from './terminal.js';
@@ -12,8 +12,9 @@ import { watchFor } from './watch-for.js';
 export async function definitionFor(
   folder: string,
   { set, serviceVersion }: Pick<BuildFlags, 'set' | 'serviceVersion'>,
+  modules?: ProvidedModules,
 ): Promise<LoadedDefinition> {
-  const loaded = await loadDefinition(folder, parametersOf(set));
+  const loaded = await loadDefinition(folder, parametersOf(set), modules);
   return serviceVersion === undefined ? loaded : withServiceVersion(loaded, serviceVersion);
 }
 
@@ -25,10 +26,11 @@ export async function buildFolder(
     readonly ec2: EC2Client;
     readonly environment: Readonly<Record<string, string | undefined>>;
     readonly signal: AbortSignal;
+    readonly modules?: ProvidedModules;
   },
 ): Promise<BuildResult> {
   const { ec2, environment, signal } = context;
-  const loaded = await definitionFor(folder, flags);
+  const loaded = await definitionFor(folder, flags, context.modules);
   return build(loaded, {
     ec2,
     mode: flags.test === true ? 'test' : flags.force === true ? 'force' : 'publish',

@@ -4,6 +4,7 @@ import { Option, type Command } from 'commander';
 import { BuildRefused } from '../build-refused.js';
 import { changeStatus, listImages } from '../catalogue/images.js';
 import { prune } from '../catalogue/prune.js';
+import type { ProvidedModules } from '../definition/load.js';
 import { terminalLine } from '../machine/terminal-line.js';
 import { buildDockerImage } from '../docker/build-docker-image.js';
 import { buildFolder, definitionFor } from './build-folder.js';
@@ -18,6 +19,8 @@ export interface ImageCommandContext extends Terminal {
   readonly signal: AbortSignal;
   /** Default: a client that the AWS environment configures. */
   readonly ec2?: () => EC2Client;
+  /** Modules that an `image.ts` may import without installing them. */
+  readonly modules?: ProvidedModules;
 }
 
 /**
@@ -70,7 +73,7 @@ function buildCommands(program: Command, context: ImageCommandContext, ec2: () =
     .option('--verbose', 'show the output of scripts')
     .action(async (folder: string, base: string, tag: string, flags: BuildFlags) => {
       const watch = watchFor(context, flags);
-      const loaded = await definitionFor(folder, flags);
+      const loaded = await definitionFor(folder, flags, context.modules);
       const settings = { watch, signal, environment, sourceKind: flags.source, ...directories(environment) };
       answer(await orInterrupted(signal, () => buildDockerImage(loaded, { base, tag }, settings)));
     });

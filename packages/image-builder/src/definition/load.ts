@@ -24,13 +24,17 @@ export interface LoadedDefinition {
   readonly exactly?: string | undefined;
 }
 
+/** Modules that a definition may import without installing them, by specifier. */
+export type ProvidedModules = Readonly<Record<string, () => Promise<object>>>;
+
 /** Reads `image.ts` (or `image.js`) of a folder: an export named `image`. Parameters given here override its own. */
 export async function loadDefinition(
   folder: string,
   parameters: Readonly<Record<string, string>> = {},
+  modules: ProvidedModules = {},
 ): Promise<LoadedDefinition> {
   const file = await definitionFile(resolve(folder));
-  const module = await importFile(file);
+  const module = await importFile(file, modules);
   if (!('image' in module))
     throw new BuildRefused('definition', `${file}: it exports nothing named "image".`);
   return checkDefinition(module.image, { file, folder: resolve(folder), parameters });
@@ -86,7 +90,7 @@ async function definitionFile(folder: string): Promise<string> {
   throw new BuildRefused('definition', `${folder}: there is no image.ts in it.`);
 }
 
-async function importFile(file: string): Promise<object> {
+async function importFile(file: string, modules: ProvidedModules): Promise<object> {
   const bytes = await readLimited(file, longestDefinition).catch((error: unknown) => {
     throw unreadable(file, error);
   });
@@ -98,7 +102,7 @@ async function importFile(file: string): Promise<object> {
   } catch (error) {
     if (!isForCompiler(error)) throw unreadable(file, error);
   }
-  return importCompiled(file).catch((error: unknown) => {
+  return importCompiled(file, modules).catch((error: unknown) => {
     throw unreadable(file, error);
   });
 }
@@ -107,11 +111,17 @@ async function importFile(file: string): Promise<object> {
  * Node 20 cannot read TypeScript by itself. The definition gets the image builder that reads it: one of its own would take longer to load
  * than all the rest of an unchanged build, and where all of Moult is one package there is none.
  */
-async function importCompiled(file: string): Promise<object> {
+async function importCompiled(file: string, modules: ProvidedModules): Promise<object> {
   const [{ createJiti }, imageBuilder] = await Promise.all([import('jiti'), import('../index.js')]);
   const cache = pathVariable(process.env, 'XDG_CACHE_HOME') ?? join(homedir(), '.cache');
+  // An installed package takes precedence, as it does when Node.js loads the file itself.
+  const resolver = createJiti(file, { fsCache: false });
+  const missing = Object.entries(modules).filter(
+    ([name]) => resolver.esmResolve(name, { try: true }) === undefined,
+  );
+  const provided = await Promise.all(missing.map(async ([name, load]) => [name, await load()] as const));
   const compiler = createJiti(import.meta.url, {
-    virtualModules: { '@moult/image-builder': imageBuilder },
+    virtualModules: { ...Object.fromEntries(provided), '@moult/image-builder': imageBuilder },
     // Not the folder for temporary files, where others of this machine could put something in its place.
     fsCache: join(cache, 'moult', 'compiled'),
   });

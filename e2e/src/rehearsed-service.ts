@@ -1,5 +1,6 @@
 import type { ClusterSession, InfraRelease } from '@moult/cli';
 import type { LoadedDefinition, SourceVariant } from '@moult/image-builder';
+import type { ResolvedCluster } from '@moult/operator';
 import type { ClientCredentials, ClusterConnection, Workload } from '@moult/service';
 
 /** A starting image with an older version of the service than its release has. */
@@ -12,8 +13,8 @@ export interface OlderImage {
 /** The subject of a rehearsal: two releases of a service, their images, and the service's workload. */
 export interface RehearsedService extends Omit<Workload, 'prepare'> {
   readonly name: string;
-  /** The value of `--service`, by which the clients' process loads it too. */
-  readonly listedAs: string;
+  /** The value of `--service`, by which the clients' process loads it too. Null for a defined cluster. */
+  readonly listedAs: string | null;
   readonly from: InfraRelease;
   readonly to: InfraRelease;
   /** The target release with an image that passes its tests but never becomes healthy in a cluster. */
@@ -27,6 +28,12 @@ export interface RehearsedService extends Omit<Workload, 'prepare'> {
   readonly olderImage?: (from: LoadedDefinition, targetVersion: string) => OlderImage | undefined;
   /** Creates credentials for clients, which then work from a machine in the clients' group. Omit to connect them as the operator. */
   readonly admit?: (session: ClusterSession, connection: ClusterConnection) => Promise<ClientCredentials>;
+  /** For a cluster of `moult.config.ts`: its two definitions after substitutions, and its settings for the engine. */
+  readonly own?: {
+    readonly from: ResolvedCluster;
+    readonly to: ResolvedCluster;
+    readonly settings: Readonly<Record<string, unknown>>;
+  };
 }
 
 /** A rehearsal that a release declares in its package.json, under `moult.rehearsals`. CONTRIBUTING.md describes the keys. */

@@ -3,6 +3,7 @@ import {
   AuthorizeSecurityGroupIngressCommand,
   CreateSecurityGroupCommand,
   DescribeInstancesCommand,
+  type _InstanceType,
   type EC2Client,
   type ResourceType,
   RunInstancesCommand,
@@ -62,7 +63,8 @@ export async function launchClientsMachine(
       MinCount: 1,
       MaxCount: 1,
       ImageId: description.imageId,
-      InstanceType: 't3.small',
+      // It boots the cluster's image, so it needs the same architecture.
+      InstanceType: (config.instanceType ?? 't3.small') as _InstanceType,
       KeyName: config.keyPair,
       SubnetId: description.nodes[0]?.subnetId,
       SecurityGroupIds: [own, ssh],

@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { closeClients, newClients } from '@moult/aws';
-import { openForObservation, type ObservedCluster, sshRoute } from '@moult/cli';
+import { openForObservation, type ObservedCluster, sshRoute } from '@moult/operator';
 import { errorMessage } from '@moult/rolling-upgrade';
 import type { Answer, KvTarget, QuorumProbe } from '@moult/service';
 import { HostWatch } from '../host/host-watch.js';
 import { nothingMeasured } from '../host/waits.js';
-import { loadRehearsal } from '../service/rehearsals.js';
+import { loadWorkload } from '../service/rehearsals.js';
 import { processClock } from '../traffic/clock.js';
 import { Sampler } from '../traffic/sampler.js';
 import { defaultTraffic } from '../traffic/slots.js';
@@ -34,19 +34,19 @@ process.on('message', (message: ToClients) => {
 /** Runs the clients and the sampler until the stop message arrives. */
 async function begin({ way, seed, prefix, host: measured }: ClientsOrder): Promise<void> {
   beforeOthers();
-  const service = await loadRehearsal(way.listedAs);
+  const { service, workload } = await loadWorkload(way);
   const clients = newClients(way.client);
   await using cluster: ObservedCluster = openForObservation({
     ...way,
     ...sshRoute(way.asked),
     clients,
-    service: service.from.service,
+    service,
   });
   const reach = withApplication(cluster.reach, way);
   const live = new LiveWatch(processClock);
   let inPlace = reach.nodes;
-  const targets = reach.nodes.map((node) => live.feeling(service.target(node, reach)));
-  const probes = reach.nodes.map((node) => live.looking(service.quorumProbe(node, reach)));
+  const targets = reach.nodes.map((node) => live.feeling(workload.target(node, reach)));
+  const probes = reach.nodes.map((node) => live.looking(workload.quorumProbe(node, reach)));
   await connected(targets, probes, `${prefix}nothing`);
   const settings = { ...defaultTraffic, seed, prefix };
   const traffic = new Traffic(settings, { clock: processClock, targets, inPlace: () => inPlace });

@@ -18,8 +18,8 @@ export interface ClusterRoute extends Omit<ClusterTarget, 'clients' | 'login' | 
   readonly asked: SshRouteRequest;
   /** Name of the service. */
   readonly service: string;
-  /** The name of the rehearsal. */
-  readonly listedAs: string;
+  /** The name of the rehearsal. Null for a defined cluster. */
+  readonly listedAs: string | null;
   /** Null if clients connect as the operator. */
   readonly application: Application | null;
   readonly client: CloudAccess['client'];

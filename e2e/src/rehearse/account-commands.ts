@@ -9,11 +9,11 @@ import {
   onSignals,
   preflight,
   terminalOf,
-  commandHints,
 } from '@moult/cli';
+import { hintsOf } from '../own/own-sessions.js';
 import { configOf } from '../request/config-of.js';
 import { commandOf, type RehearsalRequest } from '../request/request.js';
-import { scenarios } from '../scenario/scenarios.js';
+import { scenarioNamed } from '../scenario/scenarios.js';
 import { loadRehearsal } from '../service/rehearsals.js';
 import { accountParts, type WayToAccount } from '../account/account.js';
 import { estimateLines } from './estimate.js';
@@ -90,18 +90,17 @@ async function findingsOf(
   request: RehearsalRequest,
   { way, stateBucket, interrupts }: { way: WayToAccount; stateBucket: string; interrupts: Interrupts },
 ): Promise<readonly Finding[]> {
-  const service = await loadRehearsal(request.service);
-  const scenario = scenarios.find(({ name }) => name === request.scenario);
-  if (scenario === undefined) throw new Error('a request names what there is');
+  const service = request.own?.service ?? (await loadRehearsal(request.service));
+  const scenario = scenarioNamed(request.scenario);
   let found: readonly Finding[] = [];
   const parts = {
-    config: { ...configOf(request, scenario), stateBucket },
+    config: { ...configOf(request, scenario, request.own?.service), stateBucket },
     release: service.from,
     cloud: way.access,
     environment: way.variables,
     interrupts,
     say: () => undefined,
-    typed: commandHints(service.from.name, 'create', 'nx'),
+    typed: hintsOf(request, service, 'create'),
   };
   await preflight(parts, (findings) => (found = findings));
   return found;

@@ -63,7 +63,12 @@ export async function bothImages(
     const image = { name: from.name, version: from.version };
     return { from, to, startRelease: { ...service.from, image } };
   };
-  if (followsAnother(newer)) {
+  if (release.image.version === service.from.image.version) {
+    const only = await provide(plain);
+    return result(only, only);
+  }
+  // A defined cluster gets the version that it names, and the planner refuses a step that is too large.
+  if (service.own === undefined && followsAnother(newer)) {
     const from = await provide(plain);
     return result(from, await provide(withinOneStep(newer, from, release)));
   }

@@ -44,15 +44,17 @@ export function estimateOf({ nodes }: Pick<RehearsalRequest, 'nodes'>): Estimate
 
 /** What a person reads before anything is made. Pure. */
 export function estimateLines(
-  request: Pick<RehearsalRequest, 'nodes' | 'region'>,
+  request: Pick<RehearsalRequest, 'nodes' | 'own' | 'region'>,
   account: string,
 ): readonly string[] {
   const { minutes: all, cost } = estimateOf(request);
   const { region, asOf } = prices;
+  const type = request.own?.service.own?.to.instanceType ?? 't3.small';
   return [
     `This rehearsal works in AWS account ${account}, region ${request.region}.`,
-    `It makes a VPC of its own, ${request.nodes} instances t3.small and one more at a time, and bakes images that are missing. In the end it removes all of that.`,
+    `It makes a VPC of its own, ${request.nodes} instances ${type} and one more at a time, and bakes images that are missing. In the end it removes all of that.`,
     `Estimate: ${all} minutes (${all - minutes.images} when both images are there) and less than ${dollars(cost)} at the prices of ${region}, ${asOf}; other regions cost up to twice as much.`,
+    ...(type === 't3.small' ? [] : [`The estimate assumes t3.small; ${type} may cost much more.`]),
   ];
 }
 

@@ -2,7 +2,7 @@ import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { onSignals } from '@moult/cli';
 import { reportsFolder } from '../cloud/workspace.js';
-import { scenarios } from '../scenario/scenarios.js';
+import { scenarioNamed } from '../scenario/scenarios.js';
 import { loadRehearsal } from '../service/rehearsals.js';
 import { Screen } from '../show/screen.js';
 import { rehearse } from './rehearse.js';
@@ -11,9 +11,8 @@ import type { RehearsalResult } from './result.js';
 
 /** Runs a rehearsal in a terminal: shows progress, handles Ctrl-C, and writes the report to disk. */
 export async function rehearseInTerminal(request: RehearsalRequest): Promise<RehearsalResult> {
-  const scenario = scenarios.find(({ name }) => name === request.scenario);
-  const service = await loadRehearsal(request.service);
-  if (scenario === undefined) throw new Error('a request names what there is');
+  const scenario = scenarioNamed(request.scenario);
+  const service = request.own?.service ?? (await loadRehearsal(request.service));
   const folder = join(reportsFolder, `${stamp(new Date())}-${scenario.name}`);
   const log = join(folder, 'rehearsal.log');
   mkdirSync(folder, { recursive: true });

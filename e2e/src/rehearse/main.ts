@@ -10,11 +10,13 @@ const { commandEnvironment } = await import('@moult/aws');
 const { program } = await import('./program.js');
 const { confirmCost: agree, cleanUp } = await import('./account-commands.js');
 const { rehearseInTerminal } = await import('./in-terminal.js');
+const { chooseSubject } = await import('../own/own-rehearsal.js');
 process.exitCode = await program(process.argv.slice(2), {
   environment: commandEnvironment(process.env),
   seed: randomInt(2 ** 31),
   out: (text) => process.stdout.write(text),
   err: (text) => process.stderr.write(text),
+  subject: (request, invoked) => chooseSubject(request, { ...invoked, folder: process.cwd() }),
   rehearse: rehearseInTerminal,
   account: { agree, cleanUp },
 });

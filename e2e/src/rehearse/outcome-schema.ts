@@ -35,6 +35,10 @@ const judgedSchema = z.object({
   leastAvailableBytes: z.number().nullable(),
   longestGapMs: z.number().nullable(),
   acknowledged: z.number().nullable(),
+  /** Only for a defined cluster: the parts of its definitions that were replaced, a sentence each. */
+  substitutions: z.array(z.string()).readonly().optional(),
+  /** Only for a defined cluster: its record, or null if none was written. With a substituted service version, `apply` does not count it. */
+  record: z.object({ path: z.string(), counts: z.boolean() }).nullable().optional(),
   left: leftSchema,
 });
 

@@ -83,7 +83,7 @@ test.each([
   [['--clean-up'], '--clean-up is for --cloud aws; npx @moult/local-cloud down --all removes local ones'],
   [['--seed'], "error: option '--seed <number>' argument missing"],
   [['--sed', '7'], "error: unknown option '--sed' (Did you mean --seed?)"],
-  [['upgrade'], 'error: too many arguments. Expected 0 arguments but got 1.'],
+  [['prod', 'upgrade'], 'error: too many arguments. Expected 1 argument but got 2.'],
 ])('%j is 1 and one sentence, and nothing is begun', async (args, sentence) => {
   expect(await typed(args)).toEqual({
     code: 1,

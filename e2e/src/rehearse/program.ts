@@ -1,4 +1,5 @@
 import { Command, CommanderError } from 'commander';
+import type { Invoked, Subject, TypedOptions } from '../own/own-rehearsal.js';
 import { scenarios } from '../scenario/scenarios.js';
 import { rehearsalNames } from '../service/rehearsals.js';
 import { notStarted, type Output, outputOf, refusal } from './exit-code-and-output.js';
@@ -12,6 +13,8 @@ export interface ProgramParts {
   readonly seed: number;
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
+  /** Aims a request at the working folder's cluster. Omit to rehearse only the built-in services. */
+  readonly subject?: (request: RehearsalRequest, invoked: Omit<Invoked, 'folder'>) => Promise<Subject>;
   readonly rehearse: (request: RehearsalRequest) => Promise<RehearsalResult>;
   /** The steps that apply only to an AWS account. Both reject with a CommandFailed that gives the reason. */
   readonly account: Readonly<Record<'agree' | 'cleanUp', AccountCommand>>;
@@ -37,13 +40,28 @@ async function answered(args: readonly string[], parts: ProgramParts): Promise<O
   if (typed.kind === 'answered') return typed.output;
   const read = readRequest(typed.flags, { seed: parts.seed, region: regionOf(parts.environment) });
   if (read.kind === 'refused') return refusal(read.because, typed.flags['json'] === true);
-  const { request } = read;
+  const say = (line: string): void => parts.err(`${line}\n`);
+  const invoked = { args, typed: typed.flags, variables: parts.environment, say };
+  try {
+    const subject = (await parts.subject?.(read.request, invoked)) ?? {
+      kind: 'rehearsal',
+      request: read.request,
+    };
+    if (subject.kind === 'adopted') return { code: await subject.check(), out: '', err: [] };
+    return await rehearsed(subject.request, parts);
+  } catch (error) {
+    return endedEarly(error, read.request);
+  }
+}
+
+async function rehearsed(request: RehearsalRequest, parts: ProgramParts): Promise<Output> {
   const before = request.cloud === 'aws' ? await beforehand(request, parts) : null;
   if (before !== null) return before;
-  const result = await parts.rehearse(request).catch((error: unknown): RehearsalResult => {
+  const ended = await parts.rehearse(request).catch((error: unknown): RehearsalResult => {
     const because = 'it ended before the cluster could be inspected';
     return { kind: 'failed', error, left: { kind: 'not-looked', because } };
   });
+  const result = (await request.own?.conclude(ended)) ?? ended;
   const output = outputOf(result, {
     json: request.json,
     verbose: request.verbose ?? false,
@@ -62,9 +80,13 @@ async function beforehand(request: RehearsalRequest, parts: ProgramParts): Promi
     await account[request.cleanUp ? 'cleanUp' : 'agree'](request, environment, say);
     return request.cleanUp ? { code: 0, out: '', err: [] } : null;
   } catch (error) {
-    const output = notStarted(error, request.json);
-    return error instanceof Error && error.name === 'AbortError' ? { ...output, code: 130 } : output;
+    return endedEarly(error, request);
   }
+}
+
+function endedEarly(error: unknown, { json }: RehearsalRequest): Output {
+  const output = notStarted(error, json);
+  return error instanceof Error && error.name === 'AbortError' ? { ...output, code: 130 } : output;
 }
 
 /** The region of AWS that its other tools would take: https://docs.aws.amazon.com/sdkref/latest/guide/feature-region.html */
@@ -73,7 +95,7 @@ function regionOf(environment: ProgramParts['environment']): string | null {
 }
 
 type FlagsRead =
-  | { readonly kind: 'flags'; readonly flags: Readonly<Record<string, unknown>> }
+  | { readonly kind: 'flags'; readonly flags: Readonly<Record<string, unknown>> & TypedOptions }
   /** Help was requested, or a flag is invalid. */
   | { readonly kind: 'answered'; readonly output: Output };
 
@@ -84,7 +106,8 @@ function flagsOf(args: readonly string[]): FlagsRead {
     writeErr: (text) => (written.err += text),
   });
   try {
-    return { kind: 'flags', flags: command.parse([...args], { from: 'user' }).opts() };
+    const [environment] = command.parse([...args], { from: 'user' }).args;
+    return { kind: 'flags', flags: { ...command.opts(), environment } };
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return { kind: 'answered', output: { code: 0, out: written.out, err: [] } };
@@ -98,7 +121,17 @@ function rehearseCommand(): Command {
   const listed = scenarios.map(({ name, says }) => `  ${name.padEnd(16)} ${says}`).join('\n');
   return new Command('rehearse')
     .description('create a cluster, upgrade it while clients write, check it, remove it, and write a report')
-    .option('--service <name>', `service of the cluster (${rehearsalNames.join(', ')})`)
+    .argument('[environment]', 'environment of moult.config.ts: start from the definition that it runs')
+    .option('--cluster <name>', 'cluster of moult.config.ts, if it defines several')
+    .option(
+      '--from <revision>',
+      'git revision to start from; default without an environment: the last commit',
+    )
+    .option('--record <file>', 'also write the record of a passed rehearsal here, for apply --rehearsal')
+    .option(
+      '--service <name>',
+      `rehearse a built-in release instead of moult.config.ts (${rehearsalNames.join(', ')})`,
+    )
     .option('--scenario <name>', 'one of the scenarios below')
     .option('--nodes <count>', 'number of nodes, 3 or 5')
     .option('--strategy <name>', 'swap: a new machine boots before the old one stops; replace: afterwards')
@@ -120,6 +153,12 @@ function rehearseCommand(): Command {
     .addHelpText(
       'after',
       `
+Examples:
+  moult rehearse                     from the last commit to the moult.config.ts of this folder
+  moult rehearse prod                from the definition that prod runs
+  moult rehearse prod --from main    from prod's definition on the branch main, without an AWS account
+  moult rehearse --service etcd      a built-in release
+
 Scenarios:
 ${listed}
 

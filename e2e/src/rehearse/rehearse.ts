@@ -1,13 +1,7 @@
 import { once } from 'node:events';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import {
-  type SessionOptions,
-  type Interrupts,
-  type OpenThrowaway,
-  openThrowaway,
-  commandHints,
-} from '@moult/cli';
+import { type SessionOptions, type Interrupts, type OpenThrowaway, openThrowaway } from '@moult/cli';
 import type { LocalCloud } from '@moult/local-cloud';
 import type { ReportParts, ReportVerdict } from '@moult/report';
 import { errorMessage } from '@moult/rolling-upgrade';
@@ -22,6 +16,7 @@ import type { RehearsedService } from '../rehearsed-service.js';
 import { RunSummary } from '../show/run-summary.js';
 import type { Show } from '../show/show.js';
 import { RunWatch } from '../watch/run-watch.js';
+import { hintsOf, withOwnName } from '../own/own-sessions.js';
 import { bothImages } from './both-images.js';
 import { configOf } from '../request/config-of.js';
 import { watchMemory } from './host-memory.js';
@@ -108,7 +103,10 @@ export async function rehearse(
     const images = await actions.bothImages(parts, place);
     left = { kind: 'not-looked', because: 'no environment was created' };
     const session = { ...sessionOptionsOf(parts, place, watch), release: images.startRelease };
-    environment = await actions.openThrowaway(session, lifeMs, place.account?.environment);
+    environment = withOwnName(
+      await actions.openThrowaway(session, lifeMs, place.account?.environment),
+      service,
+    );
 
     // Act.
     const evidence = await actions.runScenario(
@@ -169,7 +167,7 @@ function sessionOptionsOf(
       if (event.kind === 'looked') summarize(summary.observed(event.service));
       if (event.kind === 'recorded') watch.see(event.entry);
     },
-    typed: commandHints(service.from.name, 'upgrade', 'nx'),
+    typed: hintsOf(request, service, 'upgrade'),
   };
 }
 
@@ -195,7 +193,7 @@ async function keepForInspection(
     const knownHosts = join(folder, 'known_hosts');
     const machines = await machinesOf(
       place,
-      { environment: kept.environment, cluster: service.name },
+      { environment: kept.environment, cluster: service.own?.to.name ?? service.name },
       knownHosts,
     );
     const found = { environment: kept, machines, knownHosts, local: local?.env ?? null };

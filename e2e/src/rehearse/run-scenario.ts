@@ -28,6 +28,7 @@ import type { RehearsedService } from '../rehearsed-service.js';
 import type { Show } from '../show/show.js';
 import type { RunWatch } from '../watch/run-watch.js';
 import { readRun, type RunRead } from '../watch/journal.js';
+import { withTargetSettings } from '../own/own-sessions.js';
 import { beginWatching } from './watching.js';
 import type { BothImages } from './both-images.js';
 import { environmentOf } from '../request/environment.js';
@@ -93,7 +94,7 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     created,
     watch: parts.watch,
     cloud: place.local,
-    session: { ...session, release: to, onApplied },
+    session: withTargetSettings({ ...session, release: to, onApplied }, service),
     privateKey: throwaway.login.privateKey,
     say: (line) => show.say(line),
   };
@@ -178,7 +179,7 @@ function stackOf({ place }: ScenarioParts, { session }: Throwaway): Promise<Stac
   return readStack(place.clients.s3, {
     bucket,
     environment: config.environment,
-    cluster: release.service.name,
+    cluster: config.cluster ?? release.service.name,
   });
 }
 

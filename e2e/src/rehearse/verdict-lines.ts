@@ -28,11 +28,21 @@ export function verdictLines(
     ...quorumLine(report.quorum),
     `total time: ${spanText(Math.round(outcome.ms / 1000) * 1000)}`,
     ...(verbose ? phaseLines(outcome) : []),
+    ...(outcome.substitutions ?? []).map((sentence) => `substituted: ${sentence}`),
     `again:  ${report.environment.command}`,
     `report: ${outcome.report.html}`,
     ...(log === undefined ? [] : [`log:    ${log}`]),
+    ...recordLines(outcome),
     ...endLines(report.verdict),
   ];
+}
+
+function recordLines({ record }: JudgedOutcome): readonly string[] {
+  if (record === undefined) return [];
+  if (record === null) return ['record: none; only a passed rehearsal that completes the upgrade writes one'];
+  const warning =
+    'apply will not accept this record, because the members did not run the named service versions';
+  return [`record: ${record.path}`, ...(record.counts ? [] : [warning])];
 }
 
 function figureLine(name: string, figure: Headline['writePause']): readonly string[] {

@@ -11,7 +11,7 @@ import type { RehearsalRequest } from './request.js';
 export function configOf(
   { cloud, region, nodes, strategy }: Pick<RehearsalRequest, 'cloud' | 'region' | 'nodes' | 'strategy'>,
   { settings }: Pick<Scenario, 'settings'>,
-  { admit, bakes = shortBakes }: Pick<RehearsedService, 'admit' | 'bakes'> = {},
+  { admit, own, bakes = shortBakes }: Pick<RehearsedService, 'admit' | 'bakes' | 'own'> = {},
 ): Config {
   return {
     environment: 'throwaway',
@@ -24,5 +24,22 @@ export function configOf(
     dataVolumeGiB: 1,
     settings: { ...bakes, ...settings },
     ...(admit === undefined ? {} : { clients: ['group'] }),
+    ...(own === undefined ? {} : ownConfig(own, { ...bakes, ...settings })),
+  };
+}
+
+/** The settings with which a defined cluster is created. `fixed` are the engine's settings that the rehearsal and its scenario need. */
+function ownConfig(
+  { from, settings }: NonNullable<RehearsedService['own']>,
+  fixed: Readonly<Record<string, unknown>>,
+): Partial<Config> {
+  const { instanceType, strategy, permissionsBoundary } = from;
+  const deadlinesMs = { ...(settings['deadlinesMs'] as object), ...(fixed['deadlinesMs'] as object) };
+  return {
+    instanceType,
+    strategy,
+    clients: ['group'],
+    settings: { ...settings, ...fixed, deadlinesMs },
+    ...(permissionsBoundary === undefined ? {} : { permissionsBoundary }),
   };
 }

@@ -1,6 +1,8 @@
 import { packageCommand } from '@moult/aws';
 import { z } from 'zod';
 import { defaultRehearsal, rehearsalNames } from '../service/rehearsals.js';
+import type { RehearsalResult } from '../rehearse/result.js';
+import type { RehearsedService } from '../rehearsed-service.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { scenarios } from '../scenario/scenarios.js';
 
@@ -27,6 +29,17 @@ export interface RehearsalRequest {
   readonly quiet: boolean;
   /** Print every step. The log file has these lines in any case. */
   readonly verbose?: boolean;
+  /** Set for a cluster of `moult.config.ts`. `service` then has no effect. */
+  readonly own?: OwnRehearsal;
+}
+
+/** The part of a request that is specific to a defined cluster. */
+interface OwnRehearsal {
+  readonly service: RehearsedService;
+  /** The arguments that select the cluster and its change, quoted for a shell. */
+  readonly selection: string;
+  /** Writes or removes the change's record, and adds it and the substitutions to the result. */
+  readonly conclude: (result: RehearsalResult) => Promise<RehearsalResult>;
 }
 
 /** A request, or its validation errors, one sentence each. */
@@ -148,9 +161,11 @@ export function rehearseAs({ MOULT_COMMAND: starter }: Readonly<Record<string, s
 
 /** The command that repeats a request. */
 export function commandOf(request: RehearsalRequest): string {
-  const { service, scenario, nodes, strategy, latency, seed, cloud, region } = request;
+  const { service, scenario, nodes, strategy, latency, seed, cloud, region, own } = request;
   const flags = [
-    `--service ${service} --scenario ${scenario} --nodes ${nodes} --strategy ${strategy}`,
+    own === undefined
+      ? `--service ${service} --scenario ${scenario} --nodes ${nodes} --strategy ${strategy}`
+      : `${own.selection} --scenario ${scenario}`,
     ...(cloud === 'local' ? [`--latency ${latency}`] : []),
     `--seed ${seed}`,
     ...(request.maxOutage === undefined ? [] : [`--max-outage ${request.maxOutage}`]),

@@ -10,6 +10,7 @@ import { prng } from '@moult/rolling-upgrade/simulator';
 import { execa } from 'execa';
 import { sourcesEnvironment } from '../cloud/started-with.js';
 import { startedBy, workspace } from '../cloud/workspace.js';
+import { runnerOrder } from '../own/runner-order.js';
 import { RunFollower } from '../watch/journal.js';
 import type { CommandEnd } from './command-end.js';
 import { type ScenarioResult, runOf, type Scenario, type ScenarioContext } from './scenario.js';
@@ -44,7 +45,7 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
     const identity = join(folder, 'key');
     await writeFile(identity, stage.privateKey, { mode: 0o600 });
     const step = deadlySteps[Math.floor(prng(stage.seed)() * deadlySteps.length)] ?? 'take-down';
-    const typed = (): Runner => runner(stage.session, { identity, home: folder });
+    const typed = (): Runner => runner(stage, { identity, home: folder });
     const follower = new RunFollower(stage.session, 'upgrade');
     const killed = await killAt(step, typed(), () => follow(stage, follower));
     stage.say(`the runner is killed in ${step}, and the same command is typed again`);
@@ -68,10 +69,15 @@ async function play(stage: ScenarioContext): Promise<ScenarioResult> {
 
 /** The command as an operator types it, in a process of its own. */
 function runner(
-  { config, release, cloud, stateBucket, interrupts }: ClusterSession,
+  { session, service }: ScenarioContext,
   { identity, home }: { readonly identity: string; readonly home: string },
 ) {
-  const { file, execArgv } = startedBy(`infra/${release.name.replace('infra-', '')}/src/main`);
+  const { config, release, cloud, stateBucket, interrupts } = session;
+  // A defined cluster has no release program, and `apply` cannot reach an environment that is not in its file.
+  const order = service.own === undefined ? null : runnerOrder(session, identity);
+  const { file, execArgv } = startedBy(
+    order === null ? `infra/${release.name.replace('infra-', '')}/src/main` : 'e2e/src/own/runner-main',
+  );
   return execa('node', [...execArgv, file, 'upgrade'], {
     cwd: workspace,
     env: {
@@ -90,7 +96,7 @@ function runner(
       MOULT_SETTINGS: JSON.stringify(config.settings ?? {}),
     },
     extendEnv: false,
-    stdin: 'ignore',
+    input: order === null ? '' : JSON.stringify(order),
     stdout: 'ignore',
     stderr: 'pipe',
     reject: false,
@@ -172,7 +178,14 @@ async function readReport(
   home: string,
   run: string,
 ): Promise<ParsedReport> {
-  const file = join(home, config.environment, release.service.name, 'reports', run, 'report.json');
+  const file = join(
+    home,
+    config.environment,
+    config.cluster ?? release.service.name,
+    'reports',
+    run,
+    'report.json',
+  );
   return parseReport(await readFile(file, 'utf8').catch(() => ''));
 }
 

@@ -10,3 +10,10 @@ export const scenarios: readonly Scenario[] = [
   ...[plainUpgrade, replaceUpgrade, fiveNodes, badImage, crashRunner, loseAMember],
   ...[...apiFaults, staleReads],
 ];
+
+/** The scenario with a name that a request has validated. */
+export function scenarioNamed(name: string): Scenario {
+  const scenario = scenarios.find((one) => one.name === name);
+  if (scenario === undefined) throw new Error(`there is no scenario ${name}`);
+  return scenario;
+}

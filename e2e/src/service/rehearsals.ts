@@ -1,7 +1,18 @@
 import { join } from 'node:path';
-import { access, type ClusterSession, type InfraRelease, serviceDefinition } from '@moult/cli';
+import {
+  access,
+  builtInServices,
+  type ClusterSession,
+  type InfraRelease,
+  serviceDefinition,
+} from '@moult/cli';
 import { type LoadedDefinition, loadDefinition } from '@moult/image-builder';
-import { type ClientCredentials, requireCapability } from '@moult/service';
+import {
+  type ClientCredentials,
+  requireCapability,
+  type ServiceDefinition,
+  type Workload,
+} from '@moult/service';
 import { workspace } from '../cloud/workspace.js';
 import type { Rehearsal, RehearsedService } from '../rehearsed-service.js';
 import { rehearsals } from './built-in.js';
@@ -18,6 +29,30 @@ export function withReleasedImages(name: string): string {
   const { release, olderImage } = rehearsals.find((one) => one.name === name) ?? {};
   if (olderImage === undefined) return name;
   return rehearsals.find((one) => one.release === release && one.olderImage === undefined)?.name ?? name;
+}
+
+/** The built-in rehearsals of a service, whose names begin with the service's. */
+export function rehearsalsOf(service: string): readonly Rehearsal[] {
+  return rehearsals.filter(({ name }) => name === service || name.startsWith(`${service}-`));
+}
+
+/** Loads a built-in service by name. */
+export function loadService(name: string): Promise<ServiceDefinition> {
+  const entry = builtInServices.find((one) => one.name === name);
+  if (entry === undefined) throw new Error(`there is no service ${name}`);
+  return entry.load();
+}
+
+/** Loads the service and its workload for the clients' process. For a defined cluster, it loads no release and no definition. */
+export async function loadWorkload(way: {
+  readonly service: string;
+  readonly listedAs: string | null;
+}): Promise<{ readonly service: ServiceDefinition; readonly workload: Workload }> {
+  const service =
+    way.listedAs === null
+      ? await loadService(way.service)
+      : serviceDefinition((await loadRehearsal(way.listedAs)).from.service);
+  return { service, workload: await requireCapability(service, 'workload')() };
 }
 
 /** Loads a built-in rehearsal by name. */
@@ -71,7 +106,7 @@ function withVersion(release: InfraRelease, version: string): InfraRelease {
 }
 
 /** Runs `access issue` for the keys of the rehearsal, and returns the issued files by name. */
-async function issueAccess(session: ClusterSession): Promise<ClientCredentials> {
+export async function issueAccess(session: ClusterSession): Promise<ClientCredentials> {
   const wanted = { name: 'rehearsal', prefix: 'rehearsal/', days: 1 };
   let issued: unknown;
   await access(

@@ -46,7 +46,7 @@ export class RunFollower {
 }
 
 function prefixOf({ config, release }: Where): string {
-  return `moult/${config.environment}/${release.service.name}/`;
+  return `moult/${config.environment}/${config.cluster ?? release.service.name}/`;
 }
 
 async function currentOf(where: Where): Promise<RunRecord | null> {

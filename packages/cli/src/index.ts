@@ -40,7 +40,7 @@ export {
   type OpenThrowaway,
   type Throwaway,
 } from './compat/commands.js';
-export { serviceDefinition } from './compat/adapter.js';
+export { asService, serviceDefinition } from './compat/adapter.js';
 export type { InfraRelease } from './compat/release.js';
 export {
   consulAgentPorts,

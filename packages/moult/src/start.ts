@@ -21,14 +21,28 @@ export async function start(program: Program, args: readonly string[]): Promise<
     2,
     Infinity,
     ...(program.begins ?? []),
-    ...(program.name === 'completion' ? args : args.map(shippedImage)),
+    ...(['completion', 'rehearse'].includes(program.name) ? args : args.map(shippedImage)),
   );
   const isAsking = args.some((one) => one === '--help' || one === '-h' || one === '--clean-up');
-  if (program.name === 'rehearse' && !isAsking) {
+  if (program.name === 'rehearse' && !isAsking && !(await namesAdoptedCluster(args, process.cwd()))) {
     await load(bootstrap);
     if (process.exitCode !== undefined && process.exitCode !== 0) return;
   }
   await load(program.main);
+}
+
+/** Whether the arguments of `rehearse` name an adopted cluster, whose image check needs no local cloud. */
+export async function namesAdoptedCluster(args: readonly string[], folder: string): Promise<boolean> {
+  const [environment] = args;
+  if (environment === undefined || environment.startsWith('-')) return false;
+  const { loadClusters } = await import('@moult/operator');
+  // The command itself reports mistakes in the file.
+  const clusters = await loadClusters(folder).catch(() => []);
+  return clusters.some(
+    ({ name, adopted, environments }) =>
+      (environments[environment]?.adopted ?? adopted) !== undefined &&
+      (clusters.length === 1 || args.includes(name) || args.includes(`--cluster=${name}`)),
+  );
 }
 
 /** `npx moult` finds the command where it is installed; what npx fetched for once must be named by its package. Pure. */

@@ -12,6 +12,7 @@ const root = resolve(import.meta.dirname, '../../..');
 /** Programs that others start, by where those look for them. */
 const started = {
   'e2e/src/clients/main': 'e2e/src/clients/main.ts',
+  'e2e/src/own/runner-main': 'e2e/src/own/runner-main.ts',
   'packages/aws/dist/calls/login-process': 'packages/aws/src/calls/login-process.ts',
   'tools/src/bootstrap/main': 'tools/src/bootstrap/main.ts',
 };

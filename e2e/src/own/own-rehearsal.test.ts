@@ -1,0 +1,196 @@
+import { existsSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Clients } from '@moult/aws';
+import { type BuildResult, type LoadedDefinition, Waits } from '@moult/image-builder';
+import { moultBuild, readRehearsalRecord } from '@moult/operator';
+import { expect, test, vi } from 'vitest';
+import { bothImages } from '../rehearse/both-images.js';
+import { program } from '../rehearse/program.js';
+import type { RehearsalResult } from '../rehearse/result.js';
+import { configOf } from '../request/config-of.js';
+import { commandOf, type RehearsalRequest } from '../request/request.js';
+import { plainUpgrade } from '../scenario/upgrade.js';
+import { forced, judgedResult } from '../test-support/judged-result.js';
+import { ProjectFolder } from '../test-support/project-folder.js';
+import { chooseSubject } from './own-rehearsal.js';
+
+// Each test starts git several times.
+vi.setConfig({ testTimeout: 60_000 });
+
+const [green, red] = [await judgedResult(), await judgedResult(forced)];
+
+/** A passed rehearsal whose members reported these versions. */
+function passed(before = '3.5.16', after = '3.5.30'): RehearsalResult {
+  const nodes = green.report.nodes.map((row) => ({ ...row, version: { before, after } }));
+  return { ...green, report: { ...green.report, nodes } };
+}
+
+/** A repository with etcd 3.5.16 in its last commit and 3.5.30 in its working tree. */
+async function editedProject(more = ''): Promise<ProjectFolder> {
+  const project = await ProjectFolder.create();
+  await project.define('3.5.16', more);
+  await project.commit();
+  await project.define('3.5.30', more);
+  return project;
+}
+
+/** Runs the command in a folder. The rehearsal itself ends at once with `result`. */
+async function run({ folder }: ProjectFolder, line: string, result: RehearsalResult = passed()) {
+  const written = { out: '', err: '' };
+  const requests: RehearsalRequest[] = [];
+  const code = await program(line.split(' ').filter(Boolean), {
+    environment: { MOULT_NODES: '5', MOULT_STRATEGY: 'replace', MOULT_SETTINGS: '{"maxLag":1}' },
+    seed: 42,
+    out: (text) => (written.out += text),
+    err: (text) => (written.err += text),
+    subject: (request, invoked) => chooseSubject(request, { ...invoked, folder }),
+    rehearse: (request) => {
+      requests.push(request);
+      return Promise.resolve(result);
+    },
+    account: { agree: () => Promise.resolve(), cleanUp: () => Promise.resolve() },
+  });
+  return { code, ...written, request: requests[0] };
+}
+
+const recordsIn = ({ folder }: ProjectFolder): Promise<readonly string[]> =>
+  readdir(join(folder, '.moult/rehearsals')).catch(() => []);
+const copyIn = ({ folder }: ProjectFolder) => readRehearsalRecord(join(folder, 'copy.json'));
+
+test('a passed rehearsal records the definitions as written, the versions that ran, and the substitutions', async () => {
+  const project = await editedProject("image: { architecture: 'arm64' }");
+  const { code, out, err, request } = await run(project, '--record copy.json --json');
+  expect(code).toBe(0);
+  expect(err).toContain('definition: service.version: "3.5.16" → "3.5.30"');
+  expect(request?.own?.service.own?.to.image.architecture).toBe('x86_64');
+  const substitutions = expect.arrayContaining([expect.stringContaining('arm64')]) as unknown;
+  expect(await copyIn(project)).toMatchObject({
+    from: { definition: { service: { version: '3.5.16' } }, serviceVersion: '3.5.16' },
+    to: { definition: (await project.cluster()).definition, serviceVersion: '3.5.30' },
+    moult: moultBuild(),
+    substitutions,
+  });
+  const [name = ''] = await recordsIn(project);
+  const path = join(project.folder, '.moult/rehearsals', name);
+  expect(JSON.parse(out)).toMatchObject({ record: { path, counts: true }, substitutions });
+  expect(err).toMatch(/substituted: .*arm64[^]*record: .*\nPASSED/);
+});
+
+test('a substituted service version is recorded, and the verdict says that it does not count', async () => {
+  const project = await editedProject();
+  const { err } = await run(project, '--record copy.json', passed('3.5.16', '3.5.16'));
+  expect((await copyIn(project))?.to.serviceVersion).toBe('3.5.16');
+  expect(err).toMatch(
+    /substituted: The service version was etcd 3.5.16 instead of 3.5.30[^]*apply will not accept/,
+  );
+});
+
+test.each<RehearsalResult>([
+  red,
+  { kind: 'failed', error: new Error('no image'), left: { kind: 'nothing' } },
+])('a failed rehearsal ($kind) writes no record, and removes that of the same change', async (result) => {
+  const project = await editedProject();
+  await run(project, '--record copy.json');
+  expect((await run(project, '--record copy.json', result)).code).toBe(1);
+  expect([await recordsIn(project), await copyIn(project)]).toEqual([[], null]);
+});
+
+test('a failed rehearsal leaves other records and other files', async () => {
+  const project = await editedProject();
+  await run(project, '--record copy.json --nodes 5');
+  await run(project, '--record copy.json', red);
+  await run(project, '--record moult.config.ts', red);
+  expect(await recordsIn(project)).toHaveLength(1);
+  expect(await copyIn(project)).not.toBeNull();
+  expect(existsSync(join(project.folder, 'moult.config.ts'))).toBe(true);
+});
+
+test('a scenario that does not complete the upgrade writes no record', async () => {
+  const project = await editedProject();
+  expect((await run(project, '--scenario bad-image')).code).toBe(0);
+  expect(await recordsIn(project)).toEqual([]);
+});
+
+test.each([
+  ['', '', { nodes: 3, strategy: 'swap' }],
+  ["nodes: 5, strategy: 'replace'", '', { nodes: 5, strategy: 'replace' }],
+  ["nodes: 5, strategy: 'replace'", '--nodes 3 --strategy swap', { nodes: 3, strategy: 'swap' }],
+  ['', '--scenario five-nodes', { nodes: 5, strategy: 'swap' }],
+  ['', '--scenario upgrade-replace', { nodes: 3, strategy: 'replace' }],
+])(
+  'with the keys "%s" and the flags "%s", the record has the values that ran',
+  async (keys, flags, values) => {
+    const project = await editedProject(keys);
+    const { request } = await run(project, `--record copy.json ${flags}`);
+    expect(request && configOf(request, plainUpgrade, request.own?.service)).toMatchObject(values);
+    expect(await copyIn(project)).toMatchObject({ from: { definition: values }, to: { definition: values } });
+  },
+);
+
+test('the repeat command names the cluster and the commit, and overrides nothing', async () => {
+  const project = await editedProject();
+  const commit = (await project.git('rev-parse', 'HEAD')).slice(0, 12);
+  const { request } = await run(project, 'prod --from HEAD');
+  expect(request && commandOf(request)).toContain(
+    ` prod --cluster orders --from ${commit} --scenario upgrade --latency fast --seed 42`,
+  );
+});
+
+/** The images that a rehearsal of the folder builds, if the builder reports `version` for each. */
+async function imagesBuilt(project: ProjectFolder, version: string) {
+  const service = (await run(project, '')).request?.own?.service;
+  if (service === undefined) throw new Error('the definition was not chosen');
+  const built: LoadedDefinition[] = [];
+  const show = { say: () => undefined, detail: () => undefined, waits: new Waits(() => 0) };
+  const sources = [{ name: 'etcd', kind: 'debian', version, sha256: '', from: '' }];
+  const provideImage = (loaded: LoadedDefinition): Promise<BuildResult> => {
+    built.push(loaded);
+    return Promise.resolve({ ...loaded.definition, sources } as unknown as BuildResult);
+  };
+  const parts = {
+    service,
+    scenario: plainUpgrade,
+    show,
+    interrupts: { first: new AbortController().signal },
+  };
+  await bothImages(parts, { clients: {} as Clients }, { provideImage, freeBytes: () => 0 });
+  return { service, built };
+}
+
+test('an unchanged definition builds one image, and upgrades to another release name', async () => {
+  const project = await ProjectFolder.create();
+  await project.define('3.5.16');
+  const { service, built } = await imagesBuilt(project, '3.5.16');
+  expect(built).toHaveLength(1);
+  expect(service.to.name).not.toBe(service.from.name);
+});
+
+test('the target keeps its version even if the start is too far behind', async () => {
+  const { service, built } = await imagesBuilt(await editedProject(), '3.3.25');
+  expect(built).toContain(await service.definition(service.to.image.version));
+});
+
+test.each([
+  ['nodes: 5', '', 'setting-refused'],
+  ['authentication: false', '', 'setting-refused'],
+  ['nodes: 4', '', 'invalid-definition'],
+  ['nodes: ,', '', 'invalid-input'],
+  ['', 'staging', 'invalid-input'],
+  ['', '--service etcd --from HEAD', 'invalid-input'],
+])('the keys "%s" with the arguments "%s" are refused as %s', async (keys, line, reason) => {
+  const project = await editedProject();
+  await project.define('3.5.30', keys);
+  const { code, err, request } = await run(project, line);
+  expect([code, request]).toEqual([1, undefined]);
+  expect(err).toContain(`reason: ${reason}`);
+});
+
+test('without a definition, or with --service, a built-in release is rehearsed', async () => {
+  const project = await ProjectFolder.create();
+  expect((await run(project, '')).request).not.toHaveProperty('own');
+  for (const line of ['prod', '--from HEAD', '--record copy.json'])
+    expect((await run(project, line)).err).toContain('moult init SERVICE');
+  await project.define('3.5.16', 'nodes: 4');
+  expect((await run(project, '--service etcd')).request).not.toHaveProperty('own');
+});

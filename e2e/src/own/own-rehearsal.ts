@@ -1,0 +1,218 @@
+import { resolve } from 'node:path';
+import { builtInServices, rehearseAdoptedCluster } from '@moult/cli';
+import { BuildRefused } from '@moult/image-builder';
+import {
+  type ClusterSource,
+  ConfigUnreadable,
+  type DefinedCluster,
+  definedCluster,
+  differences,
+  loadClusters,
+  moultBuild,
+  refusedEdits,
+  type ResolvedCluster,
+  selectCluster,
+  shellWord,
+} from '@moult/operator';
+import { CommandFailed } from '@moult/service';
+import type { RehearsalRequest } from '../request/request.js';
+import { plainUpgrade } from '../scenario/upgrade.js';
+import { scenarioNamed } from '../scenario/scenarios.js';
+import { ownService } from './own-service.js';
+import { recordResult } from './record.js';
+import { type Start, startOf } from './start.js';
+import { rehearsedRollout, substitute } from './substitutions.js';
+
+/** The options as they were typed, before defaults apply. */
+export interface TypedOptions {
+  readonly environment?: string | undefined;
+  readonly cluster?: string;
+  readonly from?: string;
+  readonly record?: string;
+  readonly service?: string;
+  readonly nodes?: string;
+  readonly strategy?: string;
+  readonly region?: string;
+}
+
+/** How the command was started. */
+export interface Invoked {
+  readonly folder: string;
+  readonly args: readonly string[];
+  readonly typed: TypedOptions;
+  readonly variables: NodeJS.ProcessEnv;
+  readonly say: (line: string) => void;
+}
+
+/** The subject of the command. An adopted cluster gets an image check, which returns the exit code. */
+export type Subject =
+  | { readonly kind: 'rehearsal'; readonly request: RehearsalRequest }
+  | { readonly kind: 'adopted'; readonly check: () => Promise<number> };
+
+/**
+ * Aims a request at the working folder's cluster. It stays unchanged if the folder defines none, or with `--service` or `--clean-up`.
+ * @throws {CommandFailed} with every mistake of the definition or the options.
+ */
+export async function chooseSubject(request: RehearsalRequest, invoked: Invoked): Promise<Subject> {
+  try {
+    const cluster = await chosenCluster(request, invoked);
+    if (cluster === null) return { kind: 'rehearsal', request };
+    if (cluster.adopted === null)
+      return { kind: 'rehearsal', request: await ownRequest(request, cluster, invoked) };
+    if (invoked.typed.from !== undefined || request.json)
+      throw invalidInput(
+        `${cluster.definition.name} is adopted, so only its image is checked: omit --from and --json.`,
+      );
+    return { kind: 'adopted', check: () => rehearseAdoptedCluster(cluster, recordCopy(invoked)) };
+  } catch (error) {
+    if (error instanceof ConfigUnreadable) throw invalidInput(error.message);
+    throw error instanceof BuildRefused ? CommandFailed.of(error.kind, 1, error.message) : error;
+  }
+}
+
+async function chosenCluster(
+  { cleanUp, yes }: RehearsalRequest,
+  { folder, args, typed, variables }: Invoked,
+): Promise<DefinedCluster | null> {
+  const isBuiltIn = typed.service !== undefined || cleanUp;
+  const all = isBuiltIn ? [] : await loadClusters(folder);
+  if (all.length === 0) {
+    const builtInFlag = cleanUp ? '--clean-up' : '--service';
+    refuseOwnOptions(
+      typed,
+      isBuiltIn
+        ? `omit them, or omit ${builtInFlag}`
+        : 'this folder defines none, so omit them, or run moult init SERVICE',
+    );
+    return null;
+  }
+  const { environment } = typed;
+  const written = selectCluster(all, typed);
+  if (environment === undefined && written.image?.id !== undefined)
+    throw invalidInput(
+      `${written.name} is adopted: name one of its environments (${Object.keys(written.environments).join(', ')}).`,
+    );
+  // `--cloud` and `--region` are not passed on: they place the rehearsal, not the environment.
+  const line = { args: ['rehearse', ...args], options: yes ? { yes } : {}, environment: variables };
+  return definedCluster({ ...line, services: builtInServices, folder }, written, environment ?? null);
+}
+
+function refuseOwnOptions({ environment, cluster, from, record }: TypedOptions, remedy: string): void {
+  if ((environment ?? cluster ?? from ?? record) === undefined) return;
+  throw invalidInput(
+    `An environment, --cluster, --from and --record are for a cluster of moult.config.ts: ${remedy}.`,
+  );
+}
+
+async function ownRequest(
+  request: RehearsalRequest,
+  cluster: DefinedCluster,
+  invoked: Invoked,
+): Promise<RehearsalRequest> {
+  const { typed, say } = invoked;
+  const { cloud } = request;
+  const start = await startOf(cluster, typed.from);
+  refuseChange(start, cluster.definition);
+  const overrides = overridesOf(request, typed);
+  const [from, to] = [
+    { ...start.source.definition, ...overrides },
+    { ...cluster.definition, ...overrides },
+  ];
+  const [first, second] = [substitute(from, cloud), substitute(to, cloud)];
+  const { settings, ...rollout } = rehearsedRollout(cluster.access.rollout);
+  const side = ({ contents }: ClusterSource, definition: ResolvedCluster): ClusterSource => ({
+    definition,
+    contents,
+  });
+  const service = await ownService(cluster, {
+    from: side(start.source, first.definition),
+    to: side(cluster, second.definition),
+    settings,
+  });
+  if (!request.quiet) for (const line of startLines(start, cluster.definition, to)) say(line);
+  const recording = {
+    from,
+    to,
+    cloud,
+    scenario: request.scenario,
+    completesUpgrade: scenarioNamed(request.scenario).expected === 'done',
+    substitutions: [...first.substitutions, ...second.substitutions, ...rollout.substitutions],
+    moult: moultBuild(),
+    home: cluster.home,
+    copy: recordCopy(invoked),
+  };
+  return {
+    ...request,
+    nodes: to.nodes,
+    strategy: to.strategy,
+    region: (cloud === 'aws' ? (typed.region ?? cluster.access.region) : undefined) ?? request.region,
+    own: {
+      service,
+      selection: selectionOf(cluster, start, typed),
+      conclude: (result) => recordResult(recording, result, new Date()),
+    },
+  };
+}
+
+/** Refuses the changes that `apply` would refuse too. */
+function refuseChange({ source: { definition: from }, origin }: Start, to: ResolvedCluster): void {
+  const refused = [
+    ...(from.service.name === to.service.name
+      ? []
+      : [
+          `service.name cannot change from ${from.service.name} to ${to.service.name}: define another cluster.`,
+        ]),
+    ...(from.nodes === to.nodes
+      ? []
+      : [`nodes cannot change from ${from.nodes} to ${to.nodes} in an existing cluster: restore the count.`]),
+    ...refusedEdits(from, to),
+  ];
+  if (refused.length === 0) return;
+  const remedy = `The rehearsal starts from ${origin}. For a cluster that does not exist yet, commit the definition first.`;
+  throw CommandFailed.of('setting-refused', 4, [...refused, remedy]);
+}
+
+/** The values that replace the definitions' own: those of flags, and those in which the scenario differs from the default one. */
+function overridesOf(
+  { nodes, strategy }: RehearsalRequest,
+  typed: TypedOptions,
+): Partial<Pick<ResolvedCluster, 'nodes' | 'strategy'>> {
+  return {
+    ...(typed.nodes !== undefined || nodes !== plainUpgrade.nodes ? { nodes } : {}),
+    ...(typed.strategy !== undefined || strategy !== plainUpgrade.strategy ? { strategy } : {}),
+  };
+}
+
+function startLines(start: Start, written: ResolvedCluster, rehearsed: ResolvedCluster): readonly string[] {
+  const edits = differences(start.source.definition, written);
+  return [
+    `${written.name}: the rehearsal starts from ${start.origin}`,
+    ...(edits.length === 0 ? ['no key differs; every node is replaced anyway'] : edits).map(
+      (line) => `definition: ${line}`,
+    ),
+    ...differences(written, rehearsed).map(
+      (line) => `overridden: ${line}; the record will not count for the definition as it is written`,
+    ),
+  ];
+}
+
+/** The start of the repeat command. It names the commit, which stays the same when HEAD moves. */
+function selectionOf(
+  { environment, definition }: DefinedCluster,
+  { commit }: Start,
+  typed: TypedOptions,
+): string {
+  const { nodes, strategy, record } = typed;
+  const flags = Object.entries({ cluster: definition.name, from: commit, record, nodes, strategy }).flatMap(
+    ([flag, value]) => (value === undefined ? [] : [`--${flag}`, shellWord(value)]),
+  );
+  return [...(environment === null ? [] : [environment]), ...flags].join(' ');
+}
+
+function recordCopy({ folder, typed }: Invoked): string | undefined {
+  return typed.record === undefined ? undefined : resolve(folder, typed.record);
+}
+
+function invalidInput(sentence: string): CommandFailed {
+  return CommandFailed.of('invalid-input', 1, sentence);
+}

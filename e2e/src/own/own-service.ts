@@ -1,0 +1,73 @@
+import { asService, type InfraRelease } from '@moult/cli';
+import type { LoadedDefinition } from '@moult/image-builder';
+import {
+  type ClusterSource,
+  type DefinedCluster,
+  definedRelease,
+  imageDefinition,
+  noMembersSeen,
+} from '@moult/operator';
+import { requireCapability } from '@moult/service';
+import type { RehearsedService } from '../rehearsed-service.js';
+import { neverHealthy } from '../service/never-healthy.js';
+import { issueAccess, rehearsalsOf } from '../service/rehearsals.js';
+
+/** The two sides of a change, after substitutions, and the engine's settings. */
+export interface OwnChange {
+  readonly from: ClusterSource;
+  readonly to: ClusterSource;
+  readonly settings: Readonly<Record<string, unknown>>;
+}
+
+/**
+ * The subject of a rehearsal for a defined cluster.
+ * @throws {CommandFailed} if its service lacks the capability `workload`.
+ */
+export async function ownService(cluster: DefinedCluster, change: OwnChange): Promise<RehearsedService> {
+  const { service, images, imageFolder: folder } = cluster;
+  if (images === null) throw new Error('an adopted cluster has no image recipe');
+  const { prepare, ...workload } = await requireCapability(service, 'workload')();
+  const [before, after] = [change.from.definition, change.to.definition];
+  const first = await imageDefinition(change.from, images, { folder, substitute: true });
+  const second = await imageDefinition(change.to, images, { folder, substitute: true });
+  // The builder accepts 32 characters, and the end of a version identifies its recipe.
+  const version = `unhealthy-${second.definition.version.slice(-10)}`;
+  const unhealthy = neverHealthy(second, { unit: service.name, version });
+  const release = ({ definition }: ClusterSource, image: LoadedDefinition, name: string): InfraRelease => {
+    const { previous: _, ...defined } = definedRelease(definition, service, name);
+    return {
+      ...defined,
+      service: asService(service),
+      image: { name: image.definition.name, version: image.definition.version },
+    };
+  };
+  const from = release(change.from, first, `${before.name}-${before.service.version}`);
+  // The release name is in the launch template, so another name replaces every node even if the image is the same.
+  const suffix = before.service.version === after.service.version ? '-next' : '';
+  const name = `${after.name}-${after.service.version}${suffix}`;
+  // An upgrade does not enable authentication, so the start decides whether clients log in.
+  const login = before.authentication ? issueAccess : undefined;
+  const admit: RehearsedService['admit'] =
+    prepare === undefined ? login : (_, connection) => prepare(connection);
+  return {
+    ...workload,
+    name: service.name,
+    listedAs: null,
+    from,
+    to: { ...release(change.to, second, name), previous: from },
+    neverHealthy: { ...release(change.to, unhealthy, name), previous: from },
+    maxOutageMs: Math.max(workload.maxOutageMs, ...conversionLimits(cluster, change)),
+    definition: (wanted) =>
+      Promise.resolve([first, second].find((one) => one.definition.version === wanted) ?? unhealthy),
+    ...(admit === undefined ? {} : { admit }),
+    own: { from: before, to: after, settings: change.settings },
+  };
+}
+
+/** A data conversion has downtime, for which the service's built-in rehearsals declare a limit (ms). */
+function conversionLimits({ service }: DefinedCluster, { from, to }: OwnChange): readonly number[] {
+  const [before, after] = [from.definition.service.version, to.definition.service.version];
+  const path = service.rules(noMembersSeen, after).versionPath(before, after, []);
+  if (path.kind !== 'refused' || path.converts === undefined) return [];
+  return rehearsalsOf(service.name).flatMap(({ maxOutageMs }) => maxOutageMs ?? []);
+}

@@ -1,0 +1,73 @@
+import { rm } from 'node:fs/promises';
+import {
+  readRehearsalRecord,
+  type RehearsalRecord,
+  rehearsalPath,
+  type ResolvedCluster,
+  writeRehearsalRecord,
+} from '@moult/operator';
+import type { RunReport } from '@moult/report';
+import type { RehearsalResult } from '../rehearse/result.js';
+
+/** A rehearsed change, and where its record goes. */
+export interface RecordRequest extends Pick<
+  RehearsalRecord,
+  'cloud' | 'moult' | 'scenario' | 'substitutions'
+> {
+  /** The definitions before any substitution. */
+  readonly from: ResolvedCluster;
+  readonly to: ResolvedCluster;
+  /** Whether the scenario ends with every node upgraded. */
+  readonly completesUpgrade: boolean;
+  readonly home: string;
+  /** The value of `--record`. */
+  readonly copy: string | undefined;
+}
+
+/**
+ * Writes or removes the record of a change, and adds that to the result. Safety rule: only a passed rehearsal that completed the upgrade leaves a
+ * record, and a failed one removes an earlier record of the same change.
+ */
+export async function recordResult(
+  request: RecordRequest,
+  result: RehearsalResult,
+  now: Date,
+): Promise<RehearsalResult> {
+  if (result.kind === 'stopped') return result;
+  const isPassed = result.kind === 'judged' && result.outcome.verdict.kind === 'passed';
+  if (!isPassed) await removeRecords(request);
+  if (result.kind !== 'judged') return result;
+  const { cloud, moult, scenario, completesUpgrade } = request;
+  const [before, after] = [versionOf(result.report, 'before'), versionOf(result.report, 'after')];
+  const from = { definition: request.from, serviceVersion: before };
+  const to = { definition: request.to, serviceVersion: after };
+  const isComplete = isPassed && completesUpgrade;
+  const versions = (isComplete ? [from, to] : [from]).flatMap(({ definition: { service }, serviceVersion }) =>
+    serviceVersion === service.version
+      ? []
+      : [`The service version was ${service.name} ${serviceVersion} instead of ${service.version}.`],
+  );
+  const substitutions = [...new Set([...versions, ...request.substitutions])];
+  if (!isComplete) return { ...result, outcome: { ...result.outcome, substitutions, record: null } };
+  const passed = now.toISOString();
+  const record = { version: 1, from, to, moult, scenario, cloud, substitutions, passed } as const;
+  const path = await writeRehearsalRecord(request.home, record, request.copy);
+  const written = { path, counts: versions.length === 0 };
+  return { ...result, outcome: { ...result.outcome, substitutions, record: written } };
+}
+
+/** The version that all members reported. If they disagree or one did not respond, the text matches no definition. */
+function versionOf({ nodes }: RunReport, when: 'after' | 'before'): string {
+  return [...new Set(nodes.map(({ version }) => version[when] ?? 'unknown'))].join(' and ');
+}
+
+async function removeRecords({ home, from, to, copy }: RecordRequest): Promise<void> {
+  const path = rehearsalPath(home, { from, to });
+  await rm(path, { force: true });
+  if (copy === undefined) return;
+  // The user chose this path, so the file is removed only if it is a record of this change.
+  const found = await readRehearsalRecord(copy).catch(() => null);
+  if (found === null) return;
+  if (rehearsalPath(home, { from: found.from?.definition ?? null, to: found.to.definition }) === path)
+    await rm(copy);
+}

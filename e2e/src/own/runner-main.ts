@@ -1,0 +1,31 @@
+// Upgrades the cluster of a rehearsal in a process of its own, which the scenario `crash-runner` kills. The order comes on standard input.
+import { json } from 'node:stream/consumers';
+import { say, upgrade, withSession } from '@moult/operator';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { ownHints } from './own-sessions.js';
+import { orderedRelease, type RunnerOrder } from './runner-order.js';
+
+const order = (await json(process.stdin)) as RunnerOrder;
+const { config, service } = order;
+const typed = ownHints(
+  { cluster: config.cluster ?? service, service, region: config.region },
+  'repeat the rehearsal',
+);
+process.exitCode = await withSession(
+  {
+    command: 'upgrade',
+    args: [],
+    options: {},
+    environment: process.env,
+    release: await orderedRelease(order),
+    defined: {
+      config,
+      typed: typed.within(config.environment),
+      session: (opened) => Promise.resolve(opened),
+    },
+  },
+  (session) => upgrade({ ...session, writes: 'tried', report: 'on' }),
+).catch((error: unknown) => {
+  say(errorMessage(error));
+  return 1;
+});

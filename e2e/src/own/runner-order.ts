@@ -1,0 +1,34 @@
+import type { ClusterSession } from '@moult/cli';
+import { synthesiseCluster } from '@moult/cluster-stack';
+import type { ClusterRelease, Config } from '@moult/operator';
+import { loadService } from '../service/rehearsals.js';
+
+type ReleaseData = Omit<ClusterRelease, 'previous' | 'service' | 'synthesise'>;
+
+/** The instructions for a runner in another process, which it receives as JSON. */
+export interface RunnerOrder {
+  readonly config: Config;
+  readonly service: string;
+  readonly release: ReleaseData;
+  readonly previous: ReleaseData;
+}
+
+/** The order to upgrade a defined cluster as the session would. */
+export function runnerOrder(
+  { config, release, stateBucket }: ClusterSession,
+  identityFile: string,
+): RunnerOrder {
+  const dataOf = ({ service: _service, previous: _previous, ...data }: typeof release): ReleaseData => data;
+  return {
+    config: { ...config, stateBucket, identityFile },
+    service: release.service.name,
+    release: dataOf(release),
+    previous: dataOf(release.previous ?? release),
+  };
+}
+
+/** Restores the target release of an order. */
+export async function orderedRelease({ service, release, previous }: RunnerOrder): Promise<ClusterRelease> {
+  const code = { service: await loadService(service), synthesise: synthesiseCluster };
+  return { ...release, ...code, previous: { ...previous, ...code } };
+}

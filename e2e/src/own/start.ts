@@ -1,0 +1,92 @@
+import {
+  type ClusterSource,
+  type DefinedCluster,
+  definedCluster,
+  loadClusters,
+  releaseInvocation,
+  runningSource,
+  sources,
+  withSession,
+} from '@moult/operator';
+import { errorMessage } from '@moult/rolling-upgrade';
+import { CommandFailed } from '@moult/service';
+import { exportRevision, findRevision, hasFile, type Revision } from './revision.js';
+
+const configFile = 'moult.config.ts';
+
+/** The definition that a rehearsal starts from. */
+export interface Start {
+  readonly source: ClusterSource;
+  /** Completes the sentence "The rehearsal starts from …". */
+  readonly origin: string;
+  /** The commit that it was read from, if any. */
+  readonly commit?: string;
+}
+
+/**
+ * Chooses the start: the revision `from`, or else the definition that the environment runs, or else the last commit. If the latter two do not
+ * exist, it is the working tree's definition.
+ * @throws {CommandFailed}
+ */
+export async function startOf(
+  cluster: DefinedCluster,
+  from: string | undefined,
+  readRunning: typeof runningDefinition = runningDefinition,
+): Promise<Start> {
+  const { environment, invocation, definition } = cluster;
+  const same = (because: string): Start => ({ source: cluster, origin: `the same definition (${because})` });
+  if (from === undefined && environment !== null) {
+    const source = await readRunning(cluster);
+    return source === null
+      ? same(`${environment} has no instances`)
+      : { source, origin: `the definition that ${environment} runs` };
+  }
+  const revision = await findRevision(invocation.folder, from ?? 'HEAD');
+  if (revision === null) {
+    if (from === undefined) return same('this folder has no git commit');
+    throw invalidInput(
+      `--from: ${JSON.stringify(from)} is not a commit in the git repository of this folder.`,
+    );
+  }
+  const commit = revision.commit.slice(0, 12);
+  const source = await sourceAt(revision, cluster).catch((error: unknown) => {
+    const reasons = error instanceof CommandFailed ? error.reasons : 'invalid-input';
+    const remedy = `This is the definition at the commit ${commit}. Choose another start with --from REVISION.`;
+    throw CommandFailed.of(reasons, 1, [errorMessage(error), remedy]);
+  });
+  if (source !== null) return { source, commit, origin: `${from ?? 'the last commit'} (${commit})` };
+  if (from === undefined) return same(`the last commit does not define ${definition.name}`);
+  const what = environment === null ? definition.name : `${definition.name} in ${environment}`;
+  throw invalidInput(`--from: ${from} does not define ${what}. Choose a revision whose ${configFile} does.`);
+}
+
+/** Null if the revision lacks the file, the cluster or its environment. */
+async function sourceAt(
+  revision: Revision,
+  { invocation, definition, environment }: DefinedCluster,
+): Promise<ClusterSource | null> {
+  if (!(await hasFile(revision, configFile))) return null;
+  await using exported = await exportRevision(revision);
+  const { folder } = exported;
+  const written = (await loadClusters(folder)).find(({ name }) => name === definition.name);
+  if (written === undefined) return null;
+  if (environment !== null && !Object.hasOwn(written.environments, environment)) return null;
+  return await definedCluster({ ...invocation, folder }, written, environment);
+}
+
+/** Reads the environment's state in a session of its own, which is closed before the rehearsal's cloud starts. */
+async function runningDefinition(cluster: DefinedCluster): Promise<ClusterSource | null> {
+  // A session requires the name of a key pair, but reading opens no SSH connection.
+  const environment = { [sources.keyPair.variable]: 'unused', ...cluster.invocation.environment };
+  const reader = { ...cluster, invocation: { ...cluster.invocation, environment } };
+  let source: ClusterSource | null = null;
+  await withSession(releaseInvocation(reader, 'rehearse', 'recorded'), async (session) => {
+    source = await runningSource(session);
+    return 0;
+  });
+  return source;
+}
+
+function invalidInput(sentence: string): CommandFailed {
+  return CommandFailed.of('invalid-input', 1, sentence);
+}

@@ -1,0 +1,83 @@
+import type { ResolvedCluster } from '@moult/operator';
+
+/** A definition as a rehearsal runs it. */
+export interface Substituted {
+  readonly definition: ResolvedCluster;
+  /** The parts that were replaced, a sentence each. */
+  readonly substitutions: readonly string[];
+}
+
+/** The engine's settings that a rehearsal chooses itself: its bakes are short, and its checks allow one node out at a time. */
+const ownSettings: readonly string[] = ['bakeMs', 'canaryBakeMs', 'maxUnavailable'];
+
+const localType = 't3.small';
+
+/** Replaces the parts of a definition that a temporary cluster on this cloud cannot have. Pure. */
+export function substitute(definition: ResolvedCluster, cloud: 'aws' | 'local'): Substituted {
+  const isolated = inIsolation(definition);
+  if (cloud === 'aws') return isolated;
+  const { base, architecture, ...image } = definition.image;
+  const { instanceType, permissionsBoundary, ...rest } = isolated.definition;
+  return {
+    definition: {
+      ...rest,
+      image: { ...image, architecture: 'x86_64' },
+      instanceType: localType,
+    },
+    substitutions: [
+      ...(base === undefined ? [] : [`The default Debian image ran instead of the base image ${base.name}.`]),
+      ...when(architecture !== 'x86_64', `The architecture was x86_64 instead of ${architecture}.`),
+      ...when(instanceType !== localType, `The instance type was ${localType} instead of ${instanceType}.`),
+      ...isolated.substitutions,
+      ...when(permissionsBoundary !== undefined, 'The instance role had no permissions boundary.'),
+    ],
+  };
+}
+
+/** On any cloud, a rehearsal has its own VPC and small volumes, and refers to no resource of a real environment. */
+function inIsolation(definition: ResolvedCluster): Substituted {
+  const { volume, network, clients, monitoring } = definition;
+  return {
+    definition: {
+      ...definition,
+      volume: { sizeGiB: 1, type: 'gp3' },
+      network: {},
+      clients: [],
+      monitoring: { policies: [], ports: [] },
+    },
+    substitutions: [
+      ...when(
+        volume.sizeGiB !== 1 || volume.type !== 'gp3' || volume.iops !== undefined,
+        `The data volumes were 1 GiB of gp3 instead of ${volume.sizeGiB} GiB of ${volume.type}.`,
+      ),
+      ...when(
+        Object.keys(network).length > 0,
+        'A new VPC without DNS records replaced the network settings.',
+      ),
+      ...when(clients.length > 0, "The rehearsal's own clients replaced the clients setting."),
+      ...when(
+        monitoring.policies.length + monitoring.ports.length > 0,
+        'The monitoring policies and ports were omitted.',
+      ),
+    ],
+  };
+}
+
+/** The part of a definition's `rollout` that a rehearsal uses. Pure. */
+export function rehearsedRollout(rollout: Readonly<Record<string, unknown>> = {}): {
+  readonly settings: Readonly<Record<string, unknown>>;
+  readonly substitutions: readonly string[];
+} {
+  const ignored = ownSettings.filter((key) => key in rollout);
+  return {
+    settings: Object.fromEntries(Object.entries(rollout).filter(([key]) => !ignored.includes(key))),
+    substitutions: when(
+      ignored.length > 0,
+      `The rehearsal used its own rollout.${ignored.join(', rollout.')}.`,
+    ),
+  };
+}
+
+function when(holds: boolean, sentence: string): readonly string[] {
+  return holds ? [sentence] : [];
+}

@@ -1,10 +1,10 @@
 import { z } from 'zod';
 import type { Context } from '../context.js';
 import { errorMessage } from '../error-message.js';
-import { authorized } from '../fault-control/control.js';
 import { offerImage } from '../image-store/peer-images.js';
 import { ApiError } from '../protocol/error.js';
 import { ids } from '../protocol/params.js';
+import { authorized } from './bearer.js';
 import { readBody } from './body.js';
 import type { Exchange } from './server.js';
 
@@ -24,7 +24,8 @@ export async function answerPeer(
     if (!authorized(incoming.headers.authorization, token))
       throw new ApiError('AuthFailure', "The secret of the cloud's root key is required.", 401);
     const request = requestSchema.parse(JSON.parse((await readBody(incoming, 1024)).toString('utf8')));
-    answer(200, await offerImage(context, request));
+    const entry = await offerImage(context, request);
+    answer(entry === undefined ? 404 : 200, entry ?? {});
   } catch (cause) {
     const { code, status } = cause instanceof ApiError ? cause : { code: 'InternalError', status: 500 };
     answer(status, { code, message: errorMessage(cause) });

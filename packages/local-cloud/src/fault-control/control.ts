@@ -1,4 +1,4 @@
-import { timingSafeEqual } from 'node:crypto';
+import { authorized } from '../endpoint/bearer.js';
 import { readBody } from '../endpoint/body.js';
 import type { Exchange } from '../endpoint/server.js';
 import { errorMessage } from '../error-message.js';
@@ -32,13 +32,6 @@ export async function control(faults: AllFaults, token: string, exchange: Exchan
     const theirs = cause instanceof TypeError || cause instanceof ApiError;
     answer(theirs ? 400 : 409, { error: errorMessage(cause) });
   }
-}
-
-/** Whether an Authorization header has this bearer token. */
-export function authorized(header: string | undefined, token: string): boolean {
-  const given = Buffer.from(header ?? '');
-  const wanted = Buffer.from(`Bearer ${token}`);
-  return given.length === wanted.length && timingSafeEqual(given, wanted);
 }
 
 interface Answer {

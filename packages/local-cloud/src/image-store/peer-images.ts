@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { noImage } from '../actions/find.js';
 import type { Context } from '../context.js';
 import { omit } from '../model/omit.js';
 import { defaultAccountId, type Settings } from '../options.js';
@@ -33,11 +32,11 @@ export type PeerImages = (region: string, request: ImageRequest) => Promise<Peer
 export async function offerImage(
   { store, host, accountId }: Context,
   { imageId, account, keepAs }: ImageRequest,
-): Promise<Entry> {
+): Promise<Entry | undefined> {
   const allows = ({ sharedWith = [] }: { readonly sharedWith?: readonly string[] }): boolean =>
     account === accountId || sharedWith.includes(account);
   const image = store.images.get(imageId);
-  if (image?.state !== 'available' || !allows(image)) throw noImage(imageId);
+  if (image?.state !== 'available' || !allows(image)) return undefined;
   const snapshots = image.devices.flatMap(({ snapshotId }) => store.snapshots.get(snapshotId) ?? []);
   if (keepAs !== undefined) {
     if (image.owner !== 'self' || !snapshots.every(allows))
@@ -81,7 +80,7 @@ async function query(
     signal: AbortSignal.timeout(30_000),
   });
   if (response.ok) return parseEntry(await response.text());
+  if (response.status === 404) return undefined;
   const { code, message } = refusal.parse(await response.json());
-  if (code === 'InvalidAMIID.NotFound') return undefined;
   throw new ApiError(code, message);
 }

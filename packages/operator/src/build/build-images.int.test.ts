@@ -112,13 +112,13 @@ test('a second account copies the shared image, until it is revoked', async () =
   const project = await buildProject();
   await project.define({ environments: { staging: { kmsKey }, prod: { account: otherAccount } } });
   await project.build(as(home), 'staging');
-  await expect(project.build(as(other), 'prod')).rejects.toThrow('is not shared with');
+  await expect(project.build(as(other), 'prod')).rejects.toMatchObject({ reasons: ['image-not-found'] });
   await project.build(as(home));
   await project.build(as(other), 'prod', { locked: true });
   const original = await imageIn(home, project);
   expect(await imageIn(other, project)).not.toBe(original);
   await changeStatus(ec2(home), original, 'revoked');
-  await expect(project.build(as(other), 'prod')).rejects.toThrow('was revoked');
+  await expect(project.build(as(other), 'prod')).rejects.toMatchObject({ reasons: ['image-not-found'] });
 });
 
 test('an image that was pinned under the default key is not shared', async () => {

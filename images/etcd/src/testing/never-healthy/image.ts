@@ -7,9 +7,6 @@ const good = etcdImage({
   etcd: debianEtcd['3.5.16'],
 });
 
-/** Paths of a definition are relative to its folder, and this one lies two folders deeper than a released one. */
-const fromHere = (path: string): string => `../../${path}`;
-
 /**
  * Passes every test of an image and is no good all the same: etcd starts, stays up and never answers. Only a cluster shows that,
  * which is what the canary is for.
@@ -17,9 +14,7 @@ const fromHere = (path: string): string => `../../${path}`;
 export const image: ImageDefinitionInput = {
   ...good,
   files: [
-    ...(good.files ?? []).map((file) => ({ ...file, from: fromHere(file.from) })),
+    ...(good.files ?? []),
     { from: 'silent.conf', to: '/etc/systemd/system/etcd.service.d/silent.conf' },
   ],
-  provision: (good.provision ?? []).map((step) => ({ ...step, script: fromHere(step.script) })),
-  tests: good.tests.map((step) => ({ ...step, script: fromHere(step.script) })),
 };

@@ -1,6 +1,4 @@
 import { dirname } from 'node:path';
-import { builtInServices, rehearseAdoptedCluster } from '@moult/cli';
-import { definedCluster, loadClusters, selectCluster } from '@moult/operator';
 import { expect, test } from 'vitest';
 import { OwnersCluster } from './owners-cluster.js';
 
@@ -18,8 +16,7 @@ test('an adopted cluster takes the verbs of a defined one, and check-image stand
     environments: { prod: { adopted: 'kv', requireRehearsal: true } },
   };
   const text = `import { defineCluster } from '@moult/moult';\nexport default defineCluster(${JSON.stringify(definition)});\n`;
-  const folder = dirname(await owner.keep('moult.config.ts', text));
-  owner.workingFolder = folder;
+  owner.workingFolder = dirname(await owner.keep('moult.config.ts', text));
   expect(await moult('apply prod --yes', 1)).toContain('reason: not-adopted');
 
   await owner.onNodes('until etcdctl endpoint health; do sleep 1; done');
@@ -28,15 +25,7 @@ test('an adopted cluster takes the verbs of a defined one, and check-image stand
   expect(await moult('plan prod --out plan.json', 2)).toContain('cannot be rolled back');
   expect(await moult('apply prod plan.json', 4)).toContain('reason: not-rehearsed');
 
-  const environment = {
-    ...owner.place.access.env,
-    MOULT_IDENTITY_FILE: owner.identity,
-    MOULT_HOME: `${folder}/home`,
-  };
-  const invocation = { args: [], options: {}, environment, services: builtInServices, folder };
-  const written = selectCluster(await loadClusters(folder), {});
-  expect(await rehearseAdoptedCluster(await definedCluster(invocation, written, 'prod'))).toBe(0);
-
+  await moult('rehearse prod');
   await moult('apply prod plan.json');
   expect(await moult('status prod')).toContain('3.5.16');
   await moult('plan prod');

@@ -19,7 +19,7 @@ function cliProgram(name: string, says: string, operands?: string): Program {
   return {
     name,
     says,
-    main: 'packages/cli/src/main',
+    main: 'packages/cli/src/embedded-main',
     begins: [name],
     ...(operands === undefined ? {} : { operands }),
   };

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Program } from './index.js';
 
@@ -17,6 +18,9 @@ export async function start(program: Program, args: readonly string[]): Promise<
   // `test-upgrade` begins with the release that came along; in a checkout it is packed first.
   if (isThere(new URL('infra/v1/src/main.js', root).href))
     process.env['MOULT_RELEASES'] ??= fileURLToPath(root);
+  // A rehearsal may have installed Terraform or found a mirror of its provider. Variables that are set already win.
+  const found = join(process.env['MOULT_HOME']?.trim() || '.moult', 'found.env');
+  if (existsSync(found)) process.loadEnvFile(found);
   process.argv.splice(
     2,
     Infinity,

@@ -69,7 +69,7 @@ function filesOf(image: string): readonly string[] {
 
 /** Modules to start, by where they are looked for: the release, and what builds its machine images. Pure. */
 function programsOf(main: string, images: readonly string[]): Readonly<Record<string, string>> {
-  const builder = ['packages/moult/src/main', 'packages/cli/src/main'];
+  const builder = ['packages/moult/src/main', 'packages/cli/src/embedded-main'];
   const definitions = images.map((image) => `images/${image}/image`);
   const modules = images.length === 0 ? [main] : [main, ...builder, ...definitions];
   return {

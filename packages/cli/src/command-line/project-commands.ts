@@ -38,9 +38,7 @@ export function projectCommands(
     .argument('[environment]', 'default: every environment')
     .option('--refresh', 'rebuild an unchanged definition for security updates')
     .addOption(
-      new Option('--locked', 'only copy pinned images; fail if the lock file would change').conflicts(
-        'refresh',
-      ),
+      new Option('--locked', 'only copy pinned images; fail if an image is not pinned').conflicts('refresh'),
     )
     .option('--cluster <name>', 'default: every cluster')
     .option('--subnet <id>', 'subnet for the build instances; default: one of the default VPC')

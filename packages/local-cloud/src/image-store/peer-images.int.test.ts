@@ -34,7 +34,7 @@ beforeAll(async () => {
   registryDir = await mkdtemp(join(tmpdir(), 'local-cloud-peers-'));
   const host = () => Promise.resolve(createMemoryHost(kept));
   const start = (options: StartOptions) =>
-    LocalCloud.start({ registryDir, host, staleReads: 'off', ...options });
+    LocalCloud.start({ seed: 1, registryDir, host, staleReads: 'off', ...options });
   home = await start({ region: 'eu-central-1' });
   region = await start({ region: 'us-east-1', accountOf: home });
   account = await start({ region: 'eu-central-1', accountId: UserId });

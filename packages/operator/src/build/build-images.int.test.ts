@@ -95,9 +95,16 @@ async function imageIn(cloud: LocalCloud, project: BuildProject): Promise<string
 }
 
 beforeAll(async () => {
-  home = await LocalCloud.start({ region: homeRegion, staleReads: 'off' });
-  far = await LocalCloud.start({ region: farRegion, staleReads: 'off', baseImage: false, accountOf: home });
+  home = await LocalCloud.start({ seed: 1, region: homeRegion, staleReads: 'off' });
+  far = await LocalCloud.start({
+    seed: 1,
+    region: farRegion,
+    staleReads: 'off',
+    baseImage: false,
+    accountOf: home,
+  });
   other = await LocalCloud.start({
+    seed: 1,
     region: homeRegion,
     staleReads: 'off',
     baseImage: false,

@@ -56,3 +56,18 @@ test('the common version rises after the last member, never before and never not
   expect(heldOf(rising(all - 100))).toEqual(['yes', 'no']);
   expect(heldOf(rising(samples.length))).toEqual(['yes', 'no']);
 });
+
+test('a patch upgrade keeps the common version, but a minor upgrade must raise it', () => {
+  const held = (from: string, to: string, common: string): readonly string[] => {
+    const samples = [from, to].map((version, at) => ({
+      node: 'a',
+      answered: at,
+      answer: { kind: 'answered', version, spoken: common },
+    }));
+    return versionChecks(samples as unknown as Parameters<typeof versionChecks>[0], to).map(
+      (check) => check.held,
+    );
+  };
+  expect(held('3.5.16', '3.5.30', '3.5.0')).toEqual(['yes']);
+  expect(held('3.4.23', '3.5.30', '3.4.0')).toEqual(['yes', 'no']);
+});

@@ -51,12 +51,18 @@ function seenBefore(turned: readonly Said[], index: number): boolean {
   return turned.slice(0, index).some(({ node }) => node === turned[index]?.node);
 }
 
+function minorOf(version: string): string {
+  return version.split('.').slice(0, 2).join('.');
+}
+
 /** A service without a common version says nothing of one. */
 function spokenCheck(said: readonly Said[], to: string): readonly Check[] {
   const words = said.flatMap((one) => (one.spoken === null ? [] : [{ ...one, spoken: one.spoken }]));
   const [first, last] = [words[0], words.at(-1)];
   if (first === undefined || last === undefined) return [];
   const risen = words.find((one) => one.spoken !== first.spoken);
+  // The common version names a minor release, so a patch upgrade leaves it unchanged.
+  if (risen === undefined && minorOf(first.spoken) === minorOf(to)) return [];
   if (risen === undefined || last.spoken === first.spoken)
     return [{ name: spoken, held: 'no', evidence: `it was ${first.spoken} in the end` }];
   const old = said.findLast(({ version }) => version !== to);

@@ -6,7 +6,7 @@ import { phrases } from '@moult/laboratory';
 import { afterEach, expect, test } from 'vitest';
 import { sourcesEnvironment } from './cloud/started-with.js';
 import { workspace } from './cloud/workspace.js';
-import { outcomeSchema } from './rehearse/outcome-schema.js';
+import { outcomeSchema } from './report/outcome-schema.js';
 
 let child: ChildProcess | undefined;
 

@@ -9,7 +9,7 @@ import { phrases } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { rehearse } from './rehearse/rehearse.js';
 import { readRequest } from './request/request.js';
-import type { JudgedResult } from './rehearse/result.js';
+import type { JudgedResult } from './report/result.js';
 import { verdictLines } from './rehearse/verdict-lines.js';
 import { plainUpgrade } from './scenario/upgrade.js';
 import { loadRehearsal } from './service/rehearsals.js';

@@ -27,7 +27,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { provideImage } from '../cloud/images.js';
 import { sourcesEnvironment } from '../cloud/started-with.js';
 import { imageStore, workspace } from '../cloud/workspace.js';
-import { outcomeSchema } from '../rehearse/outcome-schema.js';
+import { outcomeSchema } from '../report/outcome-schema.js';
 import { loadRehearsal } from '../service/rehearsals.js';
 import { markBaked } from './mark-baked.js';
 import { readRecords, type RunRecord } from './run-record.js';

@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import { phrases } from '@moult/laboratory';
 import { expect, test } from 'vitest';
 import { OwnersCluster } from './owners-cluster.js';
 
@@ -22,7 +23,7 @@ test('an adopted cluster takes the verbs of a defined one, and check-image stand
   await owner.onNodes('until etcdctl endpoint health; do sleep 1; done');
   await moult('adopt kv --tag Role=etcd --reached-at private --terraform ignores-ami --yes');
   expect(await moult('destroy prod --yes', 4)).toContain('reason: not-supported');
-  expect(await moult('plan prod --out plan.json', 2)).toContain('cannot be rolled back');
+  expect(await moult('plan prod --out plan.json', 2)).toContain(phrases.irreversible);
   expect(await moult('apply prod plan.json', 4)).toContain('reason: not-rehearsed');
 
   await moult('rehearse prod');

@@ -1,4 +1,4 @@
-import type { RehearsalOutcome } from '../rehearse/outcome-schema.js';
+import type { RehearsalOutcome } from '../report/outcome-schema.js';
 
 /** One rehearsal of a campaign; figures are null where it ended before they could be told. */
 export interface CampaignRun {

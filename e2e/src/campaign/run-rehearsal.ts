@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { sourcesEnvironment } from '../cloud/started-with.js';
 import { workspace } from '../cloud/workspace.js';
-import { outcomeSchema } from '../rehearse/outcome-schema.js';
+import { outcomeSchema } from '../report/outcome-schema.js';
 import { withReleasedImages } from '../service/rehearsals.js';
 import { type CampaignRun, runOf, withoutReport } from './outcome.js';
 

@@ -7,7 +7,7 @@ import { moultBuild, readRehearsalRecord } from '@moult/operator';
 import { expect, test, vi } from 'vitest';
 import { bothImages } from '../rehearse/both-images.js';
 import { program } from '../rehearse/program.js';
-import type { RehearsalResult } from '../rehearse/result.js';
+import type { RehearsalResult } from '../report/result.js';
 import { configOf } from '../request/config-of.js';
 import { commandOf, type RehearsalRequest } from '../request/request.js';
 import { plainUpgrade } from '../scenario/upgrade.js';

@@ -7,7 +7,7 @@ import {
   writeRehearsalRecord,
 } from '@moult/operator';
 import type { RunReport } from '@moult/report';
-import type { RehearsalResult } from '../rehearse/result.js';
+import type { RehearsalResult } from '../report/result.js';
 
 /** A rehearsed change, and where its record goes. */
 export interface RecordRequest extends Pick<

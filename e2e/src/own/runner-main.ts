@@ -3,7 +3,7 @@ import { json } from 'node:stream/consumers';
 import { say, upgrade, withSession } from '@moult/operator';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { ownHints } from './own-sessions.js';
-import { orderedRelease, type RunnerOrder } from './runner-order.js';
+import { orderedRelease, type RunnerOrder } from '../scenario/runner-order.js';
 
 const order = (await json(process.stdin)) as RunnerOrder;
 const { config, service } = order;

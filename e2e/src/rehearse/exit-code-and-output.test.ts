@@ -3,9 +3,9 @@ import { CommandFailed } from '@moult/cli';
 import { expect, test } from 'vitest';
 import { forced, judgedResult } from '../test-support/judged-result.js';
 import { material } from '../test-support/material.js';
-import { outcomeSchema, type RehearsalOutcome } from './outcome-schema.js';
+import { outcomeSchema, type RehearsalOutcome } from '../report/outcome-schema.js';
 import { type Output, outputOf, refusal } from './exit-code-and-output.js';
-import type { RehearsalResult } from './result.js';
+import type { RehearsalResult } from '../report/result.js';
 
 const again = 'npm run rehearse -- --seed 7';
 const left = { kind: 'nothing' } as const;

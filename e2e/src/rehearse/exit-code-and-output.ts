@@ -1,9 +1,9 @@
 import { CommandFailed, type Reason, reasonLines } from '@moult/cli';
 import { errorMessage } from '@moult/rolling-upgrade';
 import { type Leftovers, describeLeftovers } from '../leftovers/leftovers.js';
-import type { RehearsalOutcome } from './outcome-schema.js';
+import type { RehearsalOutcome } from '../report/outcome-schema.js';
 import { rehearseAs } from '../request/request.js';
-import type { RehearsalResult } from './result.js';
+import type { RehearsalResult } from '../report/result.js';
 import { verdictLines } from './verdict-lines.js';
 
 /** What a command leaves to whoever typed it. */

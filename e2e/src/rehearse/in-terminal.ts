@@ -7,7 +7,7 @@ import { loadRehearsal } from '../service/rehearsals.js';
 import { Screen } from '../show/screen.js';
 import { rehearse } from './rehearse.js';
 import type { RehearsalRequest } from '../request/request.js';
-import type { RehearsalResult } from './result.js';
+import type { RehearsalResult } from '../report/result.js';
 
 /** Runs a rehearsal in a terminal: shows progress, handles Ctrl-C, and writes the report to disk. */
 export async function rehearseInTerminal(request: RehearsalRequest): Promise<RehearsalResult> {

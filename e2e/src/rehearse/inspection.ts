@@ -3,7 +3,7 @@ import { clusterInstances, readHostKeys } from '@moult/aws';
 import { type KeptEnvironment, shellWord } from '@moult/cli';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import { failureLines } from './exit-code-and-output.js';
-import type { RehearsalResult } from './result.js';
+import type { RehearsalResult } from '../report/result.js';
 
 /** A machine to log in to. */
 interface LookedAt {

@@ -1,10 +1,10 @@
 import { CommandFailed } from '@moult/cli';
 import { expect, test } from 'vitest';
 import { scenarios } from '../scenario/scenarios.js';
-import { outcomeSchema } from './outcome-schema.js';
+import { outcomeSchema } from '../report/outcome-schema.js';
 import { program } from './program.js';
 import type { RehearsalRequest } from '../request/request.js';
-import type { RehearsalResult } from './result.js';
+import type { RehearsalResult } from '../report/result.js';
 
 interface Typed {
   readonly code: number;

@@ -4,7 +4,7 @@ import { scenarios } from '../scenario/scenarios.js';
 import { rehearsalNames } from '../service/rehearsals.js';
 import { notStarted, type Output, outputOf, refusal } from './exit-code-and-output.js';
 import { commandOf, readRequest, type RehearsalRequest } from '../request/request.js';
-import type { RehearsalResult } from './result.js';
+import type { RehearsalResult } from '../report/result.js';
 
 /** The command's dependencies. */
 export interface ProgramParts {
@@ -157,7 +157,7 @@ Examples:
   moult rehearse                     from the last commit to the moult.config.ts of this folder
   moult rehearse prod                from the definition that prod runs
   moult rehearse prod --from main    from prod's definition on the branch main, without an AWS account
-  moult rehearse --service etcd      a built-in release
+  moult rehearse --service NAME      a built-in release
 
 Scenarios:
 ${listed}

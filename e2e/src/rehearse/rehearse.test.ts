@@ -13,7 +13,7 @@ import { material } from '../test-support/material.js';
 import type { BothImages } from './both-images.js';
 import { type RehearsalActions, rehearse } from './rehearse.js';
 import { readRequest } from '../request/request.js';
-import type { RehearsalResult } from './result.js';
+import type { RehearsalResult } from '../report/result.js';
 
 const consul = await loadRehearsal('consul');
 

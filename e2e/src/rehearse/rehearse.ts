@@ -22,7 +22,7 @@ import { configOf } from '../request/config-of.js';
 import { watchMemory } from './host-memory.js';
 import { inspectionLines, machinesOf } from './inspection.js';
 import type { RehearsalRequest } from '../request/request.js';
-import type { RehearsalResult } from './result.js';
+import type { RehearsalResult } from '../report/result.js';
 import { runScenario } from './run-scenario.js';
 import { writeReport } from './write-report.js';
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { outcomeSchema } from './outcome-schema.js';
+import { outcomeSchema } from '../report/outcome-schema.js';
 
 const released = join(import.meta.dirname, '../../../tools/testdata/released');
 

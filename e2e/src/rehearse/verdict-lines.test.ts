@@ -1,6 +1,6 @@
 import { beforeAll, expect, test } from 'vitest';
 import { judgedResult } from '../test-support/judged-result.js';
-import type { JudgedResult } from './result.js';
+import type { JudgedResult } from '../report/result.js';
 import { verdictLines } from './verdict-lines.js';
 
 let passed: JudgedResult;

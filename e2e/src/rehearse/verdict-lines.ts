@@ -1,7 +1,7 @@
 import { type Headline, headlineOf, type QuorumSeen, type ReportVerdict } from '@moult/report';
 import { secondsText, spanText } from '@moult/rolling-upgrade';
-import type { JudgedOutcome } from './outcome-schema.js';
-import type { JudgedResult } from './result.js';
+import type { JudgedOutcome } from '../report/outcome-schema.js';
+import type { JudgedResult } from '../report/result.js';
 
 const words = { passed: 'PASSED', failed: 'FAILED', 'no-verdict': 'NO VERDICT' } as const;
 

@@ -6,8 +6,8 @@ import type { Leftovers } from '../leftovers/leftovers.js';
 import type { Evidence } from '../checks/evidence.js';
 import type { PhaseTime } from '../show/show.js';
 import { printFinalReads } from './final-reads.js';
-import type { JudgedOutcome } from './outcome-schema.js';
-import type { JudgedResult } from './result.js';
+import type { JudgedOutcome } from '../report/outcome-schema.js';
+import type { JudgedResult } from '../report/result.js';
 
 /** What is known of the rehearsal itself, beside its report. */
 export interface Measured {

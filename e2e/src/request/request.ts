@@ -1,7 +1,7 @@
 import { packageCommand } from '@moult/aws';
 import { z } from 'zod';
 import { defaultRehearsal, rehearsalNames } from '../service/rehearsals.js';
-import type { RehearsalResult } from '../rehearse/result.js';
+import type { RehearsalResult } from '../report/result.js';
 import type { RehearsedService } from '../rehearsed-service.js';
 import type { Scenario } from '../scenario/scenario.js';
 import { scenarios } from '../scenario/scenarios.js';

@@ -10,7 +10,7 @@ import { prng } from '@moult/rolling-upgrade/simulator';
 import { execa } from 'execa';
 import { sourcesEnvironment } from '../cloud/started-with.js';
 import { startedBy, workspace } from '../cloud/workspace.js';
-import { runnerOrder } from '../own/runner-order.js';
+import { runnerOrder } from './runner-order.js';
 import { RunFollower } from '../watch/journal.js';
 import type { CommandEnd } from './command-end.js';
 import { type ScenarioResult, runOf, type Scenario, type ScenarioContext } from './scenario.js';

@@ -1,7 +1,7 @@
 import type { Leftovers } from '../leftovers/leftovers.js';
 import type { Evidence } from '../checks/evidence.js';
 import { judged, rehearsalReport } from '../report/rehearsal-report.js';
-import type { JudgedResult } from '../rehearse/result.js';
+import type { JudgedResult } from '../report/result.js';
 import { material } from './material.js';
 
 /** The result of a rehearsal, green unless something is changed in what was seen. */

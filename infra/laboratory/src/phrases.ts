@@ -4,6 +4,7 @@
  */
 export const phraseSources = {
   halted: ['halted at', 'packages/operator/src/render/describe-run-end.ts'],
+  irreversible: ['cannot be rolled back', 'packages/operator/src/defined/change-notes.ts'],
   haltEvidence: ['seen:', 'packages/operator/src/render/describe-run-end.ts'],
   nothingToDo: ['nothing to do:', 'packages/operator/src/rollout/upgrade.ts'],
   nothingToDestroy: ['there is nothing of', 'packages/operator/src/provisioned/commands/destroy.ts'],

@@ -49,3 +49,4 @@ export { findMarked, type Leftover, type LeftoverKind, removeLeftover } from './
 export { loginKey } from './steps/login-key.js';
 export { judge, sweep } from './steps/sweep.js';
 export type { ServiceImageRequest, ServiceImages } from './definition/service-images.js';
+export { readableBy, readerAt } from './definition/saved-text.js';

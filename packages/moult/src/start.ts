@@ -18,9 +18,7 @@ export async function start(program: Program, args: readonly string[]): Promise<
   // `test-upgrade` begins with the release that came along; in a checkout it is packed first.
   if (isThere(new URL('infra/v1/src/main.js', root).href))
     process.env['MOULT_RELEASES'] ??= fileURLToPath(root);
-  // A rehearsal may have installed Terraform or found a mirror of its provider. Variables that are set already win.
-  const found = join(process.env['MOULT_HOME']?.trim() || '.moult', 'found.env');
-  if (existsSync(found)) process.loadEnvFile(found);
+  loadFoundTools();
   process.argv.splice(
     2,
     Infinity,
@@ -33,6 +31,13 @@ export async function start(program: Program, args: readonly string[]): Promise<
     if (process.exitCode !== undefined && process.exitCode !== 0) return;
   }
   await load(program.main);
+}
+
+/** A rehearsal may have installed Terraform, or found a mirror of its provider. Variables that are already set win. */
+function loadFoundTools(): void {
+  const home = process.env['MOULT_HOME']?.trim() ?? '';
+  const found = join(home === '' ? '.moult' : home, 'found.env');
+  if (existsSync(found)) process.loadEnvFile(found);
 }
 
 /** Whether the arguments of `rehearse` name an adopted cluster, whose image check needs no local cloud. */

@@ -114,11 +114,13 @@ export {
   definedCluster,
   definedConfig,
   type DefinedInvocation,
+  locatedCluster,
 } from './defined/context.js';
 export { definedRelease } from './defined/defined-release.js';
 export { imageDefinition } from './defined/image-definition.js';
 export { applyChange, type Change, planChange } from './defined/plan-and-apply.js';
-export { provisionedChange, runningSource } from './defined/provisioned-change.js';
+export { provisionedChange } from './defined/provisioned-change.js';
+export { runningSource } from './defined/running.js';
 export { repairDefined, rollBackDefined } from './defined/recover.js';
 export { releaseInvocation } from './defined/sessions.js';
 export { moultBuild } from './program/moult-build.js';

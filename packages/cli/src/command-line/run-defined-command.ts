@@ -14,6 +14,7 @@ import {
   type DefinedInvocation,
   type Interrupts,
   loadClusters,
+  locatedCluster,
   planChange,
   printJson,
   provisionedChange,
@@ -65,7 +66,8 @@ export async function runDefinedCommand(
 ): Promise<number> {
   const invocation = { ...given, environment: commandEnvironment(given.environment), folder: process.cwd() };
   const { cluster, out, json }: Options = invocation.options;
-  const all = await loadClusters(invocation.folder);
+  const isWhole = ['plan', 'apply', 'preflight', 'policy'].includes(name);
+  const all = await loadClusters(invocation.folder, isWhole ? 'whole' : 'access');
   const coversAll = ['plan', 'status'].includes(name) && out === undefined && json === undefined;
   const chosen = coversAll
     ? selectClusters(all, { cluster, environment })
@@ -74,7 +76,7 @@ export async function runDefinedCommand(
   for (const written of chosen) {
     if (chosen.length > 1) say(`── ${written.name}`);
     const run = async (): Promise<number> => {
-      const defined = await definedCluster(invocation, written, environment);
+      const defined = await (isWhole ? definedCluster : locatedCluster)(invocation, written, environment);
       return (defined.adopted === null ? runProvisioned : runAdopted)(defined, { name, operands });
     };
     const code = await run().catch((error: unknown) => sayError(withDefinitionKeys(error)));

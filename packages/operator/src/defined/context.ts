@@ -10,7 +10,7 @@ import { configFileName } from '../config/load.js';
 import { mergeConfig } from '../config/merge.js';
 import { sources } from '../config/sources.js';
 import { invalidDefinition } from '../definition/problems.js';
-import { type ClusterTarget, resolveCluster } from '../definition/resolve.js';
+import { type ClusterTarget, resolveAccess, resolveCluster } from '../definition/resolve.js';
 import type { ResolvedCluster } from '../definition/resolved.js';
 import { accessSettings, settingsOf } from '../definition/settings.js';
 import type { CommandHints } from '../render/command-hints.js';
@@ -45,16 +45,32 @@ export async function definedCluster(
 ): Promise<DefinedCluster> {
   const { services, folder } = invocation;
   const target = await resolveCluster(written, environment, folder);
-  const { name } = target.definition;
   const entry = serviceEntry(services, target.definition);
-  const images = target.adopted === null ? await checkedImages(entry, target) : null;
+  return withContext(invocation, target, target.adopted === null ? await checkedImages(entry, target) : null);
+}
+
+/** A cluster for the commands that work on its recorded definition. Only its name, its service and its access options are real. */
+export function locatedCluster(
+  invocation: DefinedInvocation,
+  written: ClusterDefinition,
+  environment: string,
+): Promise<DefinedCluster> {
+  return withContext(invocation, resolveAccess(written, environment, invocation.folder), null);
+}
+
+async function withContext(
+  invocation: DefinedInvocation,
+  target: ClusterTarget,
+  images: ServiceImages | null,
+): Promise<DefinedCluster> {
+  const { definition, environment } = target;
   return {
     ...target,
     invocation,
-    service: await entry.load(),
+    service: await serviceEntry(invocation.services, definition).load(),
     images,
-    hints: definedHints(invocation, { cluster: name, environment: environment ?? 'ENVIRONMENT' }),
-    home: resolve(folder, pathVariable(invocation.environment, 'MOULT_HOME') ?? '.moult'),
+    hints: definedHints(invocation, { cluster: definition.name, environment: environment ?? 'ENVIRONMENT' }),
+    home: resolve(invocation.folder, pathVariable(invocation.environment, 'MOULT_HOME') ?? '.moult'),
   };
 }
 

@@ -28,6 +28,8 @@ export interface DeploymentRecord {
   readonly direction: 'forward' | 'back';
   /** The reason why `current` was applied without a rehearsal. */
   readonly override?: string;
+  /** A digest of the basis of the plan that was approved for `current`. */
+  readonly approved?: string;
 }
 
 const deployed = z.object({ definition: resolvedSchema, imageId: z.string() });
@@ -37,6 +39,7 @@ const schema: z.ZodType<DeploymentRecord> = z.object({
   previous: deployed.nullable(),
   direction: z.enum(['forward', 'back']),
   override: z.string().exactOptional(),
+  approved: z.string().exactOptional(),
 });
 
 /** The release name of a deployment. It is in the launch template, so it depends only on parts that need new instances. Pure. */
@@ -45,11 +48,12 @@ export function releaseName({ definition, imageId }: Deployed): string {
   return `${name}-${service.version}-${digestOf({ imageId, instanceType }).slice(0, 8)}`;
 }
 
-/** The last deployment that reached every node. `releases` are those of the running instances. Pure. */
+/** The last deployment that reached every node. `releases` are those of the running instances; they decide wherever they can. Pure. */
 export function settledDeployment(record: DeploymentRecord, releases: readonly string[]): Deployed {
-  const { current, previous, direction } = record;
-  const hasArrived = direction === 'forward' && releases.every((one) => one === releaseName(current));
-  return hasArrived ? current : (previous ?? current);
+  const { current, previous } = record;
+  if (previous === null || releases.length === 0 || releaseName(previous) === releaseName(current))
+    return appliedDeployment(record);
+  return releases.every((one) => one === releaseName(current)) ? current : previous;
 }
 
 /** The deployment that the cluster's infrastructure was last moved to. Pure. */
@@ -58,7 +62,7 @@ export function appliedDeployment({ current, previous, direction }: DeploymentRe
 }
 
 /** Whether a deployment is the one that was last applied, and has not been rolled back. Pure. */
-export function isCurrent(record: DeploymentRecord | null, wanted: Deployed): record is DeploymentRecord {
+export function isCurrent(record: DeploymentRecord | null, wanted: Deployed): boolean {
   return record?.direction === 'forward' && digestOf(record.current) === digestOf(wanted);
 }
 

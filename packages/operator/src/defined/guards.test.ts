@@ -4,22 +4,25 @@ import { applyStack } from '../provisioned/rollout/apply-stack.js';
 import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
 import { resolved } from '../testing/definitions.js';
 import { fakeTerraform } from '../testing/fake-terraform.js';
-import { recordedSession, stateKey } from '../testing/recorded-session.js';
+import { recordedSession as fakeAccount, stateKey } from '../testing/recorded-session.js';
 import { description, instances } from '../testing/test-session.js';
 import type { DefinedCluster } from './context.js';
 import { readDeployment, releaseName, writeDeployment } from './deployment-record.js';
 import { definedHints } from './hints.js';
 import { applyChange } from './plan-and-apply.js';
 import { provisionedChange } from './provisioned-change.js';
-import { rollBackDefined } from './recover.js';
-import { releaseInvocation } from './sessions.js';
+import { repairDefined, rollBackDefined } from './recover.js';
+import { recordedSession, releaseInvocation } from './sessions.js';
 
-const terraform = vi.hoisted(() => ({ folder: '' }));
+const terraform = vi.hoisted(() => ({ folder: '', releases: [] as string[] }));
 
 // Only Terraform's part of each command runs: there are no nodes to observe.
 vi.mock('@moult/cluster-stack', async (original) => ({
   ...(await original<object>()),
-  synthesiseCluster: () => terraform.folder,
+  synthesiseCluster: ({ release }: { release: string }) => {
+    terraform.releases.push(release);
+    return terraform.folder;
+  },
 }));
 vi.mock('../rollout/plan.js', () => ({ planCluster: () => Promise.resolve(2) }));
 vi.mock('../provisioned/commands/create.js', () => ({
@@ -38,7 +41,7 @@ const of = (version: string, changes = {}) =>
 const [older, newer] = [of('1.7.3'), of('1.8.7', { volume: { sizeGiB: 16, type: 'gp3' } })];
 
 function scene(answers = {}) {
-  const recorded = recordedSession(answers);
+  const recorded = fakeAccount(answers);
   const fake = fakeTerraform(
     { ...recorded.session, account: '111111111111' },
     { changes: [{ type: 'aws_launch_template', action: 'update' }] },
@@ -135,4 +138,51 @@ test('no command opens an environment in another account', async () => {
   await expect(defined?.session({ ...session, account: '222222222222' })).rejects.toMatchObject({
     reasons: ['other-account'],
   });
+});
+
+test('repair uses the definition and the key pair of the nodes, after an upgrade that replaced none', async () => {
+  const [current, previous] = [
+    { definition: newer, imageId },
+    { definition: older, imageId },
+  ];
+  const Tags = [{ Key: 'moult:release', Value: releaseName(previous) }];
+  const { cluster, session, records } = scene({
+    DescribeInstancesCommand: { Reservations: [{ Instances: instances.map((one) => ({ ...one, Tags })) }] },
+  });
+  await writeDeployment(records, { version: 1, current, previous, direction: 'forward' });
+  const edited = { ...cluster, access: { ...cluster.access, keyPair: 'another' } };
+  expect(await recordedSession(edited, session)).toMatchObject({
+    release: { name: releaseName(previous) },
+    config: { keyPair: 'operator' },
+  });
+  await repairDefined(edited, session);
+  expect(await readDeployment(records)).toMatchObject({ direction: 'back' });
+});
+
+test('a rollback from another address opens SSH with the running definition first', async () => {
+  const { cluster, session, records } = scene();
+  const [current, previous] = [
+    { definition: newer, imageId },
+    { definition: older, imageId },
+  ];
+  await writeDeployment(records, { version: 1, current, previous, direction: 'forward' });
+  terraform.releases.length = 0;
+  await rollBackDefined(
+    { ...cluster, access: { ...cluster.access, operatorCidr: '10.7.0.9/32' } },
+    session,
+    () => Promise.resolve(true),
+  );
+  expect(terraform.releases).toEqual([current, previous].map(releaseName));
+});
+
+test('a release does not change a defined cluster', async () => {
+  const { session, records, commands } = scene();
+  await writeDeployment(records, {
+    version: 1,
+    current: { definition: newer, imageId },
+    previous: null,
+    direction: 'forward',
+  });
+  await expect(applyStack(session)).rejects.toMatchObject({ reasons: ['other-release'] });
+  expect(commands()).toEqual([]);
 });

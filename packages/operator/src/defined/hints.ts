@@ -15,14 +15,8 @@ export interface CommandLine {
 
 /** The verbs that replace the commands of a release. */
 const verbs: Readonly<Record<string, string>> = { create: 'apply', upgrade: 'apply' };
-const repeated: readonly (keyof Config)[] = [
-  'cloud',
-  'region',
-  'stateBucket',
-  'keyPair',
-  'identityFile',
-  'via',
-];
+const locating: readonly (keyof Config)[] = ['cloud', 'region', 'stateBucket', 'keyPair'];
+const access: readonly (keyof Config)[] = ['identityFile', 'via'];
 
 /** Formats the commands in `next:` hints for a defined cluster in one environment. Pure. */
 export function definedHints(
@@ -32,14 +26,22 @@ export function definedHints(
   const starter = variable(line.environment, 'MOULT_COMMAND');
   const moult = starter?.startsWith('npx ') === true ? starter : 'npx moult';
   const given = configFlags(line.options);
-  const flags = repeated.flatMap((key) => {
-    const value = given[key];
-    return typeof value === 'string' ? [sources[key].flag, shellWord(value)] : [];
-  });
-  const other = (command: string, more = ''): string =>
-    [moult, verbs[command] ?? command, place.environment, '--cluster', place.cluster, ...flags, more]
-      .join(' ')
-      .trim();
+  const pairs = (
+    keys: readonly (keyof Config)[],
+    format: (key: keyof Config, word: string) => string,
+  ): readonly string[] =>
+    keys.flatMap((key) => {
+      const value = given[key];
+      return typeof value === 'string' ? [format(key, shellWord(value))] : [];
+    });
+  const other = (command: string, more = ''): string => {
+    const call = [moult, verbs[command] ?? command, place.environment, '--cluster', place.cluster];
+    // The flags of `rehearse` place the rehearsal, so it takes the environment's settings as variables.
+    if (command === 'rehearse')
+      return [...pairs(locating, (key, word) => `${sources[key].variable}=${word}`), ...call].join(' ');
+    const keys = command === 'build' ? (['cloud', 'region'] as const) : [...locating, ...access];
+    return [...call, ...pairs(keys, (key, word) => `${sources[key].flag} ${word}`), more].join(' ').trim();
+  };
   return {
     again: [moult, ...line.args.map(shellWord)].join(' '),
     other,

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { type RehearsalRecord, writeRehearsalRecord } from '../definition/rehearsal-record.js';
+import { digestOf } from '../definition/resolved.js';
 import { moultBuild } from '../program/moult-build.js';
 import { folderWith, resolved } from '../testing/definitions.js';
 import { definedHints } from './hints.js';
@@ -131,6 +132,17 @@ describe('approval', () => {
     },
   );
 
+  test('a saved plan continues an apply that was interrupted before its run began', async () => {
+    const saved = await savedPlan();
+    const later = { upgrade: null, basis: { ...basis, state: 'later' } };
+    expect(
+      await applyChange(scene({ ...later, unfinishedPlan: digestOf(basis) }).change, { saved, confirm }),
+    ).toBe(0);
+    await expect(
+      applyChange(scene({ ...later, unfinishedPlan: 'other' }).change, { saved, confirm }),
+    ).rejects.toMatchObject({ reasons: ['stale-plan'] });
+  });
+
   test('a saved plan resumes its own run, but not that of another definition', async () => {
     const saved = await savedPlan();
     const midway = { ...basis, state: 'later', instances: ['i-2'] };
@@ -142,4 +154,17 @@ describe('approval', () => {
       reasons: ['stale-plan'],
     });
   });
+});
+
+test('a hint repeats only the settings that its command takes', () => {
+  const options = { region: 'eu-west-1', keyPair: 'ci', via: 'ops@bastion' };
+  const hints = definedHints(
+    { args: [], options, environment: {} },
+    { cluster: 'orders', environment: 'prod' },
+  );
+  expect(['build', 'rehearse', 'upgrade'].map((command) => hints.other(command))).toEqual([
+    'npx moult build prod --cluster orders --region eu-west-1',
+    'AWS_REGION=eu-west-1 MOULT_KEY_PAIR=ci npx moult rehearse prod --cluster orders',
+    'npx moult apply prod --cluster orders --region eu-west-1 --key-pair ci --via ops@bastion',
+  ]);
 });

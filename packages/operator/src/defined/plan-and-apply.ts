@@ -1,5 +1,6 @@
 import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
 import type { RehearsedChange } from '../definition/rehearsal-record.js';
+import { digestOf } from '../definition/resolved.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
 import type { DefinedCluster } from './context.js';
 import { type RehearsalStatus, rehearsalStatus, type unknownStart } from './rehearsal-gate.js';
@@ -13,6 +14,8 @@ export interface Change {
   readonly basis: PlanBasis;
   /** Whether an unfinished run already leads to this definition. */
   readonly isResume: boolean;
+  /** The digest of an approved plan for this definition whose rollout has not ended. */
+  readonly unfinishedPlan?: string | undefined;
   /** The upgrade that needs a rehearsal. Null for a creation, a repair, a resume, or a change that keeps the instances. */
   readonly upgrade: RehearsedChange | typeof unknownStart | null;
   /** Prints the plan, and changes nothing. Returns 2 if there are changes. */
@@ -20,6 +23,8 @@ export interface Change {
   /** Makes the change. It must call `verify` with the current facts before it changes anything. */
   apply(approval: {
     readonly verify: (now: PlanBasis) => void;
+    /** The digest of the approved plan's basis. */
+    readonly approved: string;
     readonly override?: string | undefined;
   }): Promise<ExitCode>;
   /** Completes the steps after a run, if the plan is empty. */
@@ -67,15 +72,14 @@ export async function applyChange(change: Change, options: ApplyOptions): Promis
       1,
       '--skip-rehearsal needs a reason, which is kept in the journal.',
     );
-  if (options.saved !== undefined) {
-    const saved = await readSavedPlan(options.saved);
-    // The run of this very plan has changed the state and the instances.
-    refuseStalePlan(
-      saved,
-      isResume ? { ...basis, state: saved.state, instances: saved.instances } : basis,
-      next,
-    );
-  }
+  const planned = options.saved === undefined ? basis : await readSavedPlan(options.saved);
+  const approved = digestOf(planned);
+  // An interrupted apply of this very plan has changed the state and the instances.
+  const own =
+    isResume || change.unfinishedPlan === approved
+      ? { state: planned.state, instances: planned.instances }
+      : {};
+  refuseStalePlan(planned, { ...basis, ...own }, next);
   const status = await statusOf(change, options.rehearsal);
   if (isResume) say('an unfinished run leads to this definition, and will be resumed');
   else if ((await change.plan(() => undefined)) === 0) return change.finish();
@@ -88,7 +92,7 @@ export async function applyChange(change: Change, options: ApplyOptions): Promis
     sayReasons(change, 'declined');
     return 1;
   }
-  return change.apply({ verify: (now) => refuseStalePlan(basis, now, next), override });
+  return change.apply({ verify: (now) => refuseStalePlan(basis, now, next), approved, override });
 }
 
 /** The caution that records an override in the journal. Pure. */

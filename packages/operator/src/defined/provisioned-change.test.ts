@@ -32,6 +32,7 @@ const record = (
 const running = (stored: DeploymentRecord | null, ...nodes: Deployed[]) => ({
   record: stored,
   releases: nodes.map(releaseName),
+  exists: nodes.length > 0,
 });
 const step = (from: Deployed, to: Deployed) => ({ from: from.definition, to: to.definition });
 
@@ -87,8 +88,26 @@ describe('the decision of apply', () => {
     expect(decideChange(running(record(two, one, 'back'), one), two).upgrade).toEqual(step(one, two));
   });
 
+  test('a new version on kept data is an upgrade', () => {
+    const kept = { record: record(one, null), releases: [], exists: true };
+    expect(decideChange(kept, two)).toMatchObject({ record: record(two, one), upgrade: step(one, two) });
+    expect(decideChange(kept, one).upgrade).toBeNull();
+  });
+
+  test('a rollback that replaced no node leaves the new definition as the one that runs', () => {
+    const refused = running(record(two, one, 'back'), two, two);
+    expect(decideChange(refused, two)).toMatchObject({ record: record(two, one), upgrade: null });
+    expect(decideChange(refused, three).upgrade).toEqual(step(two, three));
+  });
+
+  test('another key pair replaces instances, so it is an upgrade', () => {
+    expect(decideChange(running(record(one, null), one), one, 'changed').upgrade).toEqual(step(one, one));
+  });
+
   test('a cluster of a release has no known start', () => {
-    expect(decideChange({ record: null, releases: ['infra-etcd-v2'] }, two).upgrade).toBe('unknown-start');
+    expect(decideChange({ record: null, releases: ['infra-etcd-v2'], exists: true }, two).upgrade).toBe(
+      'unknown-start',
+    );
   });
 });
 

@@ -1,15 +1,10 @@
-import { clusterInstances, tagKeys, tagOf } from '@moult/aws';
+import { clusterInstances } from '@moult/aws';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { differences } from '../definition/differences.js';
-import { type ClusterSource, digestOf } from '../definition/resolved.js';
+import { digestOf } from '../definition/resolved.js';
 import { create } from '../provisioned/commands/create.js';
 import { type ProvisionedCluster, readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
-import {
-  clusterId,
-  type ClusterSession,
-  currentStackState,
-  recordsOf,
-} from '../provisioned/session/cluster-session.js';
+import { clusterId, type ClusterSession, currentStackState } from '../provisioned/session/cluster-session.js';
 import type { StackState } from '../provisioned/session/stack-state.js';
 import { cautionLine } from '../render/plan-lines.js';
 import { describeRun } from '../rollout/next-action.js';
@@ -23,23 +18,15 @@ import {
   type Deployed,
   type DeploymentRecord,
   isCurrent,
-  readDeployment,
-  readStoredSource,
   releaseName,
   settledDeployment,
 } from './deployment-record.js';
 import { type Change, overrideCaution } from './plan-and-apply.js';
 import { recordDeployment } from './record-deployment.js';
 import { unknownStart } from './rehearsal-gate.js';
+import { readRunning, type Running } from './running.js';
 import type { PlanBasis } from './saved-plan.js';
 import { deployedSession, wantedDeployment } from './sessions.js';
-
-/** An environment's record and instances. */
-interface Running {
-  readonly record: DeploymentRecord | null;
-  /** The release of each instance. */
-  readonly releases: readonly string[];
-}
 
 /** A change as far as it follows from the record. */
 export interface ChangeDecision {
@@ -50,91 +37,81 @@ export interface ChangeDecision {
 }
 
 /** Decides which record an `apply` writes, and whether it is an upgrade that needs a rehearsal. Pure. */
-export function decideChange({ record, releases }: Running, wanted: Deployed): ChangeDecision {
+export function decideChange(
+  { record, releases, exists }: Running,
+  wanted: Deployed,
+  keyPair: 'same' | 'changed' = 'same',
+): ChangeDecision {
   const next = { version: 1, current: wanted, previous: null, direction: 'forward' } as const;
-  if (releases.length === 0) return { from: null, record: next, upgrade: null };
+  if (!exists) return { from: null, record: next, upgrade: null };
   if (record === null) return { from: null, record: next, upgrade: unknownStart };
   const from = settledDeployment(record, releases);
-  // It was admitted when it was recorded, so its resume and its repairs are not blocked.
-  if (isCurrent(record, wanted)) return { from, record, upgrade: null };
-  const isUpgrade = releaseName(from) !== releaseName(wanted);
-  const upgrade = isUpgrade ? { from: from.definition, to: wanted.definition } : null;
-  return { from, record: { ...next, previous: from }, upgrade };
+  // The current deployment was admitted when it was recorded, so its resume and its repairs are not blocked.
+  const isNew = !isCurrent(record, wanted) && releaseName(from) !== releaseName(wanted);
+  const upgrade = isNew || keyPair === 'changed' ? { from: from.definition, to: wanted.definition } : null;
+  if (isCurrent(record, wanted)) return { from, record, upgrade };
+  const stays = [from, record.current].every((one) => digestOf(one) === digestOf(wanted));
+  return { from, record: { ...next, previous: stays ? record.previous : from }, upgrade };
 }
 
 /** Reads the step from what an environment runs to the working tree's definition. Changes nothing. */
 export async function provisionedChange(cluster: DefinedCluster, opened: ClusterSession): Promise<Change> {
   const wanted = await wantedDeployment(cluster, opened);
-  const running = await readRunning(opened);
-  const basis = await basisOf(cluster, opened, wanted, await currentStackState(opened));
-  const { from, record, upgrade } = decideChange(running, wanted);
+  const [running, state] = await Promise.all([readRunning(opened), currentStackState(opened)]);
+  const basis = await basisOf(cluster, opened, wanted, state);
+  const { keyPair } = state?.description?.choices ?? opened.config;
+  const decision = decideChange(running, wanted, keyPair === opened.config.keyPair ? 'same' : 'changed');
+  const { from, record, upgrade } = decision;
   const session = deployedSession(cluster, opened, { to: wanted, from: record.previous });
   const managed = await readProvisioned(session);
   const isRecorded = isCurrent(running.record, wanted);
-  const isCreation = createsNodes(managed);
+  const hasArrived =
+    running.releases.length > 0 && running.releases.every((one) => one === session.release.name);
+  const isResume = isRecorded && isOngoing(managed.situation);
   return {
     cluster,
     say: session.say,
     basis,
-    isResume: isRecorded && isOngoing(managed.situation),
+    isResume,
+    unfinishedPlan: isResume || !hasArrived ? record.approved : undefined,
     upgrade,
     plan: async (answer) => {
       refuseOtherRun(managed.situation, isRecorded, session);
       if (from !== null) sayEdits(session, from, wanted);
+      if (upgrade === unknownStart) session.say(cautionLine(takeOver));
       const code = await planCluster(managed, answer);
       // A change may affect only the record, or Terraform's outputs.
       const isApplied =
         running.record !== null && digestOf(appliedDeployment(running.record)) === digestOf(wanted);
       return isApplied ? code : 2;
     },
-    apply: async ({ verify, override = record.override }) => {
+    apply: async ({ verify, approved, override = record.override }) => {
       let isWritten = false;
-      const beforeApply: ClusterSession['beforeApply'] = async (leased, state) => {
+      const beforeApply: ClusterSession['beforeApply'] = async (leased, stateNow) => {
         if (isWritten) return;
-        verify(await basisOf(cluster, leased, wanted, state));
-        await recordDeployment(
-          leased,
-          override === undefined ? record : { ...record, override },
-          cluster.contents,
-        );
+        verify(await basisOf(cluster, leased, wanted, stateNow));
+        const reason = override === undefined ? {} : { override };
+        await recordDeployment(leased, { ...record, ...reason, approved }, cluster.contents);
         isWritten = true;
       };
       const applying = { ...session, beforeApply };
-      if (isCreation && upgrade === null) return create(applying);
+      const cautions =
+        override === undefined || (hasArrived && upgrade === null) ? [] : [overrideCaution(override)];
+      if (isBare(managed) || (continuesCreation(managed) && upgrade === null))
+        return create(applying, undefined, cautions);
       await session.login();
-      const isArrived = running.releases.every((one) => one === releaseName(wanted));
-      const cautions = override === undefined || isArrived ? [] : [overrideCaution(override)];
       return upgradeCluster(await readProvisioned(applying), cautions);
     },
     finish: (): Promise<ExitCode> => {
       // A command that was killed right after creating the nodes has not enabled authentication yet.
-      if (isCreation) return create(session);
+      if (continuesCreation(managed)) return create(session);
       session.say('nothing to do');
       return Promise.resolve(0);
     },
   };
 }
 
-/**
- * The definition that an environment runs, with its files. Null if it has no instances.
- * @throws {CommandFailed} (4) if the cluster was not created from a definition.
- */
-export async function runningSource(session: ClusterSession): Promise<ClusterSource | null> {
-  const { record, releases } = await readRunning(session);
-  if (releases.length === 0) return null;
-  if (record !== null)
-    return readStoredSource(recordsOf(session), settledDeployment(record, releases).definition);
-  const because = `${session.config.environment} was not created from a definition, so Moult does not know what it runs. Give --from with a revision that describes it.`;
-  throw CommandFailed.of('other-release', 4, because);
-}
-
-async function readRunning(session: ClusterSession): Promise<Running> {
-  const [record, instances] = await Promise.all([
-    readDeployment(recordsOf(session)),
-    clusterInstances(session.clients.ec2Reads, clusterId(session)),
-  ]);
-  return { record, releases: instances.map(({ tags }) => tagOf(tags, tagKeys.release) ?? '') };
-}
+const takeOver = 'This cluster was not created from a definition, so this first apply cannot be rolled back.';
 
 async function basisOf(
   cluster: DefinedCluster,
@@ -155,9 +132,12 @@ async function basisOf(
   };
 }
 
-/** Whether the cluster has no nodes, or its last run created or repaired them with this release. */
-function createsNodes({ situation, last, context }: ProvisionedCluster): boolean {
-  if (['nothing-yet', 'stack-unfinished', 'no-machines'].includes(situation.kind)) return true;
+function isBare({ situation }: ProvisionedCluster): boolean {
+  return ['nothing-yet', 'stack-unfinished', 'no-machines'].includes(situation.kind);
+}
+
+/** Whether the last run created or repaired the nodes with this release. */
+function continuesCreation({ last, context }: ProvisionedCluster): boolean {
   const { record } = last.pointer;
   return record?.release === context.release && (record.intent === 'create' || record.intent === 'heal');
 }

@@ -1,13 +1,16 @@
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { create } from '../provisioned/commands/create.js';
 import { rollback } from '../provisioned/commands/operate.js';
+import { applyStack } from '../provisioned/rollout/apply-stack.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { type ClusterSession, clusterLabel, recordsOf } from '../provisioned/session/cluster-session.js';
+import { isLockedOut } from '../provisioned/stack/choose-spec.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
+import { isOngoing } from '../rollout/situation.js';
 import type { DefinedCluster } from './context.js';
-import { type DeploymentRecord, readDeployment } from './deployment-record.js';
+import { type DeploymentRecord, readDeployment, releaseName } from './deployment-record.js';
 import { recordDeployment } from './record-deployment.js';
-import { deployedSession, recordedSession } from './sessions.js';
+import { deployedSession, recordedSession, withRunningKeyPair } from './sessions.js';
 
 /** Returns an environment to the definition and the image that it ran before the last `apply`. The working tree plays no part. */
 export async function rollBackDefined(
@@ -21,7 +24,11 @@ export async function rollBackDefined(
     const because = `${clusterLabel(opened.config)} has no earlier definition to return to.`;
     throw CommandFailed.of('nothing-to-roll-back', 1, because);
   }
-  const session = deployedSession(cluster, opened, { to: current, from: previous });
+  const session = deployedSession(await withRunningKeyPair(cluster, opened), opened, {
+    to: current,
+    from: previous,
+  });
+  await openSsh(cluster, opened);
   const beforeApply = async (leased: ClusterSession): Promise<void> => {
     // The current release is applied only to open SSH for a stopped run.
     if (leased.release === session.release) return;
@@ -29,16 +36,38 @@ export async function rollBackDefined(
   };
   const code = await rollback({ ...session, beforeApply }, confirm, 'previous-release');
   if (code === 0)
-    opened.say('the configuration file was not changed: revert it, or the next apply upgrades again');
+    opened.say('revert moult.config.ts and moult.lock.json too, or the next apply upgrades again');
   return code;
 }
 
 /** Replaces failed nodes with the definition that the environment runs. The working tree plays no part. */
 export async function repairDefined(cluster: DefinedCluster, opened: ClusterSession): Promise<ExitCode> {
-  const session = recordedSession(cluster, opened, await requireRecord(opened));
+  const record = await requireRecord(opened);
+  const session = await recordedSession(cluster, opened);
+  const { stack, situation } = await readProvisioned(session);
   // The record outlives `destroy` while the data does, and a repair must not bring the cluster back.
-  if ((await readProvisioned(session)).stack === null) throw noCluster(session);
-  return create(session);
+  if (stack === null) throw noCluster(session);
+  if (situation.kind === 'created' && situation.releases.length > 1) {
+    const because = `The nodes run ${situation.releases.join(' and ')}. Finish the upgrade with apply, or undo it with rollback: both replace failed nodes first.`;
+    throw CommandFailed.of('other-release', 4, because, session.typed.other('rollback'));
+  }
+  const beforeApply = async (leased: ClusterSession): Promise<void> => {
+    const { current, previous } = record;
+    // An upgrade or a rollback may have stopped before it replaced a node.
+    if (previous === null || releaseName(previous) === releaseName(current)) return;
+    const direction = leased.release.name === releaseName(current) ? 'forward' : 'back';
+    if (direction !== record.direction) await recordDeployment(leased, { ...record, direction });
+  };
+  return create({ ...session, beforeApply });
+}
+
+/** Opens SSH to this machine without changing the definition, so that a rollback is checked before anything of it is applied. */
+async function openSsh(cluster: DefinedCluster, opened: ClusterSession): Promise<void> {
+  const session = await recordedSession(cluster, opened);
+  const { stack, situation } = await readProvisioned(session);
+  // A rollback resumes an unfinished run first, which opens SSH too.
+  if (stack !== null && !isOngoing(situation) && (await isLockedOut(session, stack)))
+    await applyStack(session);
 }
 
 async function requireRecord(session: ClusterSession): Promise<DeploymentRecord> {

@@ -2,12 +2,14 @@ import { CommandFailed } from '@moult/service';
 import type { Config } from '../config/config.js';
 import { lockFileName } from '../definition/lock-file.js';
 import type { ClusterRelease } from '../provisioned/release/cluster-release.js';
-import { type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import { type ClusterSession, currentStackState, recordsOf } from '../provisioned/session/cluster-session.js';
 import type { Invocation } from '../provisioned/session/with-session.js';
+import { currentRun, runUnderWay } from '../rollout/current-run.js';
 import { type DefinedCluster, definedConfig, requireAccount } from './context.js';
 import { definedRelease } from './defined-release.js';
-import { type Deployed, type DeploymentRecord, readDeployment, releaseName } from './deployment-record.js';
+import { type Deployed, releaseName, settledDeployment } from './deployment-record.js';
 import { localImageId } from './pinned-image.js';
+import { readRunning } from './running.js';
 
 /**
  * The invocation of a release's command for a defined cluster. With `recorded`, the command works on the definition that the environment
@@ -21,8 +23,7 @@ export function releaseInvocation(
   const { args, options, environment } = cluster.invocation;
   const session = async (opened: ClusterSession): Promise<ClusterSession> => {
     requireAccount(cluster, opened.account);
-    const record = definition === 'recorded' ? await readDeployment(recordsOf(opened)) : null;
-    return record === null ? opened : recordedSession(cluster, opened, record);
+    return definition === 'recorded' ? recordedSession(cluster, opened) : opened;
   };
   return {
     command,
@@ -34,17 +35,36 @@ export function releaseInvocation(
   };
 }
 
-/** The session for the deployment that a record leads to: after a rollback, the previous one. */
-export function recordedSession(
+/** The session for the deployment that an unfinished run leads to, or else that the nodes run. Without a record, it is the opened session. */
+export async function recordedSession(
   cluster: DefinedCluster,
   opened: ClusterSession,
-  { current, previous, direction }: DeploymentRecord,
-): ClusterSession {
-  const session = deployedSession(cluster, opened, { to: current, from: previous });
+): Promise<ClusterSession> {
+  const [{ record, releases }, last] = await Promise.all([
+    readRunning(opened),
+    currentRun(recordsOf(opened)),
+  ]);
+  if (record === null) return opened;
+  const { current, previous } = record;
+  const run = runUnderWay(last);
+  const session = deployedSession(await withRunningKeyPair(cluster, opened), opened, {
+    to: current,
+    from: previous,
+  });
   const { previous: back } = session.release;
-  return direction === 'back' && back?.config !== undefined
-    ? { ...session, release: back, config: back.config }
-    : session;
+  const isBack = settledDeployment(record, run === null ? releases : [run.release]) !== current;
+  return isBack && back?.config !== undefined ? { ...session, release: back, config: back.config } : session;
+}
+
+/** The cluster with the key pair of its launch template. Another one would replace every instance, which only `apply` may do. */
+export async function withRunningKeyPair(
+  cluster: DefinedCluster,
+  opened: ClusterSession,
+): Promise<DefinedCluster> {
+  const keyPair = (await currentStackState(opened))?.description?.choices?.keyPair;
+  if (keyPair === undefined) return cluster;
+  const { invocation } = cluster;
+  return { ...cluster, invocation: { ...invocation, options: { ...invocation.options, keyPair } } };
 }
 
 /** The session that moves a cluster to a deployment, and that a rollback moves back to `from`. */

@@ -4,7 +4,7 @@ import { folderWith, resolved } from '../testing/definitions.js';
 import { differences } from './differences.js';
 import { checkDefinition, loadClusters, selectCluster, selectClusters } from './load.js';
 import { writeLockFile } from './lock-file.js';
-import { resolveCluster } from './resolve.js';
+import { resolveAccess, resolveCluster } from './resolve.js';
 import { imageIdentity, recipeDigest } from './resolved.js';
 import { settingsOf } from './settings.js';
 
@@ -115,6 +115,27 @@ describe('resolving', () => {
       recipeDigest((await resolve({ image: { files: [{ from, to: '/etc/x' }] } }, folder)).definition);
     expect(await recipe('b')).toBe(await recipe('a'));
     expect(await recipe('c')).not.toBe(await recipe('a'));
+  });
+
+  test("a script's line ends do not change the recipe", async () => {
+    const folder = folderWith({ unix: 'true\n', windows: '\uFEFFtrue\r\n' });
+    const recipe = async (script: string) =>
+      recipeDigest((await resolve({ image: { scripts: [script] } }, folder)).definition);
+    expect(await recipe('windows')).toBe(await recipe('unix'));
+  });
+
+  test('an unfinished edit does not keep a command from locating the cluster', async () => {
+    const edit =
+      "{ ...base, nodes: 4, image: { scripts: ['gone'] }, environments: { prod: { region: 'eu-west-1', node: 1 } } }";
+    const folder = folderWith({
+      'moult.config.ts': source(`export default defineCluster(${edit});`),
+      'moult.lock.json': '<<<<<<<',
+    });
+    const written = selectCluster(await loadClusters(folder, 'access'), { environment: 'prod' });
+    expect(resolveAccess(written, 'prod', folder)).toMatchObject({
+      access: { region: 'eu-west-1' },
+      definition: { name: 'orders' },
+    });
   });
 
   test('the lock file of image.folder pins the image, and a refresh is a change', async () => {

@@ -3,14 +3,19 @@ import type { ClusterDefinition } from '../config/define-cluster.js';
 import { configFileName, importConfigFile } from '../config/load.js';
 import { invalidDefinition, problemsOf } from './problems.js';
 import { definitionSchema } from './schema.js';
-import { withoutUndefined } from './settings.js';
+import { accessOptionKeys, isPlainObject, withoutUndefined } from './settings.js';
 
 /**
- * Reads and validates the cluster definitions of a folder. Empty if it has no configuration file, or a flat one.
+ * Reads and validates the cluster definitions of a folder. Empty if it has no configuration file, or a flat one. `access` ignores the keys that are recorded, so that an unfinished edit of them does not block a rollback.
  * @throws {CommandFailed} (1) with every mistake of the first invalid definition.
  */
-export async function loadClusters(folder: string): Promise<readonly ClusterDefinition[]> {
-  const clusters = (await importConfigFile(folder)).clusters.map(checkDefinition);
+export async function loadClusters(
+  folder: string,
+  scope: 'whole' | 'access' = 'whole',
+): Promise<readonly ClusterDefinition[]> {
+  const clusters = (await importConfigFile(folder)).clusters.map((written) =>
+    checkDefinition(scope === 'whole' ? written : accessOnly(written)),
+  );
   const twice = clusters.find(({ name }, at) => clusters.findIndex((one) => one.name === name) < at);
   if (twice === undefined) return clusters;
   throw invalidDefinition(twice.name, [{ key: 'name', message: 'two clusters have this name: rename one' }]);
@@ -25,6 +30,17 @@ export function checkDefinition(written: ClusterDefinition): ClusterDefinition {
   if (parsed.success) return parsed.data;
   const name: unknown = written.name;
   throw invalidDefinition(typeof name === 'string' ? name : '', problemsOf(parsed.error));
+}
+
+/** The parts of an unvalidated definition that locate its cluster. */
+function accessOnly(written: ClusterDefinition): ClusterDefinition {
+  const pick = (options: unknown, keys: readonly string[] = [...accessOptionKeys, 'adopted']): object =>
+    isPlainObject(options) ? Object.fromEntries(keys.map((key) => [key, options[key]])) : {};
+  const environments = Object.entries({ ...written.environments }).map(
+    ([name, one]) => [name, pick(one)] as const,
+  );
+  const service = { ...pick(written.service, ['name']), version: '0.0' } as ClusterDefinition['service'];
+  return { ...pick(written), name: written.name, service, environments: Object.fromEntries(environments) };
 }
 
 /** The choice of a command line. */

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { readableBy, readerAt } from '@moult/image-builder';
 import { errorMessage } from '@moult/rolling-upgrade';
 import type { ClusterDefinition, ImageOptions } from '../config/define-cluster.js';
 import { type PinnedImage, readLockFile } from './lock-file.js';
@@ -12,7 +13,7 @@ import {
   type ResolvedFile,
   type ResolvedImage,
 } from './resolved.js';
-import { type AccessOptions, isPlainObject, withoutUndefined } from './settings.js';
+import { accessOptionKeys, type AccessOptions, isPlainObject } from './settings.js';
 
 /** Each file is held in memory and stored with the state. A script should download anything larger. */
 const maxFileMiB = 64;
@@ -45,18 +46,7 @@ export async function resolveCluster(
   const where = environment === null ? written.name : `${written.name} in ${environment}`;
   const imageFolder = resolve(folder, options.image?.folder ?? '.');
   const { image, contents } = await readImage(options.image ?? {}, imageFolder, where);
-  const { region, account, kmsKey, keyPair, stateBucket, via, operatorCidr, rollout } = options;
-  const access = withoutUndefined({
-    region,
-    account,
-    kmsKey,
-    keyPair,
-    stateBucket,
-    via,
-    operatorCidr,
-    rollout,
-  }) as AccessOptions;
-  const { requireRehearsal = false, adopted = null } = options;
+  const { access, adopted, requireRehearsal } = placeOf(options);
   const plain = withDefaults(options, image);
   const place = { environment: environment ?? 'default', access, isAdopted: adopted !== null };
   const problems = resolvedProblems(plain, place);
@@ -82,6 +72,32 @@ async function withPin(
     pinned,
     definition: refreshed === undefined ? plain : { ...plain, image: { ...plain.image, refreshed } },
   };
+}
+
+/** A cluster's access options, with placeholders for the rest. It reads no file, for commands that work on the recorded definition. Pure. */
+export function resolveAccess(
+  written: ClusterDefinition,
+  environment: string,
+  folder: string,
+): ClusterTarget {
+  const options = merge(written, written.environments[environment]) as ClusterDefinition;
+  const definition = withDefaults(options, { architecture: 'x86_64', files: [], scripts: [], tests: [] });
+  return {
+    ...placeOf(options),
+    definition,
+    contents: new Map(),
+    environment,
+    imageFolder: folder,
+    pinned: null,
+  };
+}
+
+function placeOf(options: ClusterDefinition): Pick<ClusterTarget, 'access' | 'adopted' | 'requireRehearsal'> {
+  const { requireRehearsal = false, adopted = null } = options;
+  const access = Object.fromEntries(
+    accessOptionKeys.flatMap((key) => (key in options ? [[key, options[key]]] : [])),
+  );
+  return { access, adopted, requireRehearsal };
 }
 
 /** Objects are merged key by key. Any other override replaces the value. */
@@ -132,10 +148,12 @@ async function readImage(
 ): Promise<{ readonly image: ResolvedImage; readonly contents: ClusterSource['contents'] }> {
   const { base, id, architecture = 'x86_64', files = [], scripts = [], tests = [] } = options;
   const contents = new Map<string, Buffer>();
-  const read = async (from: string, key: string): Promise<ResolvedFile> => {
-    const bytes = await readLimited(resolve(folder, from)).catch((error: unknown) => {
+  const read = async (from: string, key: string, to?: string): Promise<ResolvedFile> => {
+    const saved = await readLimited(resolve(folder, from)).catch((error: unknown) => {
       throw invalidDefinition(where, [{ key, message: `${from} cannot be read: ${errorMessage(error)}` }]);
     });
+    // As the builder reads it, so that the line ends of a script do not change the recipe.
+    const bytes = readableBy(to === undefined ? 'interpreter' : readerAt(to, saved), saved);
     const sha256 = createHash('sha256').update(bytes).digest('hex');
     contents.set(sha256, bytes);
     return { from, sha256 };
@@ -148,7 +166,7 @@ async function readImage(
     architecture,
     files: await Promise.all(
       files.map(async ({ from, to, mode = 0o644 }, at) => ({
-        ...(await read(from, `image.files[${String(at)}].from`)),
+        ...(await read(from, `image.files[${String(at)}].from`, to)),
         to,
         mode,
       })),

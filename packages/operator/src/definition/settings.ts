@@ -3,10 +3,19 @@ import type { ClusterOptions } from '../config/define-cluster.js';
 import type { ResolvedCluster } from './resolved.js';
 
 /** The keys of a definition that say where an environment is and how to reach it. They are not recorded or rehearsed. */
-export type AccessOptions = Pick<
-  ClusterOptions,
-  'account' | 'keyPair' | 'kmsKey' | 'operatorCidr' | 'region' | 'rollout' | 'stateBucket' | 'via'
->;
+export const accessOptionKeys = [
+  'account',
+  'keyPair',
+  'kmsKey',
+  'operatorCidr',
+  'region',
+  'rollout',
+  'stateBucket',
+  'via',
+] as const;
+
+/** The values of {@link accessOptionKeys}. */
+export type AccessOptions = Pick<ClusterOptions, (typeof accessOptionKeys)[number]>;
 
 /** The key of the definition for each setting that has another name there. */
 export const definitionKeys: Readonly<Partial<Record<keyof Config, string>>> = {

@@ -21,7 +21,7 @@ export const definitionInvariants: readonly DataInvariant[] = [
       {
         rule: 'the facts are checked again under the lease',
         file: source('provisioned-change'),
-        find: 'verify(await basisOf(cluster, leased, wanted, state));',
+        find: 'verify(await basisOf(cluster, leased, wanted, stateNow));',
         put: '',
         test: [guards, 'a state that changes after the plan'],
       },

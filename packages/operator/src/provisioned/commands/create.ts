@@ -24,6 +24,7 @@ export interface Created {
 export async function create(
   session: ClusterSession,
   answer: (created: Created) => void = () => undefined,
+  cautions: readonly string[] = [],
 ): Promise<ExitCode> {
   const began = performance.now();
   // An unusable SSH key is found before anything is created.
@@ -32,7 +33,7 @@ export async function create(
   const cluster = await readProvisioned(session, { onCreated: untimed });
   const action = decideAction('create', cluster);
   if (action.kind === 'resume') return resumeRun(cluster, action.record);
-  const request = { intent: action.intent, last: cluster.last };
+  const request = { intent: action.intent, last: cluster.last, cautions };
   if (action.intent === 'heal') await checkRollout(cluster, request);
   else {
     await checkAccount(accountCheckOf(session), cluster.stack, session.say);

@@ -12,7 +12,7 @@ import {
   secretsOf,
   stateLocation,
 } from '../session/cluster-session.js';
-import { claimCluster } from '../session/cluster-owner.js';
+import { claimCluster, refuseDefinedCluster } from '../session/cluster-owner.js';
 import { clientLines } from '../session/resolve-clients.js';
 import { reclaimedLines, type ReclaimedData, clearOrphans, findReclaimable } from '../stack/clear-orphans.js';
 import { cautionLine } from '../../render/plan-lines.js';
@@ -55,8 +55,7 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
   const applied = await withClusterLease(from, async (leased) => {
     const { session } = leased;
     const stores = storesOf(session);
-    await refuseRunningTerraform(stores.records, session.typed);
-    await claimCluster(stores, session.release.service.name);
+    await claim(session);
     const state = await currentStackState(session);
     await sayStrays(session, state);
     const existing = state?.description ?? null;
@@ -100,6 +99,13 @@ export async function applyStackWithSecrets(session: ClusterSession): Promise<Ap
   await ensureSecrets(session, applied.description);
   await updateOutputs(session, applied.description);
   return applied;
+}
+
+async function claim(session: ClusterSession): Promise<void> {
+  const stores = storesOf(session);
+  await refuseRunningTerraform(stores.records, session.typed);
+  if (session.release.stack === undefined) await refuseDefinedCluster(stores);
+  await claimCluster(stores, session.release.service.name);
 }
 
 function sayChangedClients(

@@ -34,6 +34,17 @@ export async function claimCluster(stores: ClusterStores, service: string): Prom
   await records.s3.send(new PutObjectCommand(record));
 }
 
+/**
+ * Safety rule: a release must not change a cluster that has a recorded definition. It would skip the rehearsal, and leave the record wrong.
+ * @throws {CommandFailed} (4)
+ */
+export async function refuseDefinedCluster({ id, records }: ClusterStores): Promise<void> {
+  const { bucket, prefix } = records.place;
+  if ((await readObject(records.s3, bucket, `${prefix}definition.json`)) === null) return;
+  const because = `${id.environment}/${id.cluster} is defined in a moult.config.ts: change it with moult apply. To hand it to a release, delete s3://${bucket}/${prefix}definition.json.`;
+  throw CommandFailed.of('other-release', 4, because);
+}
+
 /** Removes the record. Call it last: an interrupted `destroy` needs the record to continue. */
 export async function unclaimCluster(records: RunRecords): Promise<void> {
   await removeObject(records.s3, { bucket: records.place.bucket, key: keyOf(records) });

@@ -1,0 +1,54 @@
+import { DescribeVolumesCommand } from '@aws-sdk/client-ec2';
+import { clusterInstances, tagKeys, tagOf } from '@moult/aws';
+import { CommandFailed } from '@moult/service';
+import type { ClusterSource } from '../definition/resolved.js';
+import { clusterId, type ClusterSession, recordsOf } from '../provisioned/session/cluster-session.js';
+import {
+  type DeploymentRecord,
+  readDeployment,
+  readStoredSource,
+  settledDeployment,
+} from './deployment-record.js';
+
+/** An environment's record, instances and data. */
+export interface Running {
+  readonly record: DeploymentRecord | null;
+  /** The release of each instance. */
+  readonly releases: readonly string[];
+  /** Whether it has instances, or data volumes that were kept. */
+  readonly exists: boolean;
+}
+
+/** Reads what an environment runs. Changes nothing. */
+export async function readRunning(session: ClusterSession): Promise<Running> {
+  const [record, instances] = await Promise.all([
+    readDeployment(recordsOf(session)),
+    clusterInstances(session.clients.ec2Reads, clusterId(session)),
+  ]);
+  const releases = instances.map(({ tags }) => tagOf(tags, tagKeys.release) ?? '');
+  return { record, releases, exists: instances.length > 0 || (await hasData(session)) };
+}
+
+async function hasData(session: ClusterSession): Promise<boolean> {
+  const { environment, cluster } = clusterId(session);
+  const Filters = [
+    { Name: `tag:${tagKeys.environment}`, Values: [environment] },
+    { Name: `tag:${tagKeys.cluster}`, Values: [cluster] },
+    { Name: 'tag-key', Values: [tagKeys.initialised] },
+  ];
+  const { Volumes = [] } = await session.clients.ec2Reads.send(new DescribeVolumesCommand({ Filters }));
+  return Volumes.some(({ State }) => State !== 'deleting' && State !== 'deleted');
+}
+
+/**
+ * The definition that an environment runs, or that last wrote its kept data, with its files. Null if it does not exist.
+ * @throws {CommandFailed} (4) if the cluster was not created from a definition.
+ */
+export async function runningSource(session: ClusterSession): Promise<ClusterSource | null> {
+  const { record, releases, exists } = await readRunning(session);
+  if (!exists) return null;
+  if (record !== null)
+    return readStoredSource(recordsOf(session), settledDeployment(record, releases).definition);
+  const because = `${session.config.environment} was not created from a definition, so Moult does not know what it runs. Give --from with a revision that describes it.`;
+  throw CommandFailed.of('other-release', 4, because);
+}

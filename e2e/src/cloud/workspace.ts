@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { pathVariable } from '@moult/aws';
 
 /** The workspace's root folder; installed as a package, the one that stands for it there. */
 export const workspace: string = resolve(import.meta.dirname, '../../..');
@@ -10,7 +11,7 @@ const isCheckout = existsSync(join(workspace, 'package-lock.json'));
 /** What outlives a rehearsal: in a package, which npm may replace at any time, nothing would. */
 export const home: string = isCheckout
   ? join(workspace, '.moult')
-  : resolve(process.env['MOULT_HOME'] ?? '.moult');
+  : resolve(pathVariable(process.env, 'MOULT_HOME') ?? '.moult');
 
 /** Where bootstrap writes down what it found. */
 export const foundFile: string = isCheckout ? join(workspace, '.env.local') : join(home, 'found.env');

@@ -21,7 +21,8 @@ const root = resolve(import.meta.dirname, '../../..');
 const isCheckout = existsSync(join(root, 'package-lock.json'));
 
 /** What bootstrap makes itself, and where it writes down what it found: installed as a package, where rehearsals look for it. */
-const home = isCheckout ? join(root, '.moult') : resolve(process.env['MOULT_HOME'] ?? '.moult');
+const givenHome = process.env['MOULT_HOME']?.trim() ?? '';
+const home = isCheckout ? join(root, '.moult') : resolve(givenHome === '' ? '.moult' : givenHome);
 const foundFile = isCheckout ? join(root, '.env.local') : join(home, 'found.env');
 
 /** What a rehearsal needs, in the order in which what is absent is installed. */

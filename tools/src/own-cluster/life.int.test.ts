@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   DescribeImagesCommand,
+  DescribeSecurityGroupRulesCommand,
   DescribeTagsCommand,
   TerminateInstancesCommand,
   waitUntilInstanceTerminated,
@@ -143,6 +144,10 @@ test(
       ((await ec2Reads.send(new DescribeTagsCommand({ Filters }))).Tags ?? []).map(
         ({ ResourceId }) => ResourceId,
       );
+    const monitors = async () => {
+      const { SecurityGroupRules = [] } = await ec2Reads.send(new DescribeSecurityGroupRulesCommand({}));
+      return SecurityGroupRules.filter(({ ToPort }) => ToPort === 9100).map(({ CidrIpv4 }) => CidrIpv4);
+    };
     const before = await ids('staging');
     const kept = "service: { version: '3.5.16' }";
     const more = `${kept}, tags: { tier: 'two' }, monitoring: { ports: [{ port: 9100, from: ['10.9.0.0/16'] }] }`;
@@ -152,11 +157,11 @@ test(
     expect(await tiers()).toEqual(
       expect.arrayContaining((await listResources(ec2Reads, 'staging')).map(({ id }) => id)),
     );
-    expect(await lab.object('terraform/staging/orders')).toContain('10.9.0.0/16');
+    expect(await monitors()).toEqual(['10.9.0.0/16']);
     await team.edit(more, kept);
     await team.moult('apply staging --yes');
     expect((await tiers()).filter((id) => !/^(ami|snap)-/.test(id ?? ''))).toEqual([]);
-    expect(await lab.object('terraform/staging/orders')).not.toContain('10.9.0.0/16');
+    expect(await monitors()).toEqual([]);
     expect(await ids('staging')).toEqual(before);
   },
   stepMs,

@@ -18,7 +18,7 @@ export interface ImageRequest {
 }
 
 /** An image of another cloud, without its tags. */
-export interface PeerImage extends Entry {
+interface PeerImage extends Entry {
   readonly ownerId: string;
 }
 

@@ -4,7 +4,7 @@ import { digestOf, imageIdentity, type ResolvedCluster, resolvedSchema } from '.
 import { readJsonFile, writeJsonFile } from './stored-json.js';
 
 /** One side of a rehearsed change. */
-export interface RehearsedSide {
+interface RehearsedSide {
   readonly definition: ResolvedCluster;
   /** The version that the members reported. */
   readonly serviceVersion: string;

@@ -1,5 +1,5 @@
 import type { ImageDefinitionInput } from '@moult/image-builder';
-import { debianEtcd, etcdImage } from '@moult/etcd-images/shared-1';
+import { debianEtcd, etcdImage } from '../../../shared-1/index.js';
 
 const good = etcdImage({
   version: 'v2-never-healthy',

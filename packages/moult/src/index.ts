@@ -1,6 +1,13 @@
 import { probePrograms, releasePrograms } from './built-in.js';
 
-export * from '@moult/operator/define';
+export {
+  type ClusterDefinition,
+  type ClusterOptions,
+  defineCluster,
+  type EnvironmentOptions,
+  type ImageOptions,
+  type ServiceOptions,
+} from '@moult/operator/define';
 
 /** A subcommand of `moult`. */
 export interface Program {

@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander';
 import { adoptedSettings, type MoultInvocation } from './cluster-commands.js';
+import { exampleText } from './examples.js';
 import type { ExitCode } from '@moult/service';
 import { withConfigFlags } from '@moult/operator/flags';
 
@@ -51,6 +52,7 @@ export function adoptCommand(
       'check a cluster that Moult did not create, and record it for upgrades; changes nothing of it',
     );
   for (const option of options) command.addOption(option);
+  command.addHelpText('after', exampleText('moult', 'adopt', 'orders --tag Role=orders'));
   withConfigFlags(command, adoptedSettings).action(async (name: string, typed: AdoptOptions) => {
     // Loaded on demand, to keep `--help` fast.
     const { runAdoptCommand: adoptWork } = await import('./run-adopt-command.js');

@@ -4,6 +4,7 @@ import { builtInServices } from '../built-in.js';
 import { adoptCommand } from './adopt-command.js';
 import { clusterCommands, imageCheckCommand, type MoultInvocation } from './cluster-commands.js';
 import { definedCommands } from './defined-commands.js';
+import { exampleText } from './examples.js';
 import { projectCommands } from './project-commands.js';
 import { reportCommands } from './report-commands.js';
 import { runProgram } from './run-program.js';
@@ -43,12 +44,14 @@ function moultCommand(
   const image = top
     .command('image')
     .description('build, test, list and remove machine images')
+    .addHelpText('after', exampleText('moult', 'image', 'prune --dry-run'))
     .exitOverride();
   addImageCommands(image);
   imageCheckCommand(image, typed, ended);
   const report = top
     .command('report')
     .description('show and compare reports of rehearsals and upgrades')
+    .addHelpText('after', exampleText('moult', 'report', 'open report.json'))
     .exitOverride();
   reportCommands(report, ended);
   adoptCommand(top, typed, ended);

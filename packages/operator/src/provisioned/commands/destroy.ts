@@ -261,5 +261,6 @@ async function sayKept(session: ClusterSession, deleteData: boolean): Promise<vo
   }
   const { staying } = splitForDestroy(await remainsHere(session), false);
   for (const line of listByKind(`${label} is gone; kept:`, staying)) session.say(line);
-  session.say('create takes the volumes over again; destroy --delete-data removes them');
+  const command = session.release.stack === undefined ? 'create' : 'apply';
+  session.say(`${command} takes the volumes over again; destroy --delete-data removes them`);
 }

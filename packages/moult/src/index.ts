@@ -57,6 +57,7 @@ export const programs: readonly Program[] = [
   cliProgram('outputs', 'show addresses, ports and the security group'),
   cliProgram('access', 'issue and revoke credentials for applications'),
   cliProgram('renew-certificates', 'rotate certificates and keys'),
+  cliProgram('sweep', 'remove expired volume snapshots and throwaway environments'),
   cliProgram('preflight', 'check that the account has what a cluster needs'),
   cliProgram('policy', 'print the IAM policy for operators'),
   cliProgram('adopt', 'record a cluster that Moult did not create, for upgrades'),

@@ -171,6 +171,7 @@ test(
   'rollback returns prod to the recorded definition, whatever the file says',
   async () => {
     await team.moult('rollback prod');
+    await team.moult('sweep prod --dry-run');
     expect(await images('prod')).toEqual(await images('staging'));
     await team.moult('plan prod', 2);
     expect(await team.moult('status prod')).not.toMatch(/ 3\.5\.30 /);

@@ -23,6 +23,8 @@ export const sharedResources: Readonly<Record<string, readonly string[]>> = {
   [exclusive]: [
     // Revokes the images that all other files use.
     'infra/v2/src/refusals.',
+    // Builds images in the default VPC, whose block only one cloud on a host can use.
+    'tools/src/own-cluster/',
     // Measure durations.
     'infra/v2/src/commands.',
     'e2e/src/campaign/',

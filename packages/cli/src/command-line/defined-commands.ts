@@ -16,6 +16,7 @@ const shared = [
   'abort',
   'journal',
   'destroy',
+  'sweep',
   'preflight',
   'policy',
 ] as const;

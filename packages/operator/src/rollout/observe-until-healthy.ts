@@ -26,7 +26,7 @@ export async function observeUntilHealthy(
 }
 
 /** Whether a member is unreachable or unhealthy although its node has a running instance. Pure. */
-function isWaitedFor({ cloud, service }: Observation): boolean {
+export function isWaitedFor({ cloud, service }: Observation): boolean {
   return service.members.some(
     ({ node, answer }) =>
       (answer.kind === 'silent' || !answer.healthy) &&

@@ -1,6 +1,7 @@
 import type { ClusterDescription } from '@moult/cluster-stack';
 import type { Observation } from '@moult/rolling-upgrade';
 import type { Preview } from '../../rollout/managed-cluster.js';
+import { isWaitedFor } from '../../rollout/observe-until-healthy.js';
 import { planStack } from './apply-stack.js';
 import { sayCredentialsEnd } from './credentials-end.js';
 import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
@@ -46,12 +47,17 @@ export async function previewStack(
   const step = changes.some(({ type }) => type === 'aws_launch_template') ? 1 : 0;
   const launchTemplate = { ...running.launchTemplate, version: running.launchTemplate.version + step };
   const description = { ...running, release: release.name, imageId: id, launchTemplate };
-  const [cautions, observed] = [await cautionsOf(session), await observing];
+  const [cautions, observed] = [await cautionsOf(session), healthyOrNull(await observing)];
   return {
     hasChanges,
     result,
     target: stackTarget(session, { description, before: running, image, strategy, cautions, observed }),
   };
+}
+
+/** Terraform may have starved an observation that ran beside it. Null makes the planner observe again. */
+function healthyOrNull(seen: Observation | null): Observation | null {
+  return seen === null || isWaitedFor(seen) ? null : seen;
 }
 
 async function observeIfReachable(

@@ -38,6 +38,9 @@ export const withoutMachines: readonly string[] = [
   'packages/aws/src/network/',
   'packages/aws/src/ssh/',
   'packages/operator/src/provisioned/commands/policy.',
+  // These mock modules, which unit tests cannot: they share one module cache.
+  'packages/operator/src/defined/guards.',
+  'packages/operator/src/provisioned/rollout/preview-stack.',
   'packages/operator/src/provisioned/terraform/deadlines.',
   'packages/operator/src/provisioned/terraform/logged-process.',
   'packages/member-probe/',

@@ -1,7 +1,6 @@
 import type { DataInvariant } from '../mutation.js';
 
 const source = (name: string): string => `packages/operator/src/defined/${name}.ts`;
-const guards = source('guards.test');
 const flow = source('plan-and-apply.test');
 
 /** Invariants that keep unreviewed changes away from a defined cluster. */
@@ -19,18 +18,18 @@ export const definitionInvariants: readonly DataInvariant[] = [
     ],
     callSites: [
       {
-        rule: 'the facts are checked again under the lease',
-        file: source('provisioned-change'),
-        find: 'verify(await basisOf(cluster, leased, wanted, stateNow));',
+        rule: 'apply compares a saved plan with the facts',
+        file: source('plan-and-apply'),
+        find: 'refuseStalePlan(planned, { ...basis, ...own }, next);',
         put: '',
-        test: [guards, 'a state that changes after the plan'],
+        test: [flow, 'a saved plan is stale after'],
       },
       {
-        rule: 'a command checks the account of its environment',
-        file: source('sessions'),
-        find: 'requireAccount(cluster, opened.account);',
-        put: '',
-        test: [guards, 'no command opens an environment in another account'],
+        rule: 'the facts are compared again after the question',
+        file: source('plan-and-apply'),
+        find: 'refuseStalePlan(basis, now, next)',
+        put: 'undefined',
+        test: [flow, 'a cluster that changes while the question is open'],
       },
     ],
   },
@@ -51,7 +50,7 @@ export const definitionInvariants: readonly DataInvariant[] = [
         file: source('plan-and-apply'),
         find: 'admit(change, status, options.skipRehearsal)',
         put: 'undefined',
-        test: [guards, 'an upgrade of running instances needs its rehearsal'],
+        test: [flow, 'refuses an upgrade without a record'],
       },
     ],
   },

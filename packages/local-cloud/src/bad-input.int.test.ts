@@ -73,6 +73,10 @@ const wellFormed: Readonly<Record<string, string>> = {
   'SecurityGroupRule.1.SecurityGroupRuleId': 'sgr-01234567',
   'SecurityGroupRule.1.SecurityGroupRule.IpProtocol': 'tcp',
   'IamInstanceProfile.Name': 'p',
+  SourceImageId: 'ami-0123456789abcdef0',
+  SourceRegion: 'us-east-1',
+  'LaunchPermission.Add.1.UserId': '123456789012',
+  'CreateVolumePermission.Add.1.UserId': '123456789012',
   'Tag.1.Key': 'k',
   'PrivateIpAddress.1': '10.0.0.5',
 };

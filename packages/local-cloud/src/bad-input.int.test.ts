@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ownedActions } from './actions/index.js';
 import { LocalCloud } from './cloud.js';
 import { createMemoryHost } from './testing/memory-host.js';
+import { wellFormed } from './testing/well-formed.js';
 
 let directory: string;
 let cloud: LocalCloud;
@@ -44,42 +45,6 @@ async function call(action: string, parameters: Readonly<Record<string, string>>
 }
 
 const actions = [...ownedActions.keys()];
-
-/** Something well formed for each parameter that some action cannot do without. */
-const wellFormed: Readonly<Record<string, string>> = {
-  InstanceId: 'i-0123456789abcdef0',
-  VolumeId: 'vol-0123456789abcdef0',
-  ImageId: 'ami-0123456789abcdef0',
-  SnapshotId: 'snap-0123456789abcdef0',
-  NetworkInterfaceId: 'eni-0123456789abcdef0',
-  MinCount: '1',
-  MaxCount: '1',
-  AvailabilityZone: 'us-east-1a',
-  Device: '/dev/sdf',
-  ResourceId: 'i-0123456789abcdef0',
-  Attribute: 'userData',
-  Name: 'an image',
-  AssociationId: 'iip-assoc-0123456789abcdef0',
-  SubnetId: 'subnet-01234567',
-  VpcId: 'vpc-01234567',
-  GroupId: 'sg-01234567',
-  CidrBlock: '10.91.0.0/24',
-  Cidr: '10.91.0.0/28',
-  ReservationType: 'prefix',
-  MaxEntries: '5',
-  AddressFamily: 'IPv4',
-  PrefixListId: 'pl-01234567',
-  'LaunchTemplateData.ImageId': 'ami-0123456789abcdef0',
-  'SecurityGroupRule.1.SecurityGroupRuleId': 'sgr-01234567',
-  'SecurityGroupRule.1.SecurityGroupRule.IpProtocol': 'tcp',
-  'IamInstanceProfile.Name': 'p',
-  SourceImageId: 'ami-0123456789abcdef0',
-  SourceRegion: 'us-east-1',
-  'LaunchPermission.Add.1.UserId': '123456789012',
-  'CreateVolumePermission.Add.1.UserId': '123456789012',
-  'Tag.1.Key': 'k',
-  'PrivateIpAddress.1': '10.0.0.5',
-};
 
 /** Gives an action what it says is missing, as a value or as a list of one, until it complains of something else. */
 async function complaint(action: string): Promise<Answer> {

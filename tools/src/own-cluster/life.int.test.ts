@@ -192,8 +192,13 @@ test(
     await team.moult('repair prod');
     expect(await ids('prod')).toHaveLength(3);
     expect(await images('prod')).toEqual(await images('staging'));
-    await team.moult('destroy prod --yes --delete-data');
-    expect(await listResources(lab.clients.ec2Reads, 'prod')).toEqual([]);
+    const resources = () => listResources(lab.clients.ec2Reads, 'prod');
+    const snapshots = (await resources()).filter(({ kind }) => kind === 'snapshot');
+    const said = await team.moult('destroy prod --yes --delete-data');
+    expect(snapshots).not.toEqual([]);
+    expect(snapshots.filter(({ id }) => !said.includes(`removing snapshot ${id}`))).toEqual([]);
+    // Snapshots are deleted last, and Describe calls are eventually consistent.
+    await expect.poll(resources, { timeout: 3_000 }).toEqual([]);
     expect((await lab.objectNames()).filter((name) => /prod\/orders\/(definition|files)/.test(name))).toEqual(
       [],
     );

@@ -9,6 +9,7 @@ import { bothImages } from '../rehearse/both-images.js';
 import { program } from '../rehearse/program.js';
 import type { RehearsalResult } from '../report/result.js';
 import { configOf } from '../request/config-of.js';
+import { environmentOf } from '../request/environment.js';
 import { commandOf, type RehearsalRequest } from '../request/request.js';
 import { plainUpgrade } from '../scenario/upgrade.js';
 import { forced, judgedResult } from '../test-support/judged-result.js';
@@ -75,6 +76,15 @@ test('a passed rehearsal records the definitions as written, the versions that r
   const path = join(project.folder, '.moult/rehearsals', name);
   expect(JSON.parse(out)).toMatchObject({ record: { path, counts: true }, substitutions });
   expect(err).toMatch(/substituted: .*arm64[^]*record: .*\nPASSED/);
+});
+
+test('the report names each substitution once', async () => {
+  const project = await editedProject("image: { architecture: 'arm64' }");
+  const { request } = await run(project, '');
+  if (request === undefined) throw new Error('no rehearsal was started');
+  const session = { folder: project.folder, config: configOf(request, plainUpgrade, request.own?.service) };
+  const { substitutions = [] } = await environmentOf(request, session as never, { local: null } as never);
+  expect(substitutions.filter((sentence) => sentence.includes('arm64'))).toHaveLength(1);
 });
 
 test('a substituted service version is recorded, and the verdict says that it does not count', async () => {

@@ -136,7 +136,7 @@ async function ownRequest(
     cloud,
     scenario: request.scenario,
     completesUpgrade: scenarioNamed(request.scenario).expected === 'done',
-    substitutions: [...first.substitutions, ...second.substitutions, ...rollout.substitutions],
+    substitutions: [...new Set([first, second, rollout].flatMap(({ substitutions }) => substitutions))],
     moult: moultBuild(),
     home: cluster.home,
     copy: recordCopy(invoked),
@@ -149,6 +149,7 @@ async function ownRequest(
     own: {
       service,
       selection: selectionOf(cluster, start, typed),
+      substitutions: recording.substitutions,
       conclude: (result) => recordResult(recording, result, new Date()),
     },
   };

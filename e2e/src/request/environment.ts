@@ -26,6 +26,7 @@ export async function environmentOf(
     command: commandOf(request),
     machine: machineDescription(),
     tools: [...(await toolVersions(session)), ...(local?.software ?? [])],
+    ...(request.own === undefined ? {} : { substitutions: request.own.substitutions }),
   };
 }
 

@@ -38,6 +38,8 @@ interface OwnRehearsal {
   readonly service: RehearsedService;
   /** The arguments that select the cluster and its change, quoted for a shell. */
   readonly selection: string;
+  /** The parts of the definitions that the rehearsal replaces, a sentence each. */
+  readonly substitutions: readonly string[];
   /** Writes or removes the change's record, and adds it and the substitutions to the result. */
   readonly conclude: (result: RehearsalResult) => Promise<RehearsalResult>;
 }

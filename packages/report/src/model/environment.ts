@@ -15,6 +15,8 @@ export interface Environment {
   /** What the machine that ran it is. */
   readonly machine: string;
   readonly tools: readonly { readonly name: string; readonly version: string }[];
+  /** Only in a rehearsal of a defined cluster: the parts of its definition that were replaced, a sentence each. */
+  readonly substitutions?: readonly string[] | undefined;
 }
 
 /** Reads an environment. */
@@ -29,4 +31,5 @@ export const environmentSchema: z.ZodType<Environment> = z.strictObject({
   command: z.string(),
   machine: z.string(),
   tools: z.array(z.strictObject({ name: z.string(), version: z.string() })),
+  substitutions: z.array(z.string()).optional(),
 });

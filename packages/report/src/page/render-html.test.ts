@@ -3,6 +3,7 @@ import { reportOf, type ReportParts } from '../build/report-of.js';
 import { exampleParts } from '../test-support/example.js';
 import { headlineOf } from '../headline.js';
 import { html } from '../markup.js';
+import { runReportSchema } from '../model/report.js';
 import { renderHtml } from './render-html.js';
 import { duration, originInWords, percent, sinceStart } from '../words.js';
 
@@ -37,6 +38,14 @@ describe('the page', () => {
       'No check failed. Not judged:</p> <ul class="causes"> <li>This host was too busy to judge the outage: 6.2 s',
     );
     expect(text).not.toContain('class="tile bad"');
+  });
+
+  test('lists substitutions next to the verdict, also after the report was stored', () => {
+    const substitutions = ['The default Debian image ran instead of the base image <ours>.'];
+    const report = reportOf({ ...parts, environment: { ...parts.environment, substitutions } });
+    const [banner] = renderHtml(runReportSchema.parse(JSON.parse(JSON.stringify(report)))).split('</header>');
+    expect(banner).toMatch(/differed from the definition[^]*base image &lt;ours&gt;/);
+    expect(page).not.toContain('differed from the definition');
   });
 
   test('has no script and names no other file', () => {

@@ -30,7 +30,7 @@ export function verdictBanner(report: RunReport): Markup {
       ${from}${changed.release.to}
     </p>
     <h1><span aria-hidden="true">${sign}</span> ${word}: ${headlineOf(report).versions}</h1>
-    ${causes(verdict)} ${stopNotes(report.stop)}
+    ${causes(verdict)} ${stopNotes(report.stop)} ${substitutionList(environment.substitutions)}
     <p class="when">
       ${dateTimeText(window.from)}, ${duration(window.to - window.from)}; ${plural(plan.moves.length, 'node')}
       of ${plan.nodes}, ${plan.strategy}
@@ -47,6 +47,14 @@ function causes({ kind, causes: all }: ReportVerdict): Markup {
     ? html`<p>No check failed. Not judged:</p>
         ${list}`
     : list;
+}
+
+function substitutionList(substitutions: readonly string[] = []): Markup | null {
+  if (substitutions.length === 0) return null;
+  return html`<p>The rehearsal differed from the definition:</p>
+    <ul>
+      ${substitutions.map((sentence) => html`<li>${sentence}</li>`)}
+    </ul>`;
 }
 
 /** A failed run's open questions are said to be such, so that nobody mistakes them for its cause. */

@@ -25,6 +25,7 @@ test('an adopted cluster takes the verbs of a defined one, and check-image stand
   expect(await moult('destroy prod --yes', 4)).toContain('reason: not-supported');
   expect(await moult('plan prod --out plan.json', 2)).toContain(phrases.irreversible);
   expect(await moult('apply prod plan.json', 4)).toContain('reason: not-rehearsed');
+  expect(await moult(`cluster upgrade kv --image ${owner.images.v2}`, 4)).toContain('reason: not-rehearsed');
 
   await moult('rehearse prod');
   await moult('apply prod plan.json');

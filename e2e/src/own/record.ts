@@ -1,8 +1,6 @@
-import { rm } from 'node:fs/promises';
 import {
-  readRehearsalRecord,
   type RehearsalRecord,
-  rehearsalPath,
+  removeRehearsalRecord,
   type ResolvedCluster,
   writeRehearsalRecord,
 } from '@moult/operator';
@@ -35,7 +33,7 @@ export async function recordResult(
 ): Promise<RehearsalResult> {
   if (result.kind === 'stopped') return result;
   const isPassed = result.kind === 'judged' && result.outcome.verdict.kind === 'passed';
-  if (!isPassed) await removeRecords(request);
+  if (!isPassed) await removeRehearsalRecord(request.home, request, request.copy);
   if (result.kind !== 'judged') return result;
   const { cloud, moult, scenario, completesUpgrade } = request;
   const [before, after] = [versionOf(result.report, 'before'), versionOf(result.report, 'after')];
@@ -59,15 +57,4 @@ export async function recordResult(
 /** The version that all members reported. If they disagree or one did not respond, the text matches no definition. */
 function versionOf({ nodes }: RunReport, when: 'after' | 'before'): string {
   return [...new Set(nodes.map(({ version }) => version[when] ?? 'unknown'))].join(' and ');
-}
-
-async function removeRecords({ home, from, to, copy }: RecordRequest): Promise<void> {
-  const path = rehearsalPath(home, { from, to });
-  await rm(path, { force: true });
-  if (copy === undefined) return;
-  // The user chose this path, so the file is removed only if it is a record of this change.
-  const found = await readRehearsalRecord(copy).catch(() => null);
-  if (found === null) return;
-  if (rehearsalPath(home, { from: found.from?.definition ?? null, to: found.to.definition }) === path)
-    await rm(copy);
 }

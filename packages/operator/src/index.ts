@@ -102,8 +102,8 @@ export { type ClusterDefinition, defineCluster } from './config/define-cluster.j
 export { checkDefinition, loadClusters, selectCluster, selectClusters } from './definition/load.js';
 export {
   readRehearsalRecord,
-  rehearsalPath,
   type RehearsalRecord,
+  removeRehearsalRecord,
   writeRehearsalRecord,
 } from './definition/rehearsal-record.js';
 export { type ClusterSource, imageIdentity, type ResolvedCluster } from './definition/resolved.js';
@@ -129,4 +129,5 @@ export { columnLines } from './render/column-lines.js';
 export { openBuildContext } from './build/build-context.js';
 export { buildImages } from './build/build-images.js';
 export { differences } from './definition/differences.js';
+export { refuseUnrehearsedUpgrade } from './defined/adopted-guard.js';
 export { refusedEdits } from './defined/change-notes.js';

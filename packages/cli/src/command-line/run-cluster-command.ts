@@ -9,6 +9,7 @@ import {
   connectAdopted,
   adoptedCluster,
   planCluster,
+  refuseUnrehearsedUpgrade,
   releaseAdopted,
   rollBackCluster,
   upgradeCluster,
@@ -95,7 +96,15 @@ export const adoptedWorks: Readonly<Record<ClusterCommandName, Does>> = {
     return checkImage(account, cluster, await imageFor(account, cluster, image), snapshot);
   },
   plan: managed((cluster, options) => planCluster(cluster, readerOf(options))),
-  upgrade: managed((cluster) => upgradeCluster(cluster)),
+  upgrade: (account, cluster, options) =>
+    withManagedAdopted({ account, cluster }, options, async (one) => {
+      const { id, region, environment } = account;
+      await refuseUnrehearsedUpgrade(
+        { name: cluster.name, account: id, region, image: options.image, managed: one },
+        { args: [], options: { ...options }, environment, folder: process.cwd() },
+      );
+      return upgradeCluster(one);
+    }),
   rollback: managed((cluster) => rollBackCluster(cluster)),
   connect: (account, cluster, { ui }, command) =>
     connectAdopted(account, cluster, {

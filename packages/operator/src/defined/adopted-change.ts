@@ -4,7 +4,7 @@ import { imageFor } from '../adopted/choose-image.js';
 import type { Account } from '../adopted/cluster/account.js';
 import type { AdoptedCluster } from '../adopted/cluster/record.js';
 import { runRecordsOf } from '../adopted/managed-adopted.js';
-import { writeRehearsalRecord } from '../definition/rehearsal-record.js';
+import { removeRehearsalRecord, writeRehearsalRecord } from '../definition/rehearsal-record.js';
 import { digestOf } from '../definition/resolved.js';
 import { moultBuild } from '../program/moult-build.js';
 import { cautionLine } from '../render/plan-lines.js';
@@ -23,6 +23,10 @@ import type { PlanBasis } from './saved-plan.js';
 interface Adopted {
   readonly account: Account;
   readonly record: AdoptedCluster;
+}
+
+function identityOf({ account, record }: Adopted): string {
+  return [account.id, account.region, record.name].join('/');
 }
 
 /**
@@ -58,7 +62,7 @@ export function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed
     say: account.say,
     basis: basisOf(managed.last),
     isResume,
-    upgrade: isResume ? null : { from: null, to: definition },
+    upgrade: isResume ? null : { from: null, to: definition, adopted: identityOf(adopted) },
     plan: (answer) =>
       planCluster(managed, (result) => {
         const { roll } = result as { readonly roll: Plan | null };
@@ -84,6 +88,9 @@ export async function rehearseAdopted(
   copy?: string,
 ): Promise<ExitCode> {
   account.say('an adopted cluster cannot be rehearsed locally, so its image is checked beside the cluster');
+  const adopted = identityOf({ account, record });
+  // Safety rule: an earlier pass does not outlive a check that fails, in whatever way.
+  await removeRehearsalRecord(home, { from: null, to: definition, adopted }, copy);
   const code = await checkImage(account, record, await imageFor(account, record, definition.image.id ?? ''));
   if (code !== 0) return code;
   const path = await writeRehearsalRecord(
@@ -92,6 +99,7 @@ export async function rehearseAdopted(
       version: 1,
       from: null,
       to: { definition, serviceVersion: definition.service.version },
+      adopted,
       moult: moultBuild(),
       scenario: 'check-image',
       cloud: account.cloud.kind,

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { pathVariable } from '@moult/aws';
 import type { ServiceImages } from '@moult/image-builder';
 import { CommandFailed, type ServiceDefinition } from '@moult/service';
+import { hintsFor } from '../adopted/adopted-command-hints.js';
 import type { ServiceEntry } from '../adopted/cluster/services.js';
 import type { Config } from '../config/config.js';
 import type { ClusterDefinition } from '../config/define-cluster.js';
@@ -63,13 +64,18 @@ async function withContext(
   target: ClusterTarget,
   images: ServiceImages | null,
 ): Promise<DefinedCluster> {
-  const { definition, environment } = target;
+  const { definition, environment, adopted, access } = target;
+  const options = { ...accessSettings(access), ...invocation.options };
   return {
     ...target,
     invocation,
     service: await serviceEntry(invocation.services, definition).load(),
     images,
-    hints: definedHints(invocation, { cluster: definition.name, environment: environment ?? 'ENVIRONMENT' }),
+    hints: definedHints(
+      invocation,
+      { cluster: definition.name, environment: environment ?? 'ENVIRONMENT' },
+      adopted === null ? undefined : hintsFor(adopted, { ...invocation, options }),
+    ),
     home: resolve(invocation.folder, pathVariable(invocation.environment, 'MOULT_HOME') ?? '.moult'),
   };
 }

@@ -125,7 +125,9 @@ test('after a rollback, commands use the previous definition with the grown volu
     { definition: older, imageId },
   ];
   await writeDeployment(records, { version: 1, current, previous, direction: 'forward' });
-  await rollBackDefined(cluster, session, () => Promise.resolve(true));
+  const say = vi.fn();
+  await rollBackDefined(cluster, { ...session, say }, () => Promise.resolve(true));
+  expect(say).toHaveBeenLastCalledWith(expect.stringContaining('keep volume.sizeGiB at 16'));
   expect(await releaseInvocation(cluster, 'status', 'recorded').defined?.session(session)).toMatchObject({
     release: { name: releaseName(previous) },
     config: { dataVolumeGiB: 16 },
@@ -185,4 +187,24 @@ test('a release does not change a defined cluster', async () => {
   });
   await expect(applyStack(session)).rejects.toMatchObject({ reasons: ['other-release'] });
   expect(commands()).toEqual([]);
+});
+
+test('repair refuses nodes that run two definitions', async () => {
+  const [current, previous] = [
+    { definition: newer, imageId },
+    { definition: older, imageId },
+  ];
+  const Instances = instances.map((one, at) => ({
+    ...one,
+    Tags: [
+      ...(one.Tags ?? []).filter(({ Key }) => Key !== 'moult:release'),
+      { Key: 'moult:release', Value: releaseName(at === 0 ? current : previous) },
+    ],
+  }));
+  const { cluster, session, records, commands } = scene({
+    DescribeInstancesCommand: { Reservations: [{ Instances }] },
+  });
+  await writeDeployment(records, { version: 1, current, previous, direction: 'forward' });
+  await expect(repairDefined(cluster, session)).rejects.toMatchObject({ reasons: ['other-release'] });
+  expect(commands()).not.toContain('apply');
 });

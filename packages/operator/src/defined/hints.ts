@@ -18,10 +18,11 @@ const verbs: Readonly<Record<string, string>> = { create: 'apply', upgrade: 'app
 const locating: readonly (keyof Config)[] = ['cloud', 'region', 'stateBucket', 'keyPair'];
 const access: readonly (keyof Config)[] = ['identityFile', 'via'];
 
-/** Formats the commands in `next:` hints for a defined cluster in one environment. Pure. */
+/** Formats the commands in `next:` hints for a defined cluster in one environment. `adopted` formats those of `moult cluster`. Pure. */
 export function definedHints(
   line: CommandLine,
   place: { readonly cluster: string; readonly environment: string },
+  adopted?: CommandHints,
 ): CommandHints {
   const starter = variable(line.environment, 'MOULT_COMMAND');
   const moult = starter?.startsWith('npx ') === true ? starter : 'npx moult';
@@ -35,6 +36,8 @@ export function definedHints(
       return typeof value === 'string' ? [format(key, shellWord(value))] : [];
     });
   const other = (command: string, more = ''): string => {
+    // The verbs take the image from the definition.
+    if (adopted !== undefined && more.startsWith('--image ')) return adopted.other(command, more);
     const call = [moult, verbs[command] ?? command, place.environment, '--cluster', place.cluster];
     // The flags of `rehearse` place the rehearsal, so it takes the environment's settings as variables.
     if (command === 'rehearse')
@@ -45,7 +48,8 @@ export function definedHints(
   return {
     again: [moult, ...line.args.map(shellWord)].join(' '),
     other,
-    by: (_, command, more) => other(command, more),
+    // A release's `create` repairs the cluster that it made, and `apply` would add the pending edits.
+    by: (_, command, more) => other(command === 'create' ? 'repair' : command, more),
     build: () => other('build'),
     within: (environment) => definedHints(line, { ...place, environment }),
   };

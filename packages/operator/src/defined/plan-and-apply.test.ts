@@ -88,6 +88,17 @@ describe('requireRehearsal', () => {
     });
   });
 
+  test('an image check counts only for the adopted cluster whose data it used', async () => {
+    const { change, home } = scene({ upgrade: { from: null, to, adopted: '1/r/prod' } });
+    const check = (adopted: string) => writeRehearsalRecord(home, { ...record, from: null, adopted });
+    for (const rehearsal of [await check('1/r/staging'), undefined])
+      await expect(applyChange(change, { confirm, rehearsal })).rejects.toMatchObject({
+        reasons: ['not-rehearsed'],
+      });
+    await check('1/r/prod');
+    expect(await applyChange(change, { confirm })).toBe(0);
+  });
+
   test('an override needs a reason, which is passed on', async () => {
     const { change, applied } = scene();
     await expect(applyChange(change, { confirm, skipRehearsal: ' ' })).rejects.toThrow('needs a reason');
@@ -167,4 +178,10 @@ test('a hint repeats only the settings that its command takes', () => {
     'AWS_REGION=eu-west-1 MOULT_KEY_PAIR=ci npx moult rehearse prod --cluster orders',
     'npx moult apply prod --cluster orders --region eu-west-1 --key-pair ci --via ops@bastion',
   ]);
+});
+
+test('a hint to repair the cluster does not apply the pending edits', () => {
+  const { hints } = scene().change.cluster;
+  expect(hints.by('orders-3.5.16-a', 'create')).toBe('npx moult repair prod --cluster orders');
+  expect(hints.other('create')).toBe('npx moult apply prod --cluster orders');
 });

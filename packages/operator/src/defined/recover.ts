@@ -35,8 +35,11 @@ export async function rollBackDefined(
     await recordDeployment(leased, { ...record, direction: 'back' });
   };
   const code = await rollback({ ...session, beforeApply }, confirm, 'previous-release');
-  if (code === 0)
-    opened.say('revert moult.config.ts and moult.lock.json too, or the next apply upgrades again');
+  if (code !== 0) return code;
+  opened.say('revert moult.config.ts and moult.lock.json too, or the next apply upgrades again');
+  const { sizeGiB } = current.definition.volume;
+  if (sizeGiB > previous.definition.volume.sizeGiB)
+    opened.say(`keep volume.sizeGiB at ${String(sizeGiB)}, because volumes cannot shrink`);
   return code;
 }
 

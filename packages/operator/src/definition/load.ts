@@ -34,8 +34,10 @@ export function checkDefinition(written: ClusterDefinition): ClusterDefinition {
 
 /** The parts of an unvalidated definition that locate its cluster. */
 function accessOnly(written: ClusterDefinition): ClusterDefinition {
-  const pick = (options: unknown, keys: readonly string[] = [...accessOptionKeys, 'adopted']): object =>
-    isPlainObject(options) ? Object.fromEntries(keys.map((key) => [key, options[key]])) : {};
+  const pick = (
+    options: unknown,
+    keys: readonly string[] = [...accessOptionKeys, 'adopted', 'requireRehearsal'],
+  ): object => (isPlainObject(options) ? Object.fromEntries(keys.map((key) => [key, options[key]])) : {});
   const environments = Object.entries({ ...written.environments }).map(
     ([name, one]) => [name, pick(one)] as const,
   );

@@ -1,3 +1,4 @@
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { digestOf, imageIdentity, type ResolvedCluster, resolvedSchema } from './resolved.js';
@@ -16,6 +17,8 @@ export interface RehearsalRecord {
   /** Null if the image of an adopted cluster passed `check-image`. */
   readonly from: RehearsedSide | null;
   readonly to: RehearsedSide;
+  /** The adopted cluster on whose data the image was checked: `ACCOUNT/REGION/NAME`. */
+  readonly adopted?: string | undefined;
   /** The build of Moult that ran it. */
   readonly moult: string;
   /** The name of the scenario, or `check-image`. */
@@ -31,6 +34,8 @@ export interface RehearsalRecord {
 export interface RehearsedChange {
   readonly from: ResolvedCluster | null;
   readonly to: ResolvedCluster;
+  /** An image check counts only for the adopted cluster that it used: `ACCOUNT/REGION/NAME`. */
+  readonly adopted?: string | undefined;
 }
 
 const side = z.object({ definition: resolvedSchema, serviceVersion: z.string() });
@@ -38,6 +43,7 @@ const schema: z.ZodType<RehearsalRecord> = z.object({
   version: z.literal(1),
   from: side.nullable(),
   to: side,
+  adopted: z.string().optional(),
   moult: z.string(),
   scenario: z.string(),
   cloud: z.enum(['aws', 'local']),
@@ -46,15 +52,22 @@ const schema: z.ZodType<RehearsalRecord> = z.object({
 });
 
 /** Identifies the parts of a definition that a rehearsal exercises. The instance type, the network and the tags are not among them. Pure. */
-function rehearsalKey(definition: ResolvedCluster | null): string {
-  if (definition === null) return 'adopted';
+function rehearsalKey(definition: ResolvedCluster): string {
   const { name, nodes, strategy, authentication } = definition;
   return digestOf({ name, nodes, strategy, authentication, image: imageIdentity(definition) }).slice(0, 12);
 }
 
+function startKey({ from, adopted }: RehearsedChange): string {
+  return from === null ? `adopted-${digestOf([adopted]).slice(0, 12)}` : rehearsalKey(from);
+}
+
+function changeOf({ from, to, adopted }: RehearsalRecord): RehearsedChange {
+  return { from: from?.definition ?? null, to: to.definition, adopted };
+}
+
 /** The default path of a change's record, below Moult's local folder. Pure. */
-export function rehearsalPath(home: string, { from, to }: RehearsedChange): string {
-  return join(home, 'rehearsals', `${to.name}-${rehearsalKey(from)}-${rehearsalKey(to)}.json`);
+export function rehearsalPath(home: string, change: RehearsedChange): string {
+  return join(home, 'rehearsals', `${change.to.name}-${startKey(change)}-${rehearsalKey(change.to)}.json`);
 }
 
 /** Writes a record to its default path, which it returns, and to `copy` if that is given. */
@@ -63,7 +76,7 @@ export async function writeRehearsalRecord(
   record: RehearsalRecord,
   copy?: string,
 ): Promise<string> {
-  const path = rehearsalPath(home, { from: record.from?.definition ?? null, to: record.to.definition });
+  const path = rehearsalPath(home, changeOf(record));
   await writeJsonFile(path, record);
   if (copy !== undefined) await writeJsonFile(copy, record);
   return path;
@@ -74,6 +87,19 @@ export function readRehearsalRecord(path: string): Promise<RehearsalRecord | nul
   return readJsonFile(path, schema, 'a rehearsal record');
 }
 
+/** Removes the record of a change from its default path. The user chose `copy`, so that file is removed only if it is a record of this change. */
+export async function removeRehearsalRecord(
+  home: string,
+  change: RehearsedChange,
+  copy?: string,
+): Promise<void> {
+  const path = rehearsalPath(home, change);
+  await rm(path, { force: true });
+  if (copy === undefined) return;
+  const found = await readRehearsalRecord(copy).catch(() => null);
+  if (found !== null && rehearsalPath(home, changeOf(found)) === path) await rm(copy);
+}
+
 /** The reasons why a record does not cover a change, a sentence each. Empty if it does. Pure. */
 export function recordObjections(
   record: RehearsalRecord,
@@ -81,10 +107,12 @@ export function recordObjections(
   moult: string,
 ): readonly string[] {
   const sides = [record.from, record.to].filter((one) => one !== null);
+  const otherStart =
+    change.from === null
+      ? 'The image was not checked on the data of this adopted cluster.'
+      : 'The rehearsal started from another definition than the one that this environment runs.';
   return [
-    ...(rehearsalKey(record.from?.definition ?? null) === rehearsalKey(change.from)
-      ? []
-      : ['The rehearsal started from another definition than the one that this environment runs.']),
+    ...(startKey(changeOf(record)) === startKey(change) ? [] : [otherStart]),
     ...(rehearsalKey(record.to.definition) === rehearsalKey(change.to)
       ? []
       : ['The rehearsal went to another definition than this one.']),

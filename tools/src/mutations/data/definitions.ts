@@ -43,6 +43,13 @@ export const definitionInvariants: readonly DataInvariant[] = [
         put: 'true',
         test: [flow, 'does not count a record with'],
       },
+      {
+        rule: 'an image check counts for one adopted cluster',
+        file: 'packages/operator/src/definition/rehearsal-record.ts',
+        find: 'digestOf([adopted])',
+        put: 'digestOf([])',
+        test: [flow, 'an image check counts only for the adopted cluster'],
+      },
     ],
     callSites: [
       {

@@ -92,7 +92,10 @@ async function issue(
 function sayClosed({ release, say, typed }: ClusterSession, description: ClusterDescription): void {
   const port = release.service.client?.served?.port;
   if (port === undefined || isPortOpen(description, port)) return;
-  const open = typed.other('create', '--clients group');
+  const open =
+    release.stack === undefined
+      ? typed.other('create', '--clients group')
+      : `change clients in moult.config.ts, then run ${typed.other('apply')}`;
   say(`No application can connect yet, because port ${String(port)} is closed. Open it: ${open}`);
 }
 

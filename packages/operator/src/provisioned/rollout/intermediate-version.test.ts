@@ -44,3 +44,9 @@ test('where something else is in the way, or no version is known to help, none i
   expect(intermediateVersion(session, [step('consul-1', '1.10.1')], 'infra-v3')).toBeNull();
   expect(intermediateVersion(session, [], 'infra-v3')).toBeNull();
 });
+
+test('a defined cluster gets the next version for its definition', () => {
+  const defined = { ...session, release: { ...session.release, name: 'orders-2.1.0-b', stack: {} } };
+  const advice = intermediateVersion(defined, [step('orders-1', '1.10.1', '1.12.9')], 'orders-1.10.1-a');
+  expect(advice?.sentence).toContain('Set service.version to 1.12.9');
+});

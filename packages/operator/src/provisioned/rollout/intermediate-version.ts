@@ -17,7 +17,9 @@ export function intermediateVersion(
   refusals: readonly Refusal[],
   has: string,
 ): IntermediateVersion | null {
-  const changesRelease = has !== release.name;
+  const isDefined = release.stack !== undefined;
+  // The release name of a defined cluster changes with every version.
+  const changesRelease = !isDefined && has !== release.name;
   const versions = refusals.flatMap((refusal) =>
     refusal.kind === 'version-path' && refusal.next !== undefined
       ? [changesRelease ? refusal.from : refusal.next]
@@ -26,6 +28,11 @@ export function intermediateVersion(
   // If the nodes' versions differ, only the newest one downgrades no node.
   const version = versions.sort((one, other) => one.localeCompare(other, 'en', { numeric: true })).at(-1);
   if (version === undefined || versions.length < refusals.length) return null;
+  if (isDefined)
+    return {
+      sentence: `Set service.version to ${version} first, then build, rehearse and apply that.`,
+      next: typed.other('build'),
+    };
   const { image, service } = release;
   const why = changesRelease
     ? `Go from ${has} to ${release.name} with the version that the cluster has, which can be undone, and change the version afterwards. `

@@ -24,9 +24,7 @@ export async function refuseUnrehearsedUpgrade(
   { name, account, region, image, managed }: AdoptedUpgrade,
   line: CommandLine & { readonly folder: string },
 ): Promise<void> {
-  const { situation, last } = managed;
-  if (isOngoing(situation)) return;
-  if (situation.kind === 'aborted-incomplete' && last.progress.plan?.image.id === image) return;
+  if (continuesRun(managed, image)) return;
   for (const written of await loadClusters(line.folder, 'access')) {
     for (const environment of Object.keys(written.environments)) {
       const { adopted, access, requireRehearsal } = resolveAccess(written, environment, line.folder);
@@ -37,4 +35,9 @@ export async function refuseUnrehearsedUpgrade(
       throw CommandFailed.of('not-rehearsed', 4, because, hints.other('apply'));
     }
   }
+}
+
+function continuesRun({ situation, last }: AdoptedUpgrade['managed'], image: string | undefined): boolean {
+  if (isOngoing(situation)) return true;
+  return situation.kind === 'aborted-incomplete' && last.progress.plan?.image.id === image;
 }

@@ -197,7 +197,7 @@ test('repair refuses nodes that run two definitions', async () => {
   const Instances = instances.map((one, at) => ({
     ...one,
     Tags: [
-      ...(one.Tags ?? []).filter(({ Key }) => Key !== 'moult:release'),
+      ...one.Tags.filter(({ Key }) => Key !== 'moult:release'),
       { Key: 'moult:release', Value: releaseName(at === 0 ? current : previous) },
     ],
   }));

@@ -18,6 +18,7 @@ export const builtInServices: readonly {
     load: async () => (await import('@moult/etcd-probe/service')).service,
     images: async () => (await import('@moult/etcd-images/cluster')).images,
   },
+  { name: 'mongodb', load: async () => (await import('@moult/mongodb-probe/service')).service },
   {
     name: 'postgres',
     load: async () => (await import('@moult/postgres-probe/service')).service,

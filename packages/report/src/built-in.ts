@@ -3,5 +3,6 @@
 /** The product names that are spelled differently from their service's name. */
 export const serviceTitles: Readonly<Partial<Record<string, string>>> = {
   consul: 'Consul',
+  mongodb: 'MongoDB',
   postgres: 'PostgreSQL',
 };

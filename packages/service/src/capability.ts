@@ -11,6 +11,7 @@ const purposes: Readonly<Record<Capability, string>> = {
   provisioning: 'create or manage its clusters',
   adoption: 'adopt its clusters',
   rotations: 'rotate its secrets',
+  finalization: 'finalize its upgrades',
   access: 'issue access to applications',
   client: 'connect its command line',
   keyValue: 'write test values',

@@ -3,6 +3,7 @@ import type { ApplicationAccess } from './access.js';
 import type { AdoptionSupport } from './adoption.js';
 import type { ClientSupport, KeyValueClient } from './client.js';
 import type { ClusterConnection } from './connection.js';
+import type { Finalization } from './finalization.js';
 import type { Provisioning } from './provisioning.js';
 import type { Rotation } from './rotation.js';
 import type { Workload } from './workload.js';
@@ -36,6 +37,8 @@ export interface ServiceDefinition {
   readonly adoption?: AdoptionSupport;
   /** For `renew-certificates`. `default` runs without an option; the stages of any other rotation begin with its name and a dash. */
   readonly rotations?: Readonly<Record<string, Rotation>>;
+  /** For `finalize`: the step after an upgrade that rules out a rollback. */
+  readonly finalization?: Finalization;
   /** For `access`: issues credentials to applications. */
   readonly access?: ApplicationAccess;
   /** For `connect`: configures the service's own command line. */

@@ -23,6 +23,7 @@ export type { ClusterLayout, SecretStore } from './cluster.js';
 export { CommandFailed, type ExitCode } from './command-failed.js';
 export type { AdoptedConnection, ClientTls, ClusterConnection, Dial, MemberEndpoint } from './connection.js';
 export type { DriverInput, ServiceDefinition } from './definition.js';
+export type { Finalization, PendingFinalization } from './finalization.js';
 export { DeadlinePassed, poll, type PollOptions, type PollResult } from './poll.js';
 export type {
   ClientPort,

@@ -63,6 +63,11 @@ export interface Provisioning {
     now: number,
     restricted?: OperatorSecretsInput,
   ): Promise<void>;
+  /**
+   * Joins the started members of a new cluster, if they cannot do that themselves. It is repeated during the creation until it resolves, and
+   * must change nothing in a cluster that has been initialized.
+   */
+  initialize?(connection: ClusterConnection, cluster: ClusterLayout): Promise<void>;
   /** The nodes' secrets that the driver needs. */
   readonly operatorSecrets: readonly string[];
   /** The operator-only secrets that the driver needs if members require authentication. */

@@ -1,0 +1,59 @@
+import {
+  answersOf,
+  consensusAmong,
+  type DriverLimits,
+  leaderReasons,
+  type Observer,
+  progressReasons,
+  sentinelState,
+} from '@moult/member-probe';
+import type { MongodbClient, MemberStatus } from '../client/client.js';
+
+type Facts = MemberStatus & { readonly kind: 'answered' };
+
+/** The number of log entries that a healthy member may be behind. */
+const maxLag = 250;
+
+/** The queries and health rules of Mongodb. */
+export function observer({
+  prefix,
+  questionMs,
+}: DriverLimits): Observer<MongodbClient, Facts, Readonly<Record<string, string>>> {
+  return {
+    status: async (client, limits) => {
+      const status = await client.status(limits);
+      return { ...status, kind: 'answered', voters: status.voters.toSorted() };
+    },
+    nameOf: ({ name }) => name,
+    readSentinels: (client, limits) => client.readPrefix(prefix, limits),
+    assess: async (seen) => {
+      const all = answersOf(seen);
+      const consensus = consensusAmong(all.map((one) => ({ ...one, index: one.appliedIndex })));
+      // An index that every member has, so that concurrent writes do not change the digests.
+      const common = Math.min(...all.map(({ appliedIndex }) => appliedIndex));
+      const digests = await Promise.all(
+        seen.members.map(async ({ client }) =>
+          client?.digest(common, { deadlineMs: questionMs }).catch(() => null),
+        ),
+      );
+      const leader = seen.members.find(({ label }) => label === consensus.leader);
+      const written = leader?.client ? Object.entries(leader.sentinels) : null;
+      return {
+        guard: { kind: 'not-needed' },
+        unsafe: [],
+        answerOf: ({ answer: { name, ...answer }, sentinels }, index) => ({
+          ...answer,
+          healthy:
+            answer.voters.includes(name) &&
+            leaderReasons(answer.leader, consensus).length === 0 &&
+            progressReasons(answer, consensus, maxLag).length === 0,
+          sentinel: sentinelState(
+            written?.map(([key, value]) => (sentinels[key] === value ? 'readable' : 'missing')) ?? null,
+          ),
+          // An unknown digest must differ on every member.
+          digest: digests[index] ?? `unread on ${name}`,
+        }),
+      };
+    },
+  };
+}

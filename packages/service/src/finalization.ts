@@ -1,0 +1,20 @@
+import type { Call, Outcome, ServiceSeen } from '@moult/rolling-upgrade';
+import type { ClusterConnection } from './connection.js';
+
+/** A change that completes an upgrade and rules out a rollback. */
+export interface PendingFinalization {
+  /** What the service is finalized to: `8.0`. It is recorded, and passed to `apply`. */
+  readonly target: string;
+  /** Continues "Finalizing will …": `raise featureCompatibilityVersion from 7.0 to 8.0`. */
+  readonly change: string;
+  /** A sentence about what is impossible afterwards. */
+  readonly consequence: string;
+}
+
+/** The capability to finalize an upgrade. It is never part of the upgrade itself. */
+export interface Finalization {
+  /** What remains to be done for the newest version that a member runs. Null once every member that responded is finalized. Pure. */
+  pending(seen: ServiceSeen): PendingFinalization | null;
+  /** Makes the change; must be idempotent. Called only while every member is healthy and runs the same version. */
+  apply(connection: ClusterConnection, target: string, call: Call): Promise<Outcome>;
+}

@@ -28,7 +28,7 @@ export interface RehearsedService extends Omit<Workload, 'prepare'> {
   readonly olderImage?: (from: LoadedDefinition, targetVersion: string) => OlderImage | undefined;
   /** Creates credentials for clients, which then work from a machine in the clients' group. Omit to connect them as the operator. */
   readonly admit?: (session: ClusterSession, connection: ClusterConnection) => Promise<ClientCredentials>;
-  /** For a cluster of `moult.config.ts`: its two definitions after substitutions, and its settings for the engine. */
+  /** For a defined cluster: its two definitions after substitutions, and its settings for the engine. */
   readonly own?: {
     readonly from: ResolvedCluster;
     readonly to: ResolvedCluster;
@@ -47,4 +47,13 @@ export interface Rehearsal {
   readonly issueAccess?: true;
   readonly olderImage?: () => Promise<NonNullable<RehearsedService['olderImage']>>;
   readonly maxOutageMs?: number;
+}
+
+/** The rehearsal that a service without releases declares in its package.json, under `moult.rehearsal`. */
+export interface VersionRehearsal {
+  /** The service's name. */
+  readonly name: string;
+  /** The version of the service that the cluster is created with. */
+  readonly from: string;
+  readonly to: string;
 }

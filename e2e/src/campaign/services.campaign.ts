@@ -1,17 +1,23 @@
 import { expect, test } from 'vitest';
+import { versionRehearsals } from '../service/built-in.js';
 import { rehearsalNames } from '../service/rehearsals.js';
 import { rehearsalDeadlineMs, runRehearsal } from './run-rehearsal.js';
 
-// The scenarios campaign covers plain Consul.
-test.each(rehearsalNames.filter((service) => !['consul', 'consul-os'].includes(service)))(
-  'the upgrade of %s passes its rehearsal',
-  async (service) => {
-    const { verdict, causes } = await runRehearsal({
-      service,
-      scenario: 'upgrade',
-      latency: 'fast',
-      seed: 1,
-    });
+// The scenarios campaign covers plain Consul, which is a release. A defined cluster takes other paths through these scenarios.
+test.each<[string, string]>([
+  ...rehearsalNames
+    .filter((service) => !['consul', 'consul-os'].includes(service))
+    .map((service): [string, string] => [service, 'upgrade']),
+  ...versionRehearsals.flatMap(({ name }) =>
+    ['bad-image', 'lose-a-member', 'crash-runner', 'five-nodes'].map((scenario): [string, string] => [
+      name,
+      scenario,
+    ]),
+  ),
+])(
+  '%s passes the scenario %s',
+  async (service, scenario) => {
+    const { verdict, causes } = await runRehearsal({ service, scenario, latency: 'fast', seed: 1 });
     expect(verdict, causes.join('\n')).toBe('passed');
   },
   rehearsalDeadlineMs,

@@ -18,7 +18,7 @@ import { CommandFailed } from '@moult/service';
 import type { RehearsalRequest } from '../request/request.js';
 import { plainUpgrade } from '../scenario/upgrade.js';
 import { scenarioNamed } from '../scenario/scenarios.js';
-import { ownService } from './own-service.js';
+import { definedService, type Layout } from '../service/defined-service.js';
 import { recordResult } from './record.js';
 import { type Start, startOf } from './start.js';
 import { rehearsedRollout, substitute } from './substitutions.js';
@@ -124,7 +124,7 @@ async function ownRequest(
     definition,
     contents,
   });
-  const service = await ownService(cluster, {
+  const service = await definedService(cluster, {
     from: side(start.source, first.definition),
     to: side(cluster, second.definition),
     settings,
@@ -174,10 +174,7 @@ function refuseChange({ source: { definition: from }, origin }: Start, to: Resol
 }
 
 /** The values that replace the definitions' own: those of flags, and those in which the scenario differs from the default one. */
-function overridesOf(
-  { nodes, strategy }: RehearsalRequest,
-  typed: TypedOptions,
-): Partial<Pick<ResolvedCluster, 'nodes' | 'strategy'>> {
+function overridesOf({ nodes, strategy }: RehearsalRequest, typed: TypedOptions): Partial<Layout> {
   return {
     ...(typed.nodes !== undefined || nodes !== plainUpgrade.nodes ? { nodes } : {}),
     ...(typed.strategy !== undefined || strategy !== plainUpgrade.strategy ? { strategy } : {}),

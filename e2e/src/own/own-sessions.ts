@@ -1,11 +1,17 @@
+import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { type ClusterSession, type CommandHints, commandHints, type OpenThrowaway } from '@moult/cli';
+import {
+  type ClusterSession,
+  type CommandHints,
+  commandHints,
+  type KeptEnvironment,
+  type OpenThrowaway,
+  shellWord,
+} from '@moult/cli';
+import type { ResolvedCluster } from '@moult/operator';
+import { startedBy } from '../cloud/workspace.js';
 import type { RehearsedService } from '../rehearsed-service.js';
-import { commandOf, type RehearsalRequest } from '../request/request.js';
-import { rehearsalsOf } from '../service/rehearsals.js';
-
-/** The commands that only look at a temporary environment, or remove it. */
-const inspecting: ReadonlySet<string> = new Set(['destroy', 'journal', 'status', 'sweep']);
+import { commandOf, type RehearsalRequest, rehearseAs } from '../request/request.js';
 
 /** Gives the cluster its own name, which a throwaway environment drops. */
 export function withOwnName(opened: OpenThrowaway, { own }: Pick<RehearsedService, 'own'>): OpenThrowaway {
@@ -17,8 +23,12 @@ export function withOwnName(opened: OpenThrowaway, { own }: Pick<RehearsedServic
     config: { ...config, cluster: name },
     folder: join(dirname(folder), name),
   };
+  const keep = async (): Promise<KeptEnvironment> => {
+    const kept = await opened.keep();
+    return { ...kept, commands: await defineKept(session, own.to, kept) };
+  };
   // `destroy` would look for the cluster under its service's name. The tags cover the whole environment.
-  return { ...opened, session, remove: () => opened.remove('by-tags') };
+  return { ...opened, session, keep, remove: () => opened.remove('by-tags') };
 }
 
 /** The session for the upgrade, with the target's settings. A rollback returns to the settings that the cluster was created with. */
@@ -33,43 +43,44 @@ export function withTargetSettings(session: ClusterSession, { own, from }: Rehea
   };
 }
 
-/** The hints in a rehearsal. For a built-in service, they are those of its release's `command`. */
+/** The hints in a rehearsal. For a release, they are those of its `command`. */
 export function hintsOf(
   request: RehearsalRequest,
-  { own, from, name }: RehearsedService,
+  { own, from }: RehearsedService,
   command: string,
 ): CommandHints {
-  return own === undefined
-    ? commandHints(from.name, command, 'nx')
-    : ownHints({ cluster: own.to.name, service: name, region: request.region }, commandOf(request));
+  if (own === undefined) return commandHints(from.name, command, 'nx');
+  const cleanUp = `${rehearseAs(process.env)} --clean-up --cloud aws --region ${request.region}`;
+  return ownHints(commandOf(request), request.cloud === 'aws' ? cleanUp : undefined);
 }
 
-/**
- * The hints in a rehearsal of a defined cluster. Its environment is not in `moult.config.ts`, so a built-in release of the service inspects and
- * removes it. Every other hint is to repeat the rehearsal.
- */
-export function ownHints(
-  {
-    cluster,
-    service,
-    region,
-  }: { readonly cluster: string; readonly service: string; readonly region: string },
-  again: string,
-): CommandHints {
-  const restricted = (hints: CommandHints): CommandHints => ({
+/** The hints in a rehearsal of a defined cluster. Its environment is not in `moult.config.ts`, so only `rehearse` can act on it. */
+export function ownHints(again: string, cleanUp: string = again): CommandHints {
+  const hints: CommandHints = {
     again,
-    other: (command, args) => (inspecting.has(command) ? hints.other(command, args) : again),
+    other: (command) => (command === 'destroy' || command === 'sweep' ? cleanUp : again),
     by: () => again,
-    within: (environment, flags) => restricted(hints.within(environment, { ...flags, '--cluster': cluster })),
-  });
-  const release = rehearsalsOf(service).at(-1)?.release ?? service;
-  const starter = process.env['MOULT_COMMAND'] ?? 'npx moult';
-  return restricted(
-    commandHints(release, 'status', 'bin', {
-      variables: {},
-      flags: { '--region': region },
-      args: [],
-      starter,
-    }),
+    within: () => hints,
+  };
+  return hints;
+}
+
+/** Writes a `moult.config.ts` for a kept environment beside its key, and returns the commands that use it. */
+async function defineKept(
+  { config, stateBucket }: ClusterSession,
+  { name, service }: ResolvedCluster,
+  { environment, identity }: KeptEnvironment,
+): Promise<KeptEnvironment['commands']> {
+  const folder = dirname(identity);
+  const { region, keyPair } = config;
+  const definition = { name, service, environments: { [environment]: { region, keyPair, stateBucket } } };
+  await writeFile(
+    join(folder, 'moult.config.ts'),
+    `import { defineCluster } from '@moult/moult';\n\nexport default defineCluster(${JSON.stringify(definition, null, 2)});\n`,
   );
+  // `npx moult` would not find the installed package from a folder outside the project.
+  const { execArgv, file } = startedBy('packages/cli/src/embedded-main');
+  const line = (...args: readonly string[]): string =>
+    `(cd ${shellWord(folder)} && ${['node', ...execArgv, file, ...args, '--identity-file', identity].map(shellWord).join(' ')})`;
+  return { status: line('status', environment), destroy: line('destroy', environment, '--yes') };
 }

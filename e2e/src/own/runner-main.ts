@@ -6,11 +6,6 @@ import { ownHints } from './own-sessions.js';
 import { orderedRelease, type RunnerOrder } from '../scenario/runner-order.js';
 
 const order = (await json(process.stdin)) as RunnerOrder;
-const { config, service } = order;
-const typed = ownHints(
-  { cluster: config.cluster ?? service, service, region: config.region },
-  'repeat the rehearsal',
-);
 process.exitCode = await withSession(
   {
     command: 'upgrade',
@@ -19,8 +14,8 @@ process.exitCode = await withSession(
     environment: process.env,
     release: await orderedRelease(order),
     defined: {
-      config,
-      typed: typed.within(config.environment),
+      config: order.config,
+      typed: ownHints('repeat the rehearsal'),
       session: (opened) => Promise.resolve(opened),
     },
   },

@@ -90,7 +90,7 @@ async function findingsOf(
   request: RehearsalRequest,
   { way, stateBucket, interrupts }: { way: WayToAccount; stateBucket: string; interrupts: Interrupts },
 ): Promise<readonly Finding[]> {
-  const service = request.own?.service ?? (await loadRehearsal(request.service));
+  const service = request.own?.service ?? (await loadRehearsal(request.service, request));
   const scenario = scenarioNamed(request.scenario);
   let found: readonly Finding[] = [];
   const parts = {

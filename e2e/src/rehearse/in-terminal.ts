@@ -12,7 +12,7 @@ import type { RehearsalResult } from '../report/result.js';
 /** Runs a rehearsal in a terminal: shows progress, handles Ctrl-C, and writes the report to disk. */
 export async function rehearseInTerminal(request: RehearsalRequest): Promise<RehearsalResult> {
   const scenario = scenarioNamed(request.scenario);
-  const service = request.own?.service ?? (await loadRehearsal(request.service));
+  const service = request.own?.service ?? (await loadRehearsal(request.service, request));
   const folder = join(reportsFolder, `${stamp(new Date())}-${scenario.name}`);
   const log = join(folder, 'rehearsal.log');
   mkdirSync(folder, { recursive: true });

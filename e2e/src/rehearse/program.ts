@@ -130,7 +130,7 @@ function rehearseCommand(): Command {
     .option('--record <file>', 'also write the record of a passed rehearsal here, for apply --rehearsal')
     .option(
       '--service <name>',
-      `rehearse a built-in release instead of moult.config.ts (${rehearsalNames.join(', ')})`,
+      `rehearse a built-in upgrade instead of moult.config.ts (${rehearsalNames.join(', ')})`,
     )
     .option('--scenario <name>', 'one of the scenarios below')
     .option('--nodes <count>', 'number of nodes, 3 or 5')
@@ -157,7 +157,7 @@ Examples:
   moult rehearse                     from the last commit to the moult.config.ts of this folder
   moult rehearse prod                from the definition that prod runs
   moult rehearse prod --from main    from prod's definition on the branch main, without an AWS account
-  moult rehearse --service NAME      a built-in release
+  moult rehearse --service NAME      a built-in upgrade
 
 Scenarios:
 ${listed}

@@ -1,11 +1,6 @@
 import { expect, test } from 'vitest';
-import {
-  defaultRehearsal,
-  loadRehearsal,
-  rehearsalNames,
-  rehearsedService,
-  withReleasedImages,
-} from './rehearsals.js';
+import { rehearsals } from './built-in.js';
+import { defaultRehearsal, loadRehearsal, rehearsedService, withReleasedImages } from './rehearsals.js';
 
 test.each([
   ['consul', 'v1', 'v2', 5_000, 'operator'],
@@ -27,7 +22,20 @@ test.each([
   60_000,
 );
 
-test.each(rehearsalNames)(
+test('a service without releases is rehearsed as two definitions with the requested layout', async () => {
+  const layout = { nodes: 5, strategy: 'replace' } as const;
+  const service = await loadRehearsal('mongodb', layout);
+  expect(service.own).toMatchObject({
+    from: { ...layout, service: { version: '7.0.34' } },
+    to: { ...layout, service: { version: '8.0.23' } },
+  });
+  const releases = [service.from, service.to, service.neverHealthy];
+  expect(new Set(releases.map(({ image }) => image.version)).size).toBe(3);
+  for (const { image } of releases)
+    expect((await service.definition(image.version)).definition).toMatchObject(image);
+}, 60_000);
+
+test.each(rehearsals.map(({ name }) => name))(
   'each image of %s has the version and the base that its release names',
   async (name) => {
     const service = await loadRehearsal(name);

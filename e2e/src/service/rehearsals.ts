@@ -1,25 +1,18 @@
 import { join } from 'node:path';
-import {
-  access,
-  builtInServices,
-  type ClusterSession,
-  type InfraRelease,
-  serviceDefinition,
-} from '@moult/cli';
+import { builtInServices, type InfraRelease, serviceDefinition } from '@moult/cli';
 import { type LoadedDefinition, loadDefinition } from '@moult/image-builder';
-import {
-  type ClientCredentials,
-  requireCapability,
-  type ServiceDefinition,
-  type Workload,
-} from '@moult/service';
+import { requireCapability, type ServiceDefinition, type Workload } from '@moult/service';
 import { workspace } from '../cloud/workspace.js';
 import type { Rehearsal, RehearsedService } from '../rehearsed-service.js';
-import { rehearsals } from './built-in.js';
+import { rehearsals, versionRehearsals } from './built-in.js';
+import { type Layout, serviceBetween } from './defined-service.js';
+import { issueAccess } from './issue-access.js';
 import { neverHealthy } from './never-healthy.js';
 
 /** The values of `--service`. */
-export const rehearsalNames: readonly string[] = rehearsals.map(({ name }) => name);
+export const rehearsalNames: readonly string[] = [...rehearsals, ...versionRehearsals].map(
+  ({ name }) => name,
+);
 
 /** The value of `--service` if it is omitted. */
 export const defaultRehearsal: string = rehearsals.find((one) => one.default)?.name ?? '';
@@ -29,11 +22,6 @@ export function withReleasedImages(name: string): string {
   const { release, olderImage } = rehearsals.find((one) => one.name === name) ?? {};
   if (olderImage === undefined) return name;
   return rehearsals.find((one) => one.release === release && one.olderImage === undefined)?.name ?? name;
-}
-
-/** The built-in rehearsals of a service, whose names begin with the service's. */
-export function rehearsalsOf(service: string): readonly Rehearsal[] {
-  return rehearsals.filter(({ name }) => name === service || name.startsWith(`${service}-`));
 }
 
 /** Loads a built-in service by name. */
@@ -55,8 +43,10 @@ export async function loadWorkload(way: {
   return { service, workload: await requireCapability(service, 'workload')() };
 }
 
-/** Loads a built-in rehearsal by name. */
-export async function loadRehearsal(name: string): Promise<RehearsedService> {
+/** Loads a built-in rehearsal by name. `layout` applies to one of two versions, whose definitions contain it. */
+export async function loadRehearsal(name: string, layout?: Layout): Promise<RehearsedService> {
+  const versions = versionRehearsals.find((one) => one.name === name);
+  if (versions !== undefined) return serviceBetween(versions, layout);
   const rehearsal = rehearsals.find((one) => one.name === name);
   if (rehearsal === undefined) throw new Error(`there is no rehearsal ${name}`);
   return rehearsedService(rehearsal);
@@ -103,16 +93,4 @@ export async function rehearsedService(rehearsal: Rehearsal): Promise<RehearsedS
 
 function withVersion(release: InfraRelease, version: string): InfraRelease {
   return { ...release, image: { ...release.image, version } };
-}
-
-/** Runs `access issue` for the keys of the rehearsal, and returns the issued files by name. */
-export async function issueAccess(session: ClusterSession): Promise<ClientCredentials> {
-  const wanted = { name: 'rehearsal', prefix: 'rehearsal/', days: 1 };
-  let issued: unknown;
-  await access(
-    session,
-    { does: 'issue', wanted, folder: undefined },
-    { confirm: () => Promise.resolve(true), answer: (data) => (issued = data) },
-  );
-  return (issued as { readonly files: ClientCredentials }).files;
 }

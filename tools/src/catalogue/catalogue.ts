@@ -36,6 +36,8 @@ const declarationSchema = z.strictObject({
   recipe: name.optional(),
   /** The tag of a release's container image. Default: `COMMAND:latest`. */
   container: z.string().optional(),
+  /** For a service without releases: the versions that `moult rehearse --service SERVICE` upgrades between. */
+  rehearsal: z.strictObject({ from: z.string(), to: z.string() }).optional(),
   rehearsals: z.record(name, rehearsalSchema).default({}),
   tests: z.strictObject({ machines: groupsSchema, soak: groupsSchema, locks: groupsSchema }).default({}),
 });

@@ -145,7 +145,7 @@ function releaseScripts({ releases }: Catalogue): string {
 export const scripts = ${literal(scripts)} as const;`;
 }
 
-function builtInRehearsals({ releases }: Catalogue): string {
+function builtInRehearsals({ releases, services }: Catalogue): string {
   const entries = releases.flatMap((release) =>
     Object.entries(release.rehearsals).map(([name, { olderImage, ...options }]) => {
       // The release `infra-kv-v2` exports `infraKvV2`.
@@ -158,8 +158,14 @@ function builtInRehearsals({ releases }: Catalogue): string {
       return `{${members.join()}}`;
     }),
   );
-  return `import type { Rehearsal } from '../rehearsed-service.js';
+  const versions = services.flatMap(({ service: name, rehearsal }) =>
+    rehearsal === undefined ? [] : [{ name, ...rehearsal }],
+  );
+  return `import type { Rehearsal, VersionRehearsal } from '../rehearsed-service.js';
 
 /** The rehearsals that the releases declare. */
-export const rehearsals: readonly Rehearsal[] = [${entries.join()}];`;
+export const rehearsals: readonly Rehearsal[] = [${entries.join()}];
+
+/** The rehearsals that services without releases declare. */
+export const versionRehearsals: readonly VersionRehearsal[] = ${literal(versions)};`;
 }

@@ -1,29 +1,51 @@
-import { asService, type InfraRelease } from '@moult/cli';
+import { asService, builtInServices, type InfraRelease } from '@moult/cli';
 import type { LoadedDefinition } from '@moult/image-builder';
 import {
   type ClusterSource,
   type DefinedCluster,
+  definedCluster,
   definedRelease,
   imageDefinition,
   noMembersSeen,
+  type ResolvedCluster,
 } from '@moult/operator';
 import { requireCapability } from '@moult/service';
-import type { RehearsedService } from '../rehearsed-service.js';
-import { neverHealthy } from '../service/never-healthy.js';
-import { issueAccess, rehearsalsOf } from '../service/rehearsals.js';
+import { home } from '../cloud/workspace.js';
+import type { RehearsedService, VersionRehearsal } from '../rehearsed-service.js';
+import { rehearsals } from './built-in.js';
+import { issueAccess } from './issue-access.js';
+import { neverHealthy } from './never-healthy.js';
 
 /** The two sides of a change, after substitutions, and the engine's settings. */
-export interface OwnChange {
+interface DefinedChange {
   readonly from: ClusterSource;
   readonly to: ClusterSource;
   readonly settings: Readonly<Record<string, unknown>>;
+}
+
+/** The keys of a definition that flags and scenarios override. */
+export type Layout = Pick<ResolvedCluster, 'nodes' | 'strategy'>;
+
+/** The subject of a rehearsal for two definitions that differ only in the service's version, and otherwise have the defaults. */
+export async function serviceBetween(
+  { name, from, to }: VersionRehearsal,
+  { nodes, strategy }: Layout = { nodes: 3, strategy: 'swap' },
+): Promise<RehearsedService> {
+  const invocation = { args: [], options: {}, environment: {}, services: builtInServices, folder: home };
+  const define = (version: string): Promise<DefinedCluster> =>
+    definedCluster(invocation, { name, service: { name, version }, nodes, strategy, environments: {} }, null);
+  const target = await define(to);
+  return definedService(target, { from: await define(from), to: target, settings: {} });
 }
 
 /**
  * The subject of a rehearsal for a defined cluster.
  * @throws {CommandFailed} if its service lacks the capability `workload`.
  */
-export async function ownService(cluster: DefinedCluster, change: OwnChange): Promise<RehearsedService> {
+export async function definedService(
+  cluster: DefinedCluster,
+  change: DefinedChange,
+): Promise<RehearsedService> {
   const { service, images, imageFolder: folder } = cluster;
   if (images === null) throw new Error('an adopted cluster has no image recipe');
   const { prepare, ...workload } = await requireCapability(service, 'workload')();
@@ -65,9 +87,12 @@ export async function ownService(cluster: DefinedCluster, change: OwnChange): Pr
 }
 
 /** A data conversion has downtime, for which the service's built-in rehearsals declare a limit (ms). */
-function conversionLimits({ service }: DefinedCluster, { from, to }: OwnChange): readonly number[] {
+function conversionLimits({ service }: DefinedCluster, { from, to }: DefinedChange): readonly number[] {
   const [before, after] = [from.definition.service.version, to.definition.service.version];
   const path = service.rules(noMembersSeen, after).versionPath(before, after, []);
   if (path.kind !== 'refused' || path.converts === undefined) return [];
-  return rehearsalsOf(service.name).flatMap(({ maxOutageMs }) => maxOutageMs ?? []);
+  // The name of a rehearsal begins with that of its service.
+  return rehearsals
+    .filter(({ name }) => name === service.name || name.startsWith(`${service.name}-`))
+    .flatMap(({ maxOutageMs }) => maxOutageMs ?? []);
 }

@@ -1,0 +1,14 @@
+import { access, type ClusterSession } from '@moult/cli';
+import type { ClientCredentials } from '@moult/service';
+
+/** Runs `access issue` for the keys of the rehearsal, and returns the issued files by name. */
+export async function issueAccess(session: ClusterSession): Promise<ClientCredentials> {
+  const wanted = { name: 'rehearsal', prefix: 'rehearsal/', days: 1 };
+  let issued: unknown;
+  await access(
+    session,
+    { does: 'issue', wanted, folder: undefined },
+    { confirm: () => Promise.resolve(true), answer: (data) => (issued = data) },
+  );
+  return (issued as { readonly files: ClientCredentials }).files;
+}

@@ -127,12 +127,16 @@ function versionCautions(
   { intent, release, rules, observation }: PlanRequest,
   states: readonly NodeState[],
 ): readonly string[] {
-  if (intent === 'rollback') return [];
-  const rulings = states.flatMap(({ version }) =>
-    version === null
-      ? []
-      : [rules.versionPath(version, release.serviceVersion, [], observation.service.facts)],
-  );
+  const to = release.serviceVersion;
+  const { facts } = observation.service;
+  const versions = states.flatMap(({ version }) => version ?? []);
+  const spread = versions.includes(to) ? 'mixed' : 'upgraded';
+  const rulings =
+    intent === 'rollback'
+      ? versions
+          .filter((from) => from !== to)
+          .map((from) => rules.wayBack({ from, to, spread, ...(facts === undefined ? {} : { facts }) }))
+      : versions.map((from) => rules.versionPath(from, to, [], facts));
   return [...new Set(rulings.flatMap((one) => (one.kind === 'allowed' ? (one.caution ?? []) : [])))];
 }
 

@@ -37,6 +37,16 @@ test('a caution of the version rules is told once for all members', async () => 
   expect(planned).toMatchObject({ plan: { cautions: [caution] } });
 });
 
+test('a rollback reports the caution of its ruling, once for all members', async () => {
+  const scenario = new Scenario({ seed: 1, nodes: 3 });
+  scenario.world.time.pass(10_000);
+  const caution = 'The publisher does not support this downgrade.';
+  const rules = { ...simRules(), wayBack: () => ({ kind: 'allowed', caution }) as const };
+  const observation = await scenario.observe();
+  const planned = planUpgrade({ intent: 'rollback', release: scenario.release('2'), observation, rules });
+  expect(planned).toMatchObject({ plan: { cautions: [caution] } });
+});
+
 test('a plan that replaces no node warns all the same', async () => {
   const scenario = new Scenario({ seed: 1, nodes: 3, running: '1' });
   scenario.world.time.pass(10_000);

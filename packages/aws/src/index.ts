@@ -100,6 +100,11 @@ export { type ParameterFolders, parameterFolders } from './ssm/parameter-folders
 export { ClusterSecrets } from './ssm/secrets.js';
 export { findImage, type ImageFound } from './ec2/find-image.js';
 export { type CurrentRun, type RunRecord, S3CurrentRun } from './s3/current-run.js';
+export {
+  type FinalizationEntry,
+  type FinalizationHistory,
+  S3FinalizationJournal,
+} from './s3/finalization-journal.js';
 export { listRuns } from './s3/runs.js';
 export { bucketExists, ensureBucket } from './s3/ensure-bucket.js';
 export { objectText } from './s3/object-text.js';

@@ -55,6 +55,8 @@ test('upgrade points to apply', () => {
 
 test.each([
   ['moult ap', ['apply']],
+  ['moult fi', ['finalize']],
+  ['moult finalize pr', ['prod']],
   ['moult apply pr', ['prod']],
   ['moult apply prod --sk', ['--skip-rehearsal']],
   ['moult infra-v2 upg', ['upgrade']],

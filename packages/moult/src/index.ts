@@ -49,6 +49,7 @@ export const programs: readonly Program[] = [
   cliProgram('connect', 'open a tunnel to the members', 'ENV'),
   cliProgram('destroy', 'remove the cluster, and keep its data', 'ENV'),
   cliProgram('list', 'list the clusters and their environments', ''),
+  cliProgram('finalize', 'complete an upgrade, which rules out a rollback'),
   cliProgram('repair', 'replace failed nodes'),
   cliProgram('pause', 'pause the run at its next safe point'),
   cliProgram('resume', 'resume a run that was paused or has halted'),

@@ -15,6 +15,10 @@ export interface PendingFinalization {
 export interface Finalization {
   /** What remains to be done for the newest version that a member runs. Null once every member that responded is finalized. Pure. */
   pending(seen: ServiceSeen): PendingFinalization | null;
-  /** Makes the change; must be idempotent. Called only while every member is healthy and runs the same version. */
+  /**
+   * Makes the change; must be idempotent, and must complete a partly applied change. Called only while every member is healthy and runs the
+   * same version, so a partly applied change must not make a member unhealthy. `refused` promises that the call changed nothing; `again`
+   * and `unknown` are retried.
+   */
   apply(connection: ClusterConnection, target: string, call: Call): Promise<Outcome>;
 }

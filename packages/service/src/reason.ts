@@ -88,6 +88,7 @@ export const reasonCodes = [
   'destructive-change',
   'endpoint-unreachable',
   'extra-volumes',
+  'finalization-unfinished',
   'first-release',
   'image-check-failed',
   'image-starts-without-data',
@@ -157,6 +158,7 @@ export const reasonCodes = [
   'unknown-renewal',
   'value-not-readable',
   'values-lost',
+  'version-mismatch',
   'vpc-in-use',
 ] as const;
 

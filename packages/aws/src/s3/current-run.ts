@@ -1,7 +1,7 @@
 import type { S3Client } from '@aws-sdk/client-s3';
 import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
-import { Objects, type ObjectLocation } from './objects.js';
+import { Objects, type ObjectLocation, unchangedSince } from './objects.js';
 
 /** The run a cluster is in, or was in last: which journal holds it, and what it is about. */
 export interface RunRecord {
@@ -65,11 +65,16 @@ export class S3CurrentRun {
 
   /** `taken`: another run began since `after` was read. */
   async begin(next: RunRecord, after: CurrentRun): Promise<'begun' | 'taken'> {
-    const condition =
-      after.etag === null
-        ? ({ kind: 'absent' } as const)
-        : ({ kind: 'unchanged', etag: after.etag } as const);
-    const written = await this.#objects.write(name, JSON.stringify(next), condition);
+    const written = await this.#objects.write(name, JSON.stringify(next), unchangedSince(after));
     return written === 'written' ? 'begun' : 'taken';
+  }
+
+  /**
+   * Changes the ETag and keeps the record, so that no run that was planned earlier can begin. Readers ignore the added field. `mark` must be
+   * unique. `taken`: another run began since `after` was read.
+   */
+  async fence(after: CurrentRun, mark: string): Promise<'fenced' | 'taken'> {
+    const body = JSON.stringify({ ...(after.record ?? { none: mark }), fence: mark });
+    return (await this.#objects.write(name, body, unchangedSince(after))) === 'written' ? 'fenced' : 'taken';
   }
 }

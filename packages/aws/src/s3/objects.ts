@@ -26,6 +26,11 @@ export interface StoredObject {
 /** On what a write depends: that nothing is there, or that what is there is still this. */
 export type Condition = { readonly kind: 'absent' } | { readonly kind: 'unchanged'; readonly etag: string };
 
+/** The condition that an object is as it was read. A null ETag means that it did not exist. */
+export function unchangedSince({ etag }: { readonly etag: string | null }): Condition {
+  return etag === null ? { kind: 'absent' } : { kind: 'unchanged', etag };
+}
+
 /**
  * S3 answers 409 when two conditional writes of one object meet, and asks to repeat; one of the two always wins, so a
  * few repetitions are enough. https://docs.aws.amazon.com/AmazonS3/latest/userguide/conditional-writes.html

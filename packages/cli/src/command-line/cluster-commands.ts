@@ -10,6 +10,7 @@ export type ClusterCommandName =
   | 'abort'
   | 'check-image'
   | 'connect'
+  | 'finalize'
   | 'journal'
   | 'pause'
   | 'plan'
@@ -45,6 +46,17 @@ const version = new Option(
   'version of the service in the image; default: the one that runs',
 );
 
+/** `finalize`, for adopted and defined clusters. */
+export const finalizeCommand: {
+  readonly name: 'finalize';
+  readonly says: string;
+  readonly options: readonly Option[];
+} = {
+  name: 'finalize',
+  says: 'complete an upgrade where the service requires it; rules out a rollback',
+  options: [new Option('--yes', 'do not ask for confirmation')],
+};
+
 const commands: readonly {
   readonly name: ClusterCommandName;
   readonly says: string;
@@ -75,6 +87,7 @@ const commands: readonly {
     says: 'return the nodes to their root volumes from before the last upgrade',
     options: [noWrites],
   },
+  finalizeCommand,
   { name: 'status', says: 'show the current run and the health of every member', options: [json] },
   connectCommand,
   { name: 'pause', says: 'pause the run at its next safe point', options: [reason] },

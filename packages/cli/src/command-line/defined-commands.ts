@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { accessKeys, withConfigFlags } from '@moult/operator/flags';
-import type { MoultInvocation } from './cluster-commands.js';
+import { finalizeCommand, type MoultInvocation } from './cluster-commands.js';
 import { exampleText } from './examples.js';
 import { type ReleaseCommand, releaseCommands } from './release-commands.js';
 
@@ -22,7 +22,13 @@ const shared = [
 ] as const;
 
 /** The verbs that take an environment of a defined cluster. */
-export type DefinedCommandName = 'plan' | 'apply' | 'rollback' | 'repair' | (typeof shared)[number];
+export type DefinedCommandName =
+  | 'plan'
+  | 'apply'
+  | 'rollback'
+  | 'finalize'
+  | 'repair'
+  | (typeof shared)[number];
 
 interface DefinedCommand extends Omit<ReleaseCommand, 'name'> {
   readonly name: DefinedCommandName;
@@ -63,6 +69,7 @@ const commands: readonly DefinedCommand[] = [
     says: 'return to the definition and the image from before the last apply',
     options: [new Option('--yes', 'do not ask for confirmation where writes would be lost'), noWrites],
   },
+  finalizeCommand,
   {
     name: 'repair',
     says: 'replace failed nodes with the definition that the environment runs',

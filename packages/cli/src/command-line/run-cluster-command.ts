@@ -6,7 +6,10 @@ import {
   runRecordsOf,
   type ManagedCluster,
   checkImage,
+  confirmer,
   connectAdopted,
+  finalizeCluster,
+  terminalOf,
   adoptedCluster,
   planCluster,
   refuseUnrehearsedUpgrade,
@@ -49,6 +52,7 @@ interface Options {
   readonly ui?: true;
   readonly checkImage?: true;
   readonly part?: string;
+  readonly yes?: true;
 }
 
 type Does = (
@@ -106,6 +110,11 @@ export const adoptedWorks: Readonly<Record<ClusterCommandName, Does>> = {
       return upgradeCluster(one);
     }),
   rollback: managed((cluster) => rollBackCluster(cluster)),
+  finalize: managed((cluster, { yes }) => {
+    const { hints, interrupts } = cluster.runner;
+    const next = `${hints.again} --yes`;
+    return finalizeCluster(cluster, confirmer({ yes: yes === true, next }, terminalOf(interrupts.first)));
+  }),
   connect: (account, cluster, { ui }, command) =>
     connectAdopted(account, cluster, {
       command,

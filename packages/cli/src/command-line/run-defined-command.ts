@@ -12,6 +12,7 @@ import {
   type DefinedCluster,
   definedCluster,
   type DefinedInvocation,
+  finalizeDefined,
   type Interrupts,
   loadClusters,
   locatedCluster,
@@ -56,7 +57,7 @@ interface Verb {
 }
 
 /** These verbs make changes for minutes, so their credentials must not expire midway. */
-const lasting: ReadonlySet<string> = new Set(['abort', 'apply', 'repair', 'resume', 'rollback']);
+const lasting: ReadonlySet<string> = new Set(['abort', 'apply', 'finalize', 'repair', 'resume', 'rollback']);
 
 /** Runs a verb for the clusters of the working folder. The first operand is the environment. Returns the exit code. */
 export async function runDefinedCommand(
@@ -101,11 +102,11 @@ function runProvisioned(cluster: DefinedCluster, { name, operands }: Verb): Prom
     return onSession(async (session) =>
       runChange(await provisionedChange(cluster, session), { name, operands }, options, session.interrupts),
     );
-  if (name === 'rollback')
+  if (name === 'rollback' || name === 'finalize')
     return onSession((session) => {
-      const next = cluster.hints.other('rollback', '--yes');
+      const next = cluster.hints.other(name, '--yes');
       const confirm = confirmer({ yes: options.yes === true, next }, terminalOf(session.interrupts.first));
-      return rollBackDefined(cluster, session, confirm);
+      return (name === 'rollback' ? rollBackDefined : finalizeDefined)(cluster, session, confirm);
     });
   if (name === 'repair') return onSession((session) => repairDefined(cluster, session));
   return runReleaseCommand(name, { ...releaseInvocation(cluster, name, 'recorded'), operands });

@@ -1,13 +1,20 @@
-import type { ManagedCluster, RolloutRequest, Runner, Target } from '../rollout/managed-cluster.js';
+import type {
+  Finalizer,
+  ManagedCluster,
+  RolloutRequest,
+  Runner,
+  Target,
+} from '../rollout/managed-cluster.js';
 import { CommandFailed } from '@moult/service';
 import { memoize } from '../program/memoize.js';
 import { currentRun, isRunnerGone, type RunRecords, runUnderWay } from '../rollout/current-run.js';
 import { runSituation } from '../rollout/situation.js';
-import { adoptedDeployment, type AdoptedSession, adoptedTarget } from './adopted-target.js';
+import { adoptedDeployment, type AdoptedSession, adoptedTarget, observeAdopted } from './adopted-target.js';
 import { checkReplacement } from './check-replacement.js';
 import { imageFor, previousTarget, type RolloutTarget } from './choose-image.js';
 import type { Account } from './cluster/account.js';
 import { type AdoptedCluster, adoptedPlace } from './cluster/record.js';
+import { adoptableService } from './cluster/services.js';
 import { describeMembers } from './describe-members.js';
 import type { SeenAdopted } from './open-adopted.js';
 import { requireDowngradable } from './refuse-downgrade.js';
@@ -95,8 +102,29 @@ export async function readManagedAdopted(
       for (const line of await heldLine(account, cluster)) say(line);
       return describeMembers(await connect(), last.progress);
     },
+    finalizer: () => adoptedFinalizer({ account, cluster }, connect),
   };
   return managed;
+}
+
+async function adoptedFinalizer(
+  { account, cluster }: Omit<AdoptedSession, 'opened'>,
+  connect: () => Promise<AdoptedSession>,
+): Promise<Finalizer | null> {
+  const { finalization } = await adoptableService(account.services, cluster.service);
+  if (finalization === undefined) return null;
+  return {
+    finalization,
+    withMembers: async (work) => {
+      const session = await connect();
+      return work({
+        connection: session.opened.connection,
+        clock: session.opened.look.clock,
+        observe: async (maxObservations) => (await observeAdopted(session, maxObservations)).service,
+        deployedVersion: () => Promise.resolve(null),
+      });
+    },
+  };
 }
 
 async function namedTarget(

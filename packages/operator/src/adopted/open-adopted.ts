@@ -11,7 +11,7 @@ import {
 } from '@moult/aws';
 import type { LookPorts, Machines, Outcome, Ports, ServiceRules, ServiceSeen } from '@moult/rolling-upgrade';
 import { journalOf } from '../rollout/current-run.js';
-import type { KeyValueClient } from '@moult/service';
+import type { ClusterConnection, KeyValueClient } from '@moult/service';
 import { memoize } from '../program/memoize.js';
 import { runnerClock } from '../program/runner-clock.js';
 import type { Account } from './cluster/account.js';
@@ -31,6 +31,7 @@ const sshTimeoutMs = 3_000;
 /** An open connection to the machines and members of an adopted cluster. */
 export interface SeenAdopted extends AsyncDisposable {
   readonly look: LookPorts;
+  readonly connection: ClusterConnection;
   /** The service's rules for the members that were observed. */
   rules(seen: ServiceSeen, version: string): ServiceRules;
   /** The engine's ports for the named run. `rules` are the service rules of its plan. */
@@ -85,6 +86,7 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
     return more.length === 0 ? seen : { ...seen, cautions: [...(seen.cautions ?? []), ...more] };
   };
   return {
+    connection,
     look: {
       clock,
       eyes: observer,

@@ -6,6 +6,7 @@ import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { type ClusterSession, clusterLabel, recordsOf } from '../provisioned/session/cluster-session.js';
 import { isLockedOut } from '../provisioned/stack/choose-spec.js';
 import type { Confirm } from '../rollout/confirm-write-loss.js';
+import { finalizeCluster } from '../rollout/finalize.js';
 import { isOngoing } from '../rollout/situation.js';
 import type { DefinedCluster } from './context.js';
 import { type DeploymentRecord, readDeployment, releaseName } from './deployment-record.js';
@@ -64,7 +65,17 @@ export async function repairDefined(cluster: DefinedCluster, opened: ClusterSess
   return create({ ...session, beforeApply });
 }
 
-/** Opens SSH to this machine without changing the definition, so that a rollback is checked before anything of it is applied. */
+/** Finalizes the last upgrade of an environment. The working tree plays no part. */
+export async function finalizeDefined(
+  cluster: DefinedCluster,
+  opened: ClusterSession,
+  confirm: Confirm,
+): Promise<ExitCode> {
+  if (cluster.service.finalization !== undefined) await openSsh(cluster, opened);
+  return finalizeCluster(await readProvisioned(await recordedSession(cluster, opened)), confirm);
+}
+
+/** Opens SSH to this machine without changing the definition, so that the members are checked before anything else is changed. */
 async function openSsh(cluster: DefinedCluster, opened: ClusterSession): Promise<void> {
   const session = await recordedSession(cluster, opened);
   const { stack, situation } = await readProvisioned(session);

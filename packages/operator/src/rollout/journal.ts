@@ -1,11 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { listRuns } from '@moult/aws';
+import { type FinalizationEntry, listRuns } from '@moult/aws';
 import { spelledOut, terminalLine } from '@moult/image-builder';
 import type { Entry, Journal } from '@moult/rolling-upgrade';
 import type { Interrupts } from '../program/interrupts.js';
 import type { CommandHints } from '../render/command-hints.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { currentRun, journalOf, type RunRecords } from './current-run.js';
+import { readFinalizations } from './finalization-state.js';
 
 /** The polling interval of `--follow` (ms). */
 const followMs = 1_000;
@@ -47,7 +48,17 @@ export async function journal(
       pause: () => sleep(followMs, undefined, { signal: first }).catch(() => undefined),
     },
   );
+  // Not with `--json`, whose lines are all entries of the run.
+  if (json !== true)
+    for (const entry of (await readFinalizations(records)).entries)
+      if (entry.run === run) print(finalizationLine(entry));
   return 0;
+}
+
+/** A finalization that followed the run, in the columns of {@link entryLine}. */
+function finalizationLine({ at, kind, target, because = '', by }: FinalizationEntry): string {
+  const what = `${`finalization to ${target}`.padEnd(30)}  ${because}${because === '' ? '' : '  '}`;
+  return `   -  ${at.slice(0, 19)}  ${kind.padEnd(16)}  ${what}(${by})`;
 }
 
 /** Prints each entry once. With `follow`, polls for new entries until the run finishes or a stop is requested. */

@@ -1,5 +1,6 @@
 import type { RunRecord } from '@moult/aws';
 import type {
+  Clock,
   Intent,
   Observation,
   Plan,
@@ -8,8 +9,9 @@ import type {
   Refusal,
   RunEnd,
   RunEvent,
+  ServiceSeen,
 } from '@moult/rolling-upgrade';
-import type { KeyValueClient } from '@moult/service';
+import type { ClusterConnection, Finalization, KeyValueClient } from '@moult/service';
 import type { Interrupts } from '../program/interrupts.js';
 import type { CommandHints } from '../render/command-hints.js';
 import type { ReportSource } from '../report/write-report.js';
@@ -43,6 +45,25 @@ export interface ManagedCluster {
   checkAbort?(): Promise<void>;
   /** For `status`: prints the members. Returns the fields to add to the JSON result. */
   describe(): Promise<object>;
+  /** Null if the service's upgrades need no finalization, or there is no cluster. Opens no connection. */
+  finalizer(): Promise<Finalizer | null>;
+}
+
+/** A service's finalization, and the members that it applies to. */
+export interface Finalizer {
+  readonly finalization: Finalization;
+  /** Connects to the members for the duration of `work`. */
+  withMembers<Value>(work: (members: Members) => Promise<Value>): Promise<Value>;
+}
+
+/** Open connections to the members, outside a run. */
+export interface Members {
+  readonly connection: ClusterConnection;
+  readonly clock: Clock;
+  /** Observes every member. While one is unhealthy, it tries at most `maxObservations` times. Default: a few times. */
+  observe(maxObservations?: number): Promise<ServiceSeen>;
+  /** Reads the version that a replacement node would run. Null if Moult launches no instances for the cluster. */
+  deployedVersion(): Promise<string | null>;
 }
 
 /** The process that runs a command. */
@@ -120,6 +141,8 @@ interface RunConnections {
   readonly ports: Ports;
   /** Absent if the service lacks the capability `keyValue`. */
   readonly writer: ((node: string) => Promise<Pick<KeyValueClient, 'delete' | 'write'>>) | undefined;
+  /** Absent if the members of a new cluster join each other by themselves. */
+  readonly initialize?: (() => Promise<void>) | undefined;
 }
 
 /** The nodes that a run works on. */

@@ -1,8 +1,14 @@
 import type { ExitCode } from '@moult/service';
-import { idleLines, planLines } from '../render/plan-lines.js';
+import { cautionLine, idleLines, planLines } from '../render/plan-lines.js';
 import { runUnderWay } from './current-run.js';
 import { expectedLine } from './expected.js';
-import type { ManagedCluster } from './managed-cluster.js';
+import {
+  describeUnfinished,
+  readFinalizations,
+  refuseVersionChange,
+  unfinishedFinalization,
+} from './finalization-state.js';
+import type { ManagedCluster, PlannedRollout } from './managed-cluster.js';
 import { decideAction } from './next-action.js';
 import { planRollout } from './plan-rollout.js';
 import { runLines } from './status.js';
@@ -17,6 +23,7 @@ export async function planCluster(
   if (runUnderWay(last) !== null) for (const line of runLines(last, runner.hints)) runner.say(line);
   const { hasChanges, result, target } = await cluster.preview();
   const planned = target === null ? null : await planRollout(target, { intent: 'upgrade', last });
+  await checkFinalization(cluster, planned);
   if (planned?.kind === 'planned') {
     const { plan, seen } = planned;
     for (const line of [...planLines(plan, seen), expectedLine(plan)]) runner.say(line);
@@ -26,4 +33,17 @@ export async function planCluster(
   if (planned !== null) for (const line of idleLines(planned)) runner.say(line);
   answer({ ...result, roll: null, ...(planned === null ? {} : { cautions: planned.cautions }) });
   return hasChanges ? 2 : 0;
+}
+
+async function checkFinalization(
+  { records, runner }: ManagedCluster,
+  planned: PlannedRollout | null,
+): Promise<void> {
+  const finalizations = await readFinalizations(records);
+  refuseVersionChange(finalizations, planned, runner.hints);
+  const begun = unfinishedFinalization(finalizations);
+  if (begun !== null)
+    runner.say(
+      cautionLine(`The ${describeUnfinished(begun)}. Finish it with: ${runner.hints.other('finalize')}`),
+    );
 }

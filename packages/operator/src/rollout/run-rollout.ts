@@ -8,6 +8,7 @@ import { writeReport } from '../report/write-report.js';
 import { type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
 import { currentRun, entriesOf, newRun, type RunSeen, runToResume } from './current-run.js';
 import { executeRun, type RunToExecute } from './execute-run.js';
+import { sayPending } from './finalization-state.js';
 import type { Deployment, ManagedCluster, PlannedRollout, Target } from './managed-cluster.js';
 import { recoveryCommand } from './recovery-command.js';
 import { verifyConverged } from './verify-converged.js';
@@ -98,10 +99,11 @@ async function runToEnd(
 
 /** Verifies a completed run, or prints why it stopped. */
 async function conclude(
-  { runner, records, context }: ManagedCluster,
+  cluster: ManagedCluster,
   deployment: Deployment,
   { end, plan, record, precedesRollback }: CurrentRollout & { readonly end: RunEnd },
 ): Promise<{ readonly code: ExitCode; readonly after?: Observation }> {
+  const { runner, records, context } = cluster;
   if (precedesRollback === true && end.kind === 'finished') {
     const out = end.left.length === 0 ? '' : `; still out: ${end.left.join(', ')}`;
     runner.say(`the ${record.intent} is aborted${out}`);
@@ -109,8 +111,12 @@ async function conclude(
   }
   if (!isDone(end)) return { code: reportRunEnd(runner, end, recoveryCommand(record, context)) };
   const last = await currentRun(records);
-  if (plan.intent !== 'create' && plan.intent !== 'heal')
-    return { code: 0, after: await verifyConverged(runner, deployment, { plan, last }) };
+  if (plan.intent !== 'create' && plan.intent !== 'heal') {
+    const after = await verifyConverged(runner, deployment, { plan, last });
+    const finalizer = await cluster.finalizer();
+    if (finalizer !== null) sayPending(runner, finalizer.finalization, after.service);
+    return { code: 0, after };
+  }
   await deployment.finish(plan, last);
   return { code: 0 };
 }

@@ -3,6 +3,7 @@ import type { ExitCode } from '@moult/service';
 import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js';
 import { describeRunEnd } from '../render/describe-run-end.js';
 import { type RunSeen, runUnderWay } from './current-run.js';
+import { type FinalizationStatus, reportFinalization } from './finalization-state.js';
 import type { ManagedCluster } from './managed-cluster.js';
 import type { CommandContext } from './next-action.js';
 import { recoveryCommand } from './recovery-command.js';
@@ -14,6 +15,8 @@ export interface RunStatus {
   readonly run: RunSeen['pointer']['record'];
   readonly phase: Progress['phase'] | null;
   readonly runner: Progress['runner'];
+  /** Absent if the service's upgrades need no finalization. */
+  readonly finalization?: FinalizationStatus;
 }
 
 /** Prints the current run and the health of every member. Changes nothing. */
@@ -25,12 +28,15 @@ export async function clusterStatus<Details extends object>(
   const { progress, pointer } = last;
   for (const line of [...runLines(last, runner.hints), ...situationLines(situation, context)])
     runner.say(line);
+  const details = await cluster.describe();
+  const finalization = await reportFinalization(cluster);
   answer({
     situation: situation.kind,
     run: pointer.record,
     phase: progress.plan === null ? null : progress.phase,
     runner: progress.runner,
-    ...(await cluster.describe()),
+    ...(finalization === undefined ? {} : { finalization }),
+    ...details,
   });
   return 0;
 }

@@ -1,6 +1,7 @@
 import type { ExitCode } from '@moult/service';
 import { cautionLine } from '../render/plan-lines.js';
 import { type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
+import { readFinalizations, refuseVersionChange } from './finalization-state.js';
 import type { ManagedCluster, RolloutRequest } from './managed-cluster.js';
 import { decideAction } from './next-action.js';
 import { checkRollout, planRollout } from './plan-rollout.js';
@@ -22,12 +23,16 @@ export async function rollOut(
   request: RolloutRequest,
   confirm?: Confirm,
 ): Promise<ExitCode> {
+  const { say, hints } = cluster.runner;
+  // A finalization that begins after this read fences the run pointer in `request.last`.
+  const finalizations = await readFinalizations(cluster.records);
   const checked = await checkRollout(cluster, request);
+  refuseVersionChange(finalizations, checked?.planned, hints);
   if (checked?.planned.kind === 'planned') await confirmWriteLoss(checked.planned.plan, confirm);
   const target = await cluster.prepare(checked);
   const planned = target === checked?.target ? checked.planned : await planRollout(target, request);
+  refuseVersionChange(finalizations, planned, hints);
   if (planned.kind === 'planned') return startRun(cluster, { target, planned, last: request.last, confirm });
-  const { say } = cluster.runner;
   say(`nothing to do: ${planned.because.join('; ')}`);
   for (const caution of planned.cautions) say(cautionLine(caution));
   return 0;

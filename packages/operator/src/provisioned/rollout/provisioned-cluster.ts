@@ -27,6 +27,7 @@ import { rollbackSession, sessionOfRun } from './rollback-session.js';
 import { rollbackImage, type RunOrigin } from './run-origin.js';
 import { stackDeployment, stackTarget } from './stack-target.js';
 import type { AccountCheck } from '../preflight/account-findings.js';
+import { stackFinalizer } from './stack-finalizer.js';
 import { sayCluster } from './finish-creation.js';
 
 /** A cluster that Moult creates with Terraform. */
@@ -98,6 +99,7 @@ export async function readProvisioned(
       await sayCredentialsEnd(session);
       return { cluster: null };
     },
+    finalizer: () => Promise.resolve(stack === null ? null : stackFinalizer(session, stack)),
   };
   return cluster;
 }

@@ -1,0 +1,40 @@
+import type { ClusterDescription } from '@moult/cluster-stack';
+import { CommandFailed } from '@moult/service';
+import type { Finalizer } from '../../rollout/managed-cluster.js';
+import { observeUntilHealthy } from '../../rollout/observe-until-healthy.js';
+import { nodesOf } from '../engine/release-of.js';
+import { chooseImage } from '../session/choose-image.js';
+import { type ClusterSession, currentStackState } from '../session/cluster-session.js';
+import { openObservedCluster } from './open-run.js';
+
+/** The finalizer of a provisioned cluster. Null if its service needs none. */
+export function stackFinalizer(session: ClusterSession, description: ClusterDescription): Finalizer | null {
+  const { finalization } = session.release.service;
+  if (finalization === undefined) return null;
+  return {
+    finalization,
+    withMembers: async (work) => {
+      await using opened = await openObservedCluster(session, description);
+      const cluster = { cluster: description.cluster, nodes: nodesOf(description) };
+      // Awaited, because the connections close when the function returns.
+      return await work({
+        connection: opened.reach,
+        clock: opened.eyes.clock,
+        observe: async (maxObservations) =>
+          (await observeUntilHealthy(opened.eyes, cluster, maxObservations)).service,
+        deployedVersion: () => deployedVersion(session, description),
+      });
+    },
+  };
+}
+
+/** The version in the stack's image. The state is read again, because a rollback applies Terraform before its run begins. */
+async function deployedVersion(session: ClusterSession, known: ClusterDescription): Promise<string> {
+  const { clients, release, typed } = session;
+  const stack = (await currentStackState(session))?.description ?? known;
+  if (stack.release !== release.name) {
+    const because = `Terraform was applied for ${stack.release}, and not every node runs it. Finish the upgrade or the rollback first.`;
+    throw CommandFailed.of('other-release', 4, because, typed.other('status'));
+  }
+  return (await chooseImage(clients.ec2Reads, release, stack.imageId, typed)).serviceVersion;
+}

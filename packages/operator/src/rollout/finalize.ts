@@ -1,0 +1,254 @@
+import { type FinalizationEntry, S3CurrentRun, S3FinalizationJournal, S3Lease } from '@moult/aws';
+import { errorMessage, type Outcome, type ServiceSeen } from '@moult/rolling-upgrade';
+import {
+  CommandFailed,
+  type ExitCode,
+  type Finalization,
+  type PendingFinalization,
+  type Reason,
+  sayReasons,
+} from '@moult/service';
+import { withLease } from '../account/held-lease.js';
+import { runnerClock } from '../program/runner-clock.js';
+import { cautionLine } from '../render/plan-lines.js';
+import type { Confirm } from './confirm-write-loss.js';
+import { currentRun, type RunSeen, runUnderWay } from './current-run.js';
+import {
+  describeUnfinished,
+  readFinalizations,
+  runningVersions,
+  unfinishedFinalization,
+} from './finalization-state.js';
+import type { ManagedCluster, Members } from './managed-cluster.js';
+import { describeRun } from './next-action.js';
+
+/** The time for the change to reach every member (ms). Afterwards the command stops, and can be run again. */
+const deadlineMs = 300_000;
+
+/** The time for one request (ms): less than a lease that was just renewed lasts. */
+const callMs = 30_000;
+
+const pollMs = 1_000;
+
+/** A cluster with open connections to its members. */
+interface Finalizing extends Pick<ManagedCluster, 'records' | 'runner'> {
+  readonly finalization: Finalization;
+  readonly members: Members;
+}
+
+/** The state of a cluster that may be finalized. */
+interface Assessment {
+  readonly last: RunSeen;
+  /** The version of every member. */
+  readonly serviceVersion: string;
+  readonly pending: PendingFinalization | null;
+  /** The unfinished finalization of this version. */
+  readonly resumed: FinalizationEntry | null;
+  /** An unfinished finalization of a version that the members no longer run. */
+  readonly obsolete: FinalizationEntry | null;
+}
+
+/** Why the members are not ready. */
+interface Blocker {
+  readonly reason: Reason;
+  readonly because: string;
+}
+
+/**
+ * Finalizes the last upgrade, which rules out a rollback, or resumes an unfinished finalization.
+ * @throws {CommandFailed} (4) if the cluster is not ready; (3) if the finalization has begun and is unfinished.
+ */
+export async function finalizeCluster(cluster: ManagedCluster, confirm: Confirm): Promise<ExitCode> {
+  const { runner, records, context, last } = cluster;
+  refuseUnfinishedRun(cluster, last);
+  if (cluster.situation.kind !== 'created' && cluster.situation.kind !== 'aborted-incomplete') {
+    const because = `There is no cluster in ${context.environment} to finalize.`;
+    throw CommandFailed.of('no-cluster', 4, because, runner.hints.other('status'));
+  }
+  const finalizer = await cluster.finalizer();
+  if (finalizer === null) {
+    runner.say('nothing to finalize: upgrades of this service need no finalization');
+    return 0;
+  }
+  return finalizer.withMembers(async (members) => {
+    const finalizing = { runner, records, finalization: finalizer.finalization, members };
+    const shown = await assess(finalizing);
+    const target = targetOf(shown);
+    if (target !== undefined) {
+      for (const line of changeLines(shown)) runner.say(line);
+      if (!(await confirm(`Finalize ${context.environment} to ${target}? This cannot be undone.`))) {
+        runner.say('nothing was changed');
+        sayReasons(runner, 'declined');
+        return 1;
+      }
+    }
+    if (target !== undefined || shown.obsolete !== null)
+      await underLease(finalizing, (still) => carryOut(finalizing, shown, still));
+    runner.say(target === undefined ? 'nothing to finalize' : `done: every member is finalized to ${target}`);
+    return 0;
+  });
+}
+
+function targetOf({ resumed, pending }: Assessment): string | undefined {
+  return resumed?.target ?? pending?.target;
+}
+
+function changeLines({ serviceVersion, resumed, pending }: Assessment): readonly string[] {
+  return [
+    `every member is healthy and runs ${serviceVersion}`,
+    ...(resumed === null ? [] : [`${describeUnfinished(resumed)}, and will be resumed`]),
+    ...(pending === null ? [] : [`finalizing will ${pending.change}`, cautionLine(pending.consequence)]),
+  ];
+}
+
+/** Reads the records and observes the members. Changes nothing. */
+async function assess(finalizing: Finalizing): Promise<Assessment> {
+  const { records, runner, members, finalization } = finalizing;
+  const last = await currentRun(records);
+  refuseUnfinishedRun(finalizing, last);
+  const begun = unfinishedFinalization(await readFinalizations(records));
+  const seen = await members.observe();
+  const [serviceVersion = ''] = runningVersions(seen);
+  const resumed = begun?.serviceVersion === serviceVersion ? begun : null;
+  const pending = finalization.pending(seen);
+  const blockers = [
+    ...memberBlockers(seen, members.connection.nodes, (await members.deployedVersion()) ?? serviceVersion),
+    // A partly applied finalization may itself be reported as unsafe.
+    ...(pending === null || resumed !== null ? [] : unsafeSettings(seen)),
+  ];
+  if (blockers.length === 0)
+    return { last, serviceVersion, pending, resumed, obsolete: resumed === null ? begun : null };
+  throw CommandFailed.of(
+    [...new Set(blockers.map(({ reason }) => reason))],
+    4,
+    [
+      'Finalizing requires every member to be healthy and to run the deployed version.',
+      ...blockers.map(({ because }) => because),
+    ],
+    runner.hints.other('status'),
+  );
+}
+
+function refuseUnfinishedRun({ runner }: Pick<Finalizing, 'runner'>, last: RunSeen): void {
+  const run = runUnderWay(last);
+  if (run === null) return;
+  throw CommandFailed.of('under-way', 4, `${describeRun(run)} is under way.`, runner.hints.other('status'));
+}
+
+/** Safety rule: a service may accept the change without waiting for all members, which cuts off one that runs another version. */
+function memberBlockers(seen: ServiceSeen, nodes: readonly string[], version: string): readonly Blocker[] {
+  return nodes.flatMap((node): readonly Blocker[] => {
+    const answer = seen.members.find((member) => member.node === node)?.answer;
+    const unhealthy = (what: string): Blocker[] => [
+      { reason: 'member-unhealthy', because: `${node} ${what}.` },
+    ];
+    if (answer?.kind !== 'answered')
+      return unhealthy(`does not answer: ${answer?.because ?? 'not observed'}`);
+    if (!answer.healthy) return unhealthy('is not healthy');
+    const unknown = answer.voters.filter((voter) => !nodes.includes(voter));
+    if (unknown.length > 0) return unhealthy(`lists members that cannot be checked: ${unknown.join(', ')}`);
+    if (answer.version === version) return [];
+    return [{ reason: 'version-mismatch', because: `${node} runs ${answer.version}, not ${version}.` }];
+  });
+}
+
+function unsafeSettings({ unsafe }: ServiceSeen): readonly Blocker[] {
+  return unsafe.map(({ node, setting, value, because }) => ({
+    reason: 'unsafe-setting',
+    because: `${node}: ${setting} = ${value}: ${because}.`,
+  }));
+}
+
+function underLease(
+  { records, runner }: Finalizing,
+  work: (still: () => Promise<void>) => Promise<void>,
+): Promise<void> {
+  const { holder, say, hints, interrupts } = runner;
+  const clock = runnerClock();
+  const now = (): number => clock.now();
+  const lease = new S3Lease(records.s3, { ...records.place, name: 'lease.json' }, now);
+  const who = { holder, say, signal: interrupts.first, again: hints.again, look: hints.other('status'), now };
+  return withLease(lease, who, ({ still }) => work(still));
+}
+
+/** Safety rule: the cluster is assessed again, because the confirmation prompt may have been open for hours. */
+async function carryOut(
+  finalizing: Finalizing,
+  shown: Assessment,
+  still: () => Promise<void>,
+): Promise<void> {
+  const { records, runner } = finalizing;
+  const fresh = await assess(finalizing);
+  const { last, serviceVersion, resumed, obsolete } = fresh;
+  const target = targetOf(fresh);
+  if (target !== targetOf(shown) || serviceVersion !== shown.serviceVersion)
+    throw changedMeanwhile('stale-plan', 4, finalizing);
+  const record = async (event: Omit<FinalizationEntry, 'at' | 'by' | 'run'>): Promise<void> => {
+    const journal = new S3FinalizationJournal(records.s3, records.place);
+    const history = await journal.read();
+    const run = last.pointer.record?.run ?? null;
+    await still();
+    const entry = { ...event, run, by: runner.holder, at: runner.now().toISOString() };
+    if ((await journal.append(entry, history)) === 'taken')
+      throw changedMeanwhile('overtaken', 3, finalizing);
+  };
+  runner.interrupts.first.throwIfAborted();
+  if (obsolete !== null)
+    await record({ ...obsolete, kind: 'abandoned', because: `the members run ${serviceVersion}` });
+  if (target === undefined) return;
+  if (resumed === null) await record({ kind: 'begun', target, serviceVersion });
+  // Safety rule: a run that was planned before the entry above existed must not begin once the lease is free.
+  if ((await new S3CurrentRun(records.s3, records.place).fence(last.pointer, runner.holder)) === 'taken')
+    throw changedMeanwhile('other-plan', 3, finalizing);
+  const end = await applyAndVerify(finalizing, { target, serviceVersion }, still);
+  if (end.kind === 'verified') return record({ kind: 'finished', target, serviceVersion });
+  // Only if no earlier request can have had an effect is a rollback still safe.
+  if (end.kind === 'refused' && resumed === null) {
+    await record({ kind: 'abandoned', target, serviceVersion, because: end.because });
+    throw CommandFailed.of('call-refused', 4, `The service refused to finalize: ${end.because}`);
+  }
+  const because = `The finalization to ${target} is unfinished: ${end.because}`;
+  throw CommandFailed.of('finalization-unfinished', 3, because, runner.hints.again);
+}
+
+function changedMeanwhile(reason: Reason, code: ExitCode, { runner }: Finalizing): CommandFailed {
+  return CommandFailed.of(reason, code, 'The cluster has changed meanwhile.', runner.hints.other('status'));
+}
+
+/** `refused`: the first request was refused, so nothing was changed. */
+type End =
+  | { readonly kind: 'verified' }
+  | { readonly kind: 'refused' | 'unfinished'; readonly because: string };
+
+/** Requests the change until it is acknowledged, then observes until every member is healthy and reports it. */
+async function applyAndVerify(
+  { members, finalization, runner }: Finalizing,
+  { target, serviceVersion }: Pick<FinalizationEntry, 'serviceVersion' | 'target'>,
+  still: () => Promise<void>,
+): Promise<End> {
+  const { clock, connection } = members;
+  const request = async (): Promise<Outcome> => {
+    await still();
+    return finalization
+      .apply(connection, target, { token: `finalize-${target}`, notAfter: clock.now() + callMs })
+      .catch((error: unknown) => ({ kind: 'unknown', because: errorMessage(error) }) as const);
+  };
+  const deadline = clock.now() + deadlineMs;
+  let outcome = await request();
+  if (outcome.kind === 'refused') return outcome;
+  for (;;) {
+    if (outcome.kind === 'refused') return { kind: 'unfinished', because: outcome.because };
+    const seen = await members.observe(1);
+    const [blocker] = memberBlockers(seen, connection.nodes, serviceVersion);
+    if (blocker === undefined && outcome.kind === 'done' && finalization.pending(seen) === null)
+      return { kind: 'verified' };
+    if (clock.now() >= deadline) return { kind: 'unfinished', because: waitingFor(blocker, outcome) };
+    runner.interrupts.first.throwIfAborted();
+    if (blocker === undefined && outcome.kind !== 'done') outcome = await request();
+    await clock.sleep(pollMs);
+  }
+}
+
+function waitingFor(blocker: Blocker | undefined, outcome: Outcome): string {
+  return blocker?.because ?? (outcome.kind === 'done' ? 'not every member reports it.' : outcome.because);
+}

@@ -1,0 +1,115 @@
+import { done, type MemberAnswer, type Outcome, type ServiceSeen } from '@moult/rolling-upgrade';
+import type { ExitCode, Finalization } from '@moult/service';
+import { runRecordsOf } from '../adopted/managed-adopted.js';
+import type { Confirm } from '../rollout/confirm-write-loss.js';
+import { readFinalizations } from '../rollout/finalization-state.js';
+import { finalizeCluster } from '../rollout/finalize.js';
+import type { ManagedCluster, Runner } from '../rollout/managed-cluster.js';
+import { planRollout } from '../rollout/plan-rollout.js';
+import { startRun } from '../rollout/run-rollout.js';
+import { adoptedTarget } from '../adopted/adopted-target.js';
+import { type AdoptedScenario, adoptedScenario, managedOf } from './adopted-scenario.js';
+import { adoptable } from './adopted-account.js';
+
+/** The part of the test service that a test controls. */
+interface TestService {
+  /** The version that the data is finalized to. */
+  format: string;
+  /** The target of every request. */
+  readonly requests: string[];
+  /** Handles a request. Default: it is carried out. */
+  onRequest: (target: string) => Promise<Outcome>;
+  /** Overrides in the answer of `kv-2`. */
+  fault: Partial<MemberAnswer> | 'silent';
+  unsafe: ServiceSeen['unsafe'];
+}
+
+/** A simulated adopted cluster of a service whose upgrades need finalization. */
+export interface FinalizableCluster extends AdoptedScenario {
+  readonly service: TestService;
+  /** Upgrades every node, and returns the new version. */
+  upgrade(onEvent?: Runner['onEvent']): Promise<string>;
+  finalize(confirm?: Confirm): Promise<ExitCode>;
+  /** The kinds of the entries in the finalization journal. */
+  journal(): Promise<readonly string[]>;
+  /** The cluster as a new command reads it. */
+  read(): Promise<ManagedCluster>;
+}
+
+/** Three nodes on the first version, with nothing to finalize. */
+export async function finalizableCluster(): Promise<FinalizableCluster> {
+  const world = await adoptedScenario('');
+  const { scenario } = world;
+  const { account, cluster, opened } = world.session;
+  const service: TestService = {
+    format: scenario.release('1').serviceVersion,
+    requests: [],
+    onRequest: (target) => {
+      service.format = target;
+      return Promise.resolve(done());
+    },
+    fault: {},
+    unsafe: [],
+  };
+  const definition = { ...adoptable.etcd, finalization: finalizationOf(service) };
+  const look = async (nodes: readonly string[]): Promise<ServiceSeen> =>
+    withFaults(await opened.look.driver.look(nodes), service);
+  const session = {
+    account: { ...account, services: [{ name: cluster.service, load: () => Promise.resolve(definition) }] },
+    cluster,
+    opened: {
+      ...opened,
+      look: { ...opened.look, driver: { look } },
+      connection: { ...opened.connection, nodes: cluster.nodes.map(({ name }) => name) },
+    },
+  };
+  const read = (): Promise<ManagedCluster> => managedOf(session);
+  return {
+    ...world,
+    session,
+    service,
+    read,
+    upgrade: async (onEvent) => {
+      const { image, serviceVersion } = scenario.release('2');
+      const managed = await read();
+      const { last } = managed;
+      const target = adoptedTarget(session, { image, serviceVersion });
+      const planned = await planRollout(target, { intent: 'upgrade', last });
+      if (planned.kind !== 'planned') throw new Error('nothing was planned');
+      const runner = { ...managed.runner, report: 'off', onEvent } as const;
+      await startRun({ ...managed, runner }, { target, planned, last });
+      return serviceVersion;
+    },
+    finalize: async (confirm = () => Promise.resolve(true)) => finalizeCluster(await read(), confirm),
+    journal: async () =>
+      (await readFinalizations(runRecordsOf(account, cluster))).entries.map(({ kind }) => kind),
+  };
+}
+
+function finalizationOf(service: TestService): Finalization {
+  return {
+    pending: ({ members }) => {
+      const versions = members.flatMap(({ answer }) => (answer.kind === 'answered' ? [answer.version] : []));
+      const target = versions.sort().at(-1) ?? service.format;
+      if (target === service.format) return null;
+      return {
+        target,
+        change: 'raise the data format',
+        consequence: 'The old version cannot start afterwards.',
+      };
+    },
+    apply: (_, target) => {
+      service.requests.push(target);
+      return service.onRequest(target);
+    },
+  };
+}
+
+function withFaults(seen: ServiceSeen, { fault, unsafe }: TestService): ServiceSeen {
+  const members = seen.members.map((member) => {
+    if (member.node !== 'kv-2' || member.answer.kind === 'silent') return member;
+    const silence = { kind: 'silent', because: 'timeout' } as const;
+    return { ...member, answer: fault === 'silent' ? silence : { ...member.answer, ...fault } };
+  });
+  return { ...seen, members, unsafe };
+}

@@ -42,7 +42,13 @@ export { type Folders, recipeFolder } from './definition/folders.js';
 export { checkDefinition, loadDefinition, type LoadedDefinition } from './definition/load.js';
 export { withServiceVersion } from './definition/service-version.js';
 export type { LockedFile, SourceLock } from './definition/source-lock.js';
-export type { PublishedRelease, Source, SourceVariant } from './definition/source.js';
+export type {
+  CondaBuild,
+  FileSignature,
+  PublishedRelease,
+  Source,
+  SourceVariant,
+} from './definition/source.js';
 export { spelledOut, terminalLine } from './machine/terminal-line.js';
 export { originOf } from './sources/describe.js';
 export { findMarked, type Leftover, type LeftoverKind, removeLeftover } from './steps/leftovers.js';

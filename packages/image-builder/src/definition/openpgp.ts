@@ -1,7 +1,7 @@
 import { createHash, createPublicKey, type KeyObject, verify } from 'node:crypto';
 
 /**
- * As much of OpenPGP (https://www.rfc-editor.org/rfc/rfc4880) as a detached signature of a list of checksums needs: version 4, RSA,
+ * As much of OpenPGP (https://www.rfc-editor.org/rfc/rfc4880) as a detached signature needs: version 4, RSA,
  * SHA-2. Node.js does the arithmetic. Everything else counts as no signature.
  */
 interface Packet {
@@ -32,6 +32,18 @@ export function readPublisherKey(armoured: string): PublisherKey | undefined {
   const all = packets.filter(({ tag }) => tag === tags.publicKey || tag === tags.publicSubkey);
   const keys = all.flatMap(({ body }) => rsaKey(body) ?? []);
   return keys.length === 0 ? undefined : { fingerprint: fingerprintOf(primary.body), keys };
+}
+
+/**
+ * Reads only the primary key with this fingerprint. Subkeys are ignored: their binding signatures are not verified, so the server
+ * of a downloaded key could add its own.
+ */
+export function readPinnedKey(downloaded: Buffer, fingerprint: string): PublisherKey | undefined {
+  const primary = packetsOf(unarmoured(downloaded)).find(
+    ({ tag, body }) => tag === tags.publicKey && body.length <= 0xffff && fingerprintOf(body) === fingerprint,
+  );
+  const key = primary && rsaKey(primary.body);
+  return key && { fingerprint, keys: [key] };
 }
 
 /** Whether one of the publisher's keys signed the document. The signature may be binary or in ASCII armour. */

@@ -44,13 +44,14 @@ function serviceRelease({ name, sources }: ImageDefinition): PublishedRelease | 
 function releaseOf(release: PublishedRelease, version: string): PublishedRelease | undefined {
   const before = new RegExp(`(?<![\\d.])${release.version.replace(/[.+]/g, '\\$&')}(?!\\d)`, 'g');
   const renamed = (url: string): string => url.replace(before, () => version);
-  const { url, checksums, signature } = release;
+  const { url, checksums, signature, fileSignature } = release;
   if (version !== release.version && renamed(url) === url) return undefined;
   return {
     version,
     url: renamed(url),
     checksums: renamed(checksums),
     ...(signature === undefined ? {} : { signature: { ...signature, url: renamed(signature.url) } }),
+    ...(fileSignature && { fileSignature: { ...fileSignature, url: renamed(fileSignature.url) } }),
   };
 }
 

@@ -1,6 +1,14 @@
 import { z } from 'zod';
 import { readPublisherKey } from './openpgp.js';
 
+/** One build of a conda-forge package for linux-64. The machine gets the whole archive. */
+export interface CondaBuild {
+  readonly version: string;
+  readonly package: string;
+  readonly build: string;
+  readonly sha256: string;
+}
+
 /** One way to get a piece of software. The checksum is that of the file itself, whoever serves it. */
 export type SourceVariant =
   | { readonly kind: 'url'; readonly version: string; readonly url: string; readonly sha256: string }
@@ -13,14 +21,11 @@ export type SourceVariant =
       readonly architecture: string;
       readonly sha256: string;
     }
-  | {
-      /** One build of a conda-forge package for linux-64. The machine gets the whole archive, without dependencies. */
+  | (CondaBuild & {
       readonly kind: 'conda';
-      readonly version: string;
-      readonly package: string;
-      readonly build: string;
-      readonly sha256: string;
-    };
+      /** Obtained only if this variant is used, each as a source with the name of its package. */
+      readonly dependencies?: readonly CondaBuild[] | undefined;
+    });
 
 /**
  * A file of a publisher's release. Its checksum is read from the publisher's list when it is downloaded, and locked beside the
@@ -40,6 +45,16 @@ export interface PublishedRelease {
         readonly key: string;
       }
     | undefined;
+  /** A signature of the file itself, for publishers that do not sign the list. */
+  readonly fileSignature?: FileSignature | undefined;
+}
+
+/** A detached OpenPGP signature, made with a primary key that is downloaded and pinned by its fingerprint. */
+export interface FileSignature {
+  readonly url: string;
+  readonly keyUrl: string;
+  /** 40 upper-case hexadecimal digits. */
+  readonly fingerprint: string;
 }
 
 /**
@@ -57,6 +72,9 @@ const word = z.string().regex(/^[A-Za-z0-9.+~:_-]+$/, 'must be a plain word');
 /** Without `:` and a leading `-`, which micromamba would read as another channel or as an option. */
 const condaWord = z.string().regex(/^\w[\w.+-]*$/, 'must be a plain word');
 
+const condaBuild = z.strictObject({ version: condaWord, package: condaWord, build: condaWord, sha256 });
+const sourceName = z.string().regex(/^[a-z][a-z0-9-]*$/, 'must be lower case');
+
 const url = z.url({ protocol: /^https$/ });
 
 const releaseSchema: z.ZodType<PublishedRelease> = z.strictObject({
@@ -71,11 +89,18 @@ const releaseSchema: z.ZodType<PublishedRelease> = z.strictObject({
         .refine((key) => readPublisherKey(key) !== undefined, 'must be an RSA public key in ASCII armour'),
     })
     .optional(),
+  fileSignature: z
+    .strictObject({
+      url,
+      keyUrl: url,
+      fingerprint: z.string().regex(/^[0-9A-F]{40}$/, 'must be 40 upper-case hexadecimal digits'),
+    })
+    .optional(),
 });
 
 export const sourceSchema: z.ZodType<Source> = z
   .strictObject({
-    name: z.string().regex(/^[a-z][a-z0-9-]*$/, 'must be lower case'),
+    name: sourceName,
     release: releaseSchema.optional(),
     variants: z.array(
       z.discriminatedUnion('kind', [
@@ -89,12 +114,9 @@ export const sourceSchema: z.ZodType<Source> = z
           architecture: word,
           sha256,
         }),
-        z.strictObject({
+        condaBuild.extend({
           kind: z.literal('conda'),
-          version: condaWord,
-          package: condaWord,
-          build: condaWord,
-          sha256,
+          dependencies: z.array(condaBuild.extend({ package: sourceName })).optional(),
         }),
       ]),
     ),

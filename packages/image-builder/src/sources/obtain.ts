@@ -8,7 +8,7 @@ import { fromDownloadCache, keepDownload } from './download-cache.js';
 import { fetchConda } from './fetch-conda.js';
 import { fetchDebian } from './fetch-debian.js';
 import { fetchUrl } from './fetch-url.js';
-import { checksumOf } from './release.js';
+import { checksumOf, verifyFileSignature } from './release.js';
 import { Unreachable } from './unreachable.js';
 
 /** A source as it was really obtained. */
@@ -116,7 +116,7 @@ async function fromRelease({
 }: Asked): Promise<ObtainedSource | readonly Missed[]> {
   if (release === undefined) return [];
   const { cacheDir, lock, signal, fetcher = fetchVariant } = options;
-  const { version, url } = release;
+  const { version, url, fileSignature } = release;
   const locked = lock?.files[url];
   const pinned = (checksum: string): SourceVariant => ({ kind: 'url', version, url, sha256: checksum });
   const known = locked === undefined ? undefined : await fromDownloadCache(cacheDir, locked.sha256);
@@ -129,6 +129,9 @@ async function fromRelease({
     const content =
       (await fromDownloadCache(cacheDir, file.sha256)) ??
       (await download({ variant, at: 'release' }, place, { ...options, fetcher }));
+    // Also for a cached file: the cache only proves its checksum.
+    if (fileSignature !== undefined)
+      await verifyFileSignature(content, fileSignature, { place: `${place}.release.fileSignature`, signal });
     const isNew = locked === undefined ? { accordingTo: file.accordingTo } : {};
     return { name, variant, content, passedOver: [], ...isNew };
   } catch (error) {

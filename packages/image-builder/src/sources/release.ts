@@ -1,8 +1,8 @@
 import { BuildRefused } from '../build-refused.js';
 import type { LockedFile } from '../definition/source-lock.js';
-import type { PublishedRelease } from '../definition/source.js';
+import type { FileSignature, PublishedRelease } from '../definition/source.js';
 import { fetchUrl } from './fetch-url.js';
-import { isSignedBy, readPublisherKey } from '../definition/openpgp.js';
+import { isSignedBy, readPinnedKey, readPublisherKey } from '../definition/openpgp.js';
 
 /** Lists of checksums and signatures are a few kilobytes. */
 const limits = { answerMs: 10_000, silenceMs: 30_000, bytes: 1024 * 1024 };
@@ -16,11 +16,11 @@ export async function checksumOf(
   place: string,
   { locked, signal }: { readonly locked?: LockedFile | undefined; readonly signal?: AbortSignal | undefined },
 ): Promise<LockedFile> {
-  const { url, checksums, signature } = release;
+  const { url, checksums, signature, fileSignature } = release;
   const refused = (field: string, why: string): BuildRefused =>
     new BuildRefused('source', `${place}.${field}: ${why}: not used.`);
   const list = await fetchUrl({ url: checksums }, signal, limits);
-  let signer = 'not signed';
+  let signer = fileSignature === undefined ? 'not signed' : `file signed with ${fileSignature.fingerprint}`;
   if (signature !== undefined) {
     const key = readPublisherKey(signature.key);
     if (key === undefined) throw refused('signature.key', 'it is no RSA public key');
@@ -37,6 +37,19 @@ export async function checksumOf(
     throw refused('url', `${checksums} has SHA-256 ${sha256} for ${name}, but ${before}`);
   }
   return locked ?? { sha256, accordingTo: `${checksums}, ${signer}` };
+}
+
+/** Verifies the signature of a downloaded file. Throws {@link BuildRefused} with a sentence that begins with `place`, or `Unreachable`. */
+export async function verifyFileSignature(
+  content: Buffer,
+  { url, keyUrl, fingerprint }: FileSignature,
+  { place, signal }: { readonly place: string; readonly signal?: AbortSignal | undefined },
+): Promise<void> {
+  const refused = (why: string): BuildRefused => new BuildRefused('source', `${place}: ${why}: not used.`);
+  const key = readPinnedKey(await fetchUrl({ url: keyUrl }, signal, limits), fingerprint);
+  if (key === undefined) throw refused(`${keyUrl} has no RSA key with the fingerprint ${fingerprint}`);
+  if (!isSignedBy(key, content, await fetchUrl({ url }, signal, limits)))
+    throw refused(`${url} is not a valid signature of the file by ${fingerprint}`);
 }
 
 /** The checksum of a file in the output of `sha256sum`, of text or binary files; undefined where it is not listed once. Pure. */

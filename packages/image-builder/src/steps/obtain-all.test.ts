@@ -6,6 +6,7 @@ import type { BuildEvent } from '../build/events.js';
 import { sha256 } from '../definition/contents.js';
 import { definitionSchema } from '../definition/definition.js';
 import type { SourceVariant } from '../definition/source.js';
+import type { ObtainedSource } from '../sources/obtain.js';
 import { Unreachable } from '../sources/unreachable.js';
 import { obtainAll } from './obtain-all.js';
 
@@ -21,18 +22,23 @@ const variants: readonly SourceVariant[] = [
 ];
 
 async function obtainFrom(
-  reachable: SourceVariant['kind'],
-): Promise<{ readonly events: readonly BuildEvent[]; readonly log: string }> {
+  reachable: string,
+  declared: readonly unknown[] = variants,
+): Promise<{
+  readonly events: readonly BuildEvent[];
+  readonly log: string;
+  readonly sources: readonly ObtainedSource[];
+}> {
   const definition = definitionSchema.parse({
     name: 'demo',
     version: 'v1',
     base: { name: 'base', owners: ['self'] },
-    sources: [{ name: 'tool', variants }],
+    sources: [{ name: 'tool', variants: declared }],
     tests: [{ script: 'test.sh' }],
   });
   const events: BuildEvent[] = [];
   let log = '';
-  await obtainAll(
+  const sources = await obtainAll(
     { definition, contents: new Map() },
     {
       cacheDir,
@@ -45,7 +51,7 @@ async function obtainFrom(
     },
     { log: { write: (text) => void (log += text) } },
   );
-  return { events, log };
+  return { events, log, sources };
 }
 
 test('a fallback is named in one note, and the network error is only in the log', async () => {
@@ -62,6 +68,20 @@ test('a cached fallback does not claim that the publisher is unreachable', async
   ]);
 });
 
+test.each([
+  ['url', ['tool']],
+  ['conda', ['tool', 'libtool']],
+])('if only %s is reachable, the sources are %j', async (reachable, names) => {
+  const dependencies = [{ package: 'libtool', version: '3', build: 'h2_0', sha256: sha256('conda') }];
+  const { sources } = await obtainFrom(reachable, [variants[0], { ...variants[1], dependencies }]);
+  expect(sources.map(({ name }) => name)).toEqual(names);
+});
+
+test('a dependency with another checksum ends the build', async () => {
+  const dependencies = [{ package: 'libtool', version: '3', build: 'h2_0', sha256: sha256('other') }];
+  await expect(obtainFrom('conda', [{ ...variants[1], dependencies }])).rejects.toThrow(sha256('other'));
+});
+
 test('the first choice needs no note', async () => {
-  expect(await obtainFrom('url')).toEqual({ events: [], log: '' });
+  expect(await obtainFrom('url')).toMatchObject({ events: [], log: '' });
 });

@@ -19,17 +19,9 @@ export async function obtainAll(
   const { cacheDir, environment, sourceKind: only, signal, fetcher } = settings;
   await removeDeadParts(cacheDir);
   const obtained: ObtainedSource[] = [];
+  const options = { cacheDir, environment, only, signal, fetcher, lock, exactly, tell };
   for (const [index, source] of definition.sources.entries()) {
-    const one = await obtain(definition, index, {
-      cacheDir,
-      environment,
-      only,
-      signal,
-      fetcher,
-      lock,
-      exactly,
-      tell,
-    });
+    const one = await obtain(definition, index, options);
     for (const because of one.passedOver) log?.write(`source ${source.name}: ${because}\n`);
     const text = fallbackLine(source, one);
     if (text !== undefined) {
@@ -37,9 +29,19 @@ export async function obtainAll(
       settings.watch({ kind: 'note', text, topic: 'fallback' });
     }
     obtained.push(one);
+    // A dependency takes the index of its source, so that errors point to where it is declared.
+    for (const dependency of dependenciesOf(one)) {
+      const sources = definition.sources.with(index, dependency);
+      obtained.push(await obtain({ ...definition, sources }, index, options));
+    }
   }
   if (lock !== undefined) await lockNew(lock, { obtained, watch: settings.watch });
   return obtained;
+}
+
+function dependenciesOf({ variant }: ObtainedSource): readonly Source[] {
+  const builds = variant.kind === 'conda' ? (variant.dependencies ?? []) : [];
+  return builds.map((build) => ({ name: build.package, variants: [{ kind: 'conda', ...build }] }));
 }
 
 /** One line that names the fallback; undefined if the build got the source's first choice. */

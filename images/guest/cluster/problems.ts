@@ -9,15 +9,20 @@ export interface ReservedSettings {
   readonly message: string;
 }
 
-/** Refuses reserved settings. Keys must be lower case, because the services ignore case and would accept a reserved key in upper case. */
+/**
+ * Refuses reserved settings. Unless the service is `caseSensitive`, keys must be lower case, because it would accept a reserved key in
+ * upper case.
+ */
 export function settingProblems(
   settings: ServiceImageRequest['settings'],
   reserved: readonly ReservedSettings[],
+  { caseSensitive = false }: { readonly caseSensitive?: boolean } = {},
 ): readonly Problem[] {
+  const letters = caseSensitive ? 'letters' : 'lower-case letters';
   return Object.keys(settings).flatMap((name) => {
     const key = `service.settings.${name}`;
-    if (!/^[a-z][a-z0-9_.-]*$/.test(name))
-      return [{ key, message: 'is not a valid name: use lower-case letters, digits, "_", "-" and "."' }];
+    if (!/^[a-z][a-z0-9_.-]*$/.test(caseSensitive ? name.toLowerCase() : name))
+      return [{ key, message: `is not a valid name: use ${letters}, digits, "_", "-" and "."` }];
     const matches = (pattern: string): boolean => new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(name);
     const rule = reserved.find(({ keys }) => keys.some(matches));
     return rule === undefined ? [] : [{ key, message: rule.message }];

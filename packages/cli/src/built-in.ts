@@ -18,7 +18,11 @@ export const builtInServices: readonly {
     load: async () => (await import('@moult/etcd-probe/service')).service,
     images: async () => (await import('@moult/etcd-images/cluster')).images,
   },
-  { name: 'mongodb', load: async () => (await import('@moult/mongodb-probe/service')).service },
+  {
+    name: 'mongodb',
+    load: async () => (await import('@moult/mongodb-probe/service')).service,
+    images: async () => (await import('@moult/mongodb-images/cluster')).images,
+  },
   {
     name: 'postgres',
     load: async () => (await import('@moult/postgres-probe/service')).service,

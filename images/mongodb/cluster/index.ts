@@ -1,0 +1,101 @@
+import {
+  baseName,
+  clusterImage,
+  type Problem,
+  type ReservedSettings,
+  settingProblems,
+} from '@moult/guest-files/cluster';
+import type { ServiceImageRequest, ServiceImages } from '@moult/image-builder';
+import { folder, mongodbImage } from './recipe.js';
+
+const defaultVersion = '8.0.23';
+
+/** MongoDB did not release 8.1 for self-managed servers. */
+const supportedSeries = ['7.0', '8.0', '8.2', '8.3'];
+
+const reserved: readonly ReservedSettings[] = [
+  {
+    keys: ['replication.replSet*', 'sharding.*'],
+    message:
+      'is set by Moult, which manages the replica set: remove it, and use nodes for the size of the cluster',
+  },
+  {
+    keys: ['net.port', 'net.bindIp*', 'net.unixDomainSocket.*'],
+    message:
+      'is set by Moult, which assigns the addresses: remove it, and use network, clients or monitoring.ports',
+  },
+  {
+    keys: [
+      'storage.dbPath',
+      'storage.engine',
+      'storage.directoryPerDB',
+      'storage.syncPeriodSecs',
+      '*.directoryForIndexes',
+      '*.engineConfig.configString',
+      'setParameter.syncdelay',
+    ],
+    message: 'is set by Moult, which keeps the data durable on the data volume: remove it, and use volume',
+  },
+  {
+    keys: [
+      'net.ssl.*',
+      'net.tls.mode',
+      'net.tls.*File',
+      'net.tls.*Password',
+      'net.tls.allow*',
+      'net.tls.cluster*',
+      'security.authorization',
+      'security.keyFile',
+      'security.cluster*',
+      'security.transitionToAuth',
+      'setParameter.authenticationMechanisms',
+      'setParameter.enableLocalhostAuthBypass',
+    ],
+    message: 'is set by Moult, which manages the certificates and the authentication methods: remove it',
+  },
+  {
+    keys: ['processManagement.fork', 'processManagement.pidFilePath', 'setParameter.shutdownTimeout*'],
+    message: 'is set by Moult, which starts and stops the server: remove it',
+  },
+];
+
+function versionProblems(version: string): readonly Problem[] {
+  const [, series = ''] = /^(\d+\.\d+)\.\d+$/.exec(version) ?? [];
+  if (supportedSeries.includes(series)) return [];
+  const message = `must be an exact version of one of the release series ${supportedSeries.join(', ')}, such as ${defaultVersion}`;
+  return [{ key: 'service.version', message }];
+}
+
+/** A nested object could set a reserved option under a key that is not reserved. */
+function nestingProblems(settings: ServiceImageRequest['settings']): readonly Problem[] {
+  return Object.entries(settings)
+    .filter(([name, value]) => !name.includes('.') || typeof value === 'object')
+    .map(([name]) => ({
+      key: `service.settings.${name}`,
+      message:
+        'must be the dotted name of one option, with a string, a number or a boolean: for example "operationProfiling.slowOpThresholdMs": 200',
+    }));
+}
+
+/** The publisher's builds for arm64 are for Ubuntu, Red Hat and Amazon Linux. */
+const noArm64: Problem = {
+  key: 'image.architecture',
+  message: 'must be x86_64, because MongoDB publishes no arm64 build for Debian: use an x86_64 instanceType',
+};
+
+/** The image recipe for MongoDB replica sets. */
+export const images: ServiceImages = {
+  defaultVersion,
+  problems: ({ version, settings, architecture }) => [
+    ...versionProblems(version),
+    ...(architecture === 'arm64' ? [noArm64] : []),
+    ...settingProblems(settings, reserved, { caseSensitive: true }),
+    ...nestingProblems(settings),
+  ],
+  image: (request) => {
+    const recipe = mongodbImage(request.version, baseName(request, 12));
+    // The trial start also shows that mongod runs on the base's kernel, so it runs even without settings.
+    const image = clusterImage(recipe, request, { folder, arm64: {} });
+    return { ...image, tests: [...recipe.tests, { script: 'service/test-settings.sh' }] };
+  },
+};

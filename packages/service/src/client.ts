@@ -12,10 +12,17 @@ export interface ClientSettings {
 export interface ClientSupport {
   /** The client port on a member's loopback interface. */
   readonly port: number;
-  /** `one`: clients take one address, which leads to any member that responds. `each`: they take every member's. */
-  readonly addresses: 'one' | 'each';
-  /** `addresses` are the local ends of the tunnels. `secrets` includes the operator-only ones if members require authentication. */
-  settings(addresses: readonly string[], secrets: ReadonlyMap<string, string>): ClientSettings;
+  /** The addresses that clients take. `one`: it leads to any member that responds. `leader`: to the current leader. `each`: every member's. */
+  readonly addresses: 'one' | 'leader' | 'each';
+  /**
+   * `addresses` are the local ends of the tunnels. `secrets` includes the operator-only ones if members require authentication. `folder` is
+   * where the returned files will be.
+   */
+  settings(
+    addresses: readonly string[],
+    secrets: ReadonlyMap<string, string>,
+    folder?: string,
+  ): ClientSettings;
   /** Path of the web UI. Omit if the service has none. */
   readonly page?: string;
   /** A command to try first. */

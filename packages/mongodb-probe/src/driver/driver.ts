@@ -1,33 +1,94 @@
-import { contextOf, driverFrom } from '@moult/member-probe';
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  type CallOptions,
+  contextOf,
+  driverFrom,
+  type DriverOptions,
+  type LeaderFound,
+  type Limits,
+  type NotDone,
+} from '@moult/member-probe';
 import type { ServiceDriver } from '@moult/rolling-upgrade';
-import type { DriverInput } from '@moult/service';
-import { connect } from '../client/client.js';
-import { observer } from './observer.js';
+import { writeSentinel } from '../client/keys.js';
+import { acknowledged, type MongoMember } from '../client/member.js';
+import { isTransient } from '../client/refusal.js';
+import { readReplicaSet, type ReplicaSetView } from '../client/replica-set.js';
+import { mongodbObserver } from './observer.js';
 
-/** An observation queries the members, then their digests. */
+/** The inputs of the driver. */
+export type MongodbDriverOptions = Omit<DriverOptions<MongoMember>, 'snapshots'>;
+
+/** An observation reads the status, and then the digests. */
 const rounds = 2;
 
-/** The Mongodb driver. Add `backup` if it has its own snapshots, and `removalGuard` if it removes absent members. */
-export function driver({ connection, rules }: DriverInput): ServiceDriver {
-  const { nodes, now } = connection;
-  const context = contextOf(
-    { rules, nodes, now, connect: (node: string) => connect(connection, node) },
-    rounds,
-  );
+/** Two heartbeats (ms). Until the primary has heard of a freeze, it may hand over to a frozen member, which pauses writes for an election timeout. */
+const freezeSpreadMs = 4_500;
+
+/** Longer than one call. A freeze that the runner could not lift ends by itself. */
+const freezeSeconds = 20;
+
+/** The driver of a MongoDB replica set. It never changes the set's configuration. */
+export function mongodbDriver(options: MongodbDriverOptions): ServiceDriver {
+  const context = contextOf(options, rounds);
   return driverFrom(context, {
-    observer: observer(context),
+    observer: mongodbObserver(context),
     leadership: {
-      claim: async (client, limits) => {
-        const { name, leader, term } = await client.status(limits);
-        return leader === name ? { name, term } : null;
-      },
-      transfer: async ({ client }, to, limits) => {
-        await client.transferLeadership(to, limits);
-        return 'requested';
-      },
-      confirmedBy: 'old-leader',
+      claim: primaryView,
+      transfer: (primary, to, limits) => stepDown(context, primary, to, limits),
+      confirmedBy: 'new-leader',
     },
-    writeSentinel: (client, sentinel, limits) => client.writeOnce(sentinel, limits),
-    isTransient: ({ says }) => says === 'not the leader',
+    writeSentinel: async (primary, { key, value }, limits) => {
+      const stored = await writeSentinel(primary, { key, value }, limits);
+      return stored.value === value
+        ? stored.position
+        : { kind: 'refused', because: `${key} holds another value` };
+    },
+    isTransient,
   });
+}
+
+/** The member's view of its replica set, or null unless it is the primary. */
+export async function primaryView(member: MongoMember, limits: CallOptions): Promise<ReplicaSetView | null> {
+  const view = await readReplicaSet(member, limits);
+  return view.state === 'PRIMARY' ? view : null;
+}
+
+/** `replSetStepDown` cannot name a successor, so all other secondaries are made unelectable first. */
+async function stepDown(
+  { connect, questionMs }: MongodbDriverOptions & { readonly questionMs: number },
+  primary: LeaderFound<MongoMember, ReplicaSetView>,
+  to: string,
+  limits: Limits,
+): Promise<'requested' | NotDone> {
+  const electable = primary.members.flatMap(({ name, priority }) => (priority > 0 ? [name] : []));
+  if (!electable.includes(to)) return { kind: 'refused', because: `${to} is not an electable member` };
+  const others = electable.filter((name) => name !== to && name !== primary.node);
+  const brief = { ...limits, deadlineMs: questionMs };
+  const freeze = async (node: string, seconds: number): Promise<unknown> =>
+    (await connect(node, limits.signal)).run(
+      { send: { replSetFreeze: seconds }, reply: acknowledged },
+      brief,
+    );
+  // Also ends the waiting period of a member that stepped down a moment ago.
+  await freeze(to, 0);
+  try {
+    // An unreachable member is no obstacle. If it wins the election, the driver reports that.
+    await Promise.allSettled(others.map((node) => freeze(node, freezeSeconds)));
+    await sleep(freezeSpreadMs, undefined, { signal: limits.signal });
+    // Writes are blocked while the successor catches up. If it takes longer, the primary stays and the engine tries again.
+    const send = { replSetStepDown: 60, secondaryCatchUpPeriodSecs: 3 };
+    await primary.client.run({ send, reply: acknowledged }, limits);
+    await awaitPrimary(await connect(to, limits.signal), brief);
+    return 'requested';
+  } finally {
+    await Promise.allSettled(others.map((node) => freeze(node, 0)));
+  }
+}
+
+/** The successor is asked to stand for election at once, and usually wins within 100 ms. */
+async function awaitPrimary(successor: MongoMember, limits: Limits): Promise<void> {
+  for (let tries = 0; tries < 20; tries += 1) {
+    if ((await primaryView(successor, limits).catch(() => null)) !== null) return;
+    await sleep(100, undefined, { signal: limits.signal });
+  }
 }

@@ -1,59 +1,96 @@
+import { createHash } from 'node:crypto';
 import {
   answersOf,
-  consensusAmong,
+  type CallOptions,
   type DriverLimits,
-  leaderReasons,
   type Observer,
-  progressReasons,
   sentinelState,
 } from '@moult/member-probe';
-import type { MongodbClient, MemberStatus } from '../client/client.js';
+import { readSentinels, type Sentinel } from '../client/keys.js';
+import type { MongoMember } from '../client/member.js';
+import { readReplicaSet, type Timestamp, votersOf } from '../client/replica-set.js';
+import { readServer } from '../client/server.js';
+import { clusterFindings, consensusOf, type MemberFacts, problemsOf } from './health.js';
 
-type Facts = MemberStatus & { readonly kind: 'answered' };
+/** Reads everything that health is judged by from one member. */
+export async function readFacts(member: MongoMember, limits?: CallOptions): Promise<MemberFacts> {
+  // In this order, so that a server outside a replica set is reported as that.
+  const [set, server] = await Promise.allSettled([
+    readReplicaSet(member, limits),
+    readServer(member, limits),
+  ]);
+  if (set.status === 'rejected') throw set.reason;
+  if (server.status === 'rejected') throw server.reason;
+  return { kind: 'answered', ...set.value, ...server.value };
+}
 
-/** The number of log entries that a healthy member may be behind. */
-const maxLag = 250;
-
-/** The queries and health rules of Mongodb. */
-export function observer({
+/** Observes each member by its own answers. */
+export function mongodbObserver({
   prefix,
   questionMs,
-}: DriverLimits): Observer<MongodbClient, Facts, Readonly<Record<string, string>>> {
+}: DriverLimits): Observer<MongoMember, MemberFacts, readonly Sentinel[] | null> {
   return {
-    status: async (client, limits) => {
-      const status = await client.status(limits);
-      return { ...status, kind: 'answered', voters: status.voters.toSorted() };
-    },
+    status: readFacts,
     nameOf: ({ name }) => name,
-    readSentinels: (client, limits) => client.readPrefix(prefix, limits),
+    // A member that is recovering refuses reads, but still reports its state.
+    readSentinels: (member, limits) => readSentinels(member, { prefix }, limits).catch(() => null),
     assess: async (seen) => {
       const all = answersOf(seen);
-      const consensus = consensusAmong(all.map((one) => ({ ...one, index: one.appliedIndex })));
-      // An index that every member has, so that concurrent writes do not change the digests.
-      const common = Math.min(...all.map(({ appliedIndex }) => appliedIndex));
-      const digests = await Promise.all(
+      const consensus = consensusOf(all);
+      const at = commonTime(all.filter((one) => problemsOf(one, consensus).length === 0));
+      const copies = await Promise.all(
         seen.members.map(async ({ client }) =>
-          client?.digest(common, { deadlineMs: questionMs }).catch(() => null),
+          at === undefined || client === null
+            ? null
+            : readSentinels(client, { prefix, at }, { deadlineMs: questionMs }).catch(() => null),
         ),
       );
-      const leader = seen.members.find(({ label }) => label === consensus.leader);
-      const written = leader?.client ? Object.entries(leader.sentinels) : null;
+      const primary = seen.members.find(({ label }) => label === consensus.leader);
+      const written = primary?.client ? primary.sentinels : null;
       return {
-        guard: { kind: 'not-needed' },
-        unsafe: [],
-        answerOf: ({ answer: { name, ...answer }, sentinels }, index) => ({
-          ...answer,
-          healthy:
-            answer.voters.includes(name) &&
-            leaderReasons(answer.leader, consensus).length === 0 &&
-            progressReasons(answer, consensus, maxLag).length === 0,
+        ...clusterFindings(all),
+        answerOf: ({ answer, sentinels }, index) => ({
+          kind: 'answered',
+          healthy: problemsOf(answer, consensus).length === 0,
+          version: answer.version,
+          term: answer.term,
+          leader: answer.primary,
+          voters: votersOf(answer),
+          appliedIndex: answer.appliedIndex,
+          member: answer.id,
+          mayLead: answer.members.some(({ name, priority }) => name === answer.name && priority > 0),
           sentinel: sentinelState(
-            written?.map(([key, value]) => (sentinels[key] === value ? 'readable' : 'missing')) ?? null,
+            sentinels && (written?.map((one) => stateOf(one, sentinels, answer.appliedIndex)) ?? null),
           ),
-          // An unknown digest must differ on every member.
-          digest: digests[index] ?? `unread on ${name}`,
+          digest: digestOf(answer, copies[index] ?? null),
         }),
       };
     },
   };
+}
+
+/** The newest time that all of these members can read at. */
+function commonTime(members: readonly MemberFacts[]): Timestamp | undefined {
+  const times = members.flatMap(({ committed }) => committed ?? []);
+  return times.toSorted((one, other) => one.t - other.t || one.i - other.i)[0];
+}
+
+function stateOf(
+  { key, value, position }: Sentinel,
+  own: readonly Sentinel[],
+  appliedIndex: number,
+): 'behind' | 'different' | 'missing' | 'readable' {
+  const found = own.find((one) => one.key === key);
+  if (found !== undefined) return found.value === value ? 'readable' : 'different';
+  return appliedIndex <= position ? 'behind' : 'missing';
+}
+
+/** Covers Moult's own collection only: `dbHash` of the applications' data blocks writes, and cannot be taken at a common time. */
+function digestOf({ name, replicaSetId }: MemberFacts, copy: readonly Sentinel[] | null): string {
+  // Two unknown digests must never be equal.
+  if (copy === null) return `unread on ${name}`;
+  return createHash('sha256')
+    .update(JSON.stringify([replicaSetId, copy]))
+    .digest('hex')
+    .slice(0, 16);
 }

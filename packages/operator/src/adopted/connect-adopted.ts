@@ -1,6 +1,6 @@
 import { type ClientSettings, CommandFailed, requireCapability } from '@moult/service';
 import { withTunnel, type ConnectRequest } from '../tunnel/with-tunnel.js';
-import { dialMember } from '../tunnel/dial-member.js';
+import { dialMember, leaderPosition } from '../tunnel/dial-member.js';
 import type { Account } from './cluster/account.js';
 import { openAdopted } from './open-adopted.js';
 import type { AdoptedCluster } from './cluster/record.js';
@@ -42,6 +42,7 @@ export async function connectAdopted(
       settings: (addresses: readonly string[]) => adoptedSettings(service, cluster, addresses),
     },
     members,
+    findLeader: () => leaderPosition(opened.look.driver, opened.connection.nodes),
     secrets: new Map<string, string>(),
     shell: account.typed.other('connect', '-- "$SHELL"'),
   };

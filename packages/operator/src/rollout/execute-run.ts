@@ -9,6 +9,7 @@ import {
 import type { ServiceDefinition } from '@moult/service';
 import { waitForStaleLease } from '../account/stale-lease.js';
 import { linesFor, nothingShown, type Shown } from '../render/run-lines.js';
+import { withInitialization } from './initialize-members.js';
 import type { Deployment, Runner } from './managed-cluster.js';
 import { noMembersSeen } from './members.js';
 import { withWriteProbe } from './write-probe.js';
@@ -36,11 +37,13 @@ export function executeRun(
   what: RunToExecute,
 ): Promise<RunEnd> {
   const { plan } = what;
-  return deployment.execute(what.run, plan, ({ ports, writer }) => {
+  return deployment.execute(what.run, plan, ({ ports, writer, initialize }) => {
     // A cluster that is being formed has no quorum to protect, and accepts no writes.
     const safePoint = plan.forms === 'yes' ? 'after the call under way' : 'when no node is out';
     const work = (): Promise<RunEnd> =>
       runner.interrupts.until(safePoint, () => runEngine(runner, ports, what));
+    if (plan.forms === 'yes' && initialize !== undefined)
+      return withInitialization({ initialize, say: runner.say }, work);
     if (plan.forms === 'yes' || runner.writeProbe === 'off' || writer === undefined) return work();
     return withWriteProbe({ nodes: plan.nodes.map(({ name }) => name), writer, say: runner.say }, work);
   });

@@ -1,4 +1,12 @@
-import { describeRefusal, guardLeft, type Observation, planUpgrade } from '@moult/rolling-upgrade';
+import {
+  defaultSettings,
+  describeRefusal,
+  guardLeft,
+  type Observation,
+  type PlanRequest,
+  planUpgrade,
+  type Release,
+} from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import type {
   CheckedRollout,
@@ -17,7 +25,13 @@ export async function planRollout(target: Target, request: RolloutRequest): Prom
   const input = await target.observe(request);
   const seen = withCautions(input.observation, request.cautions ?? []);
   // A guard that an aborted run left on is restored by the next run.
-  const result = planUpgrade({ ...input, observation: seen, intent, guardLeft: guardLeft(last.progress) });
+  const result = planUpgrade({
+    ...input,
+    release: withDefaultBake(input),
+    observation: seen,
+    intent,
+    guardLeft: guardLeft(last.progress),
+  });
   if (result.kind === 'refused') {
     const { refusals } = result;
     const { sentences, next } = await target.advise(request, refusals, seen);
@@ -48,6 +62,17 @@ export async function checkRollout(
 ): Promise<CheckedRollout | null> {
   const target = await cluster.check(request);
   return target === null ? null : { target, planned: await planRollout(target, request) };
+}
+
+/** A node must be watched for two election timeouts, so the default bake time grows with them. Any other value is left to be refused. */
+function withDefaultBake({ release, rules }: Pick<PlanRequest, 'release' | 'rules'>): Release {
+  const { settings } = release;
+  if (settings.bakeMs !== defaultSettings.bakeMs) return release;
+  const bakeMs = Math.max(settings.bakeMs, 2 * rules.traits.electionTimeoutMs);
+  return {
+    ...release,
+    settings: { ...settings, bakeMs, canaryBakeMs: Math.max(settings.canaryBakeMs, bakeMs) },
+  };
 }
 
 function withCautions(seen: Observation, more: readonly string[]): Observation {

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { withTimeout } from '@moult/aws';
-import { errorMessage } from '@moult/rolling-upgrade';
+import { errorMessage, type ServiceDriver } from '@moult/rolling-upgrade';
 import type { Dial } from '@moult/service';
 
 /** Connection timeout (ms). A live member accepts immediately; a frozen or terminated instance never does. */
@@ -40,6 +40,27 @@ export function dialAnyMember(ways: readonly Dial[]): Dial {
     }
     throw new Error(`no member takes a connection: ${[...new Set(reasons)].join('; ')}`);
   };
+}
+
+/** Connects to the member that is the leader at that moment. */
+export function dialLeader(members: readonly Dial[], findLeader: () => Promise<number>): Dial {
+  return async () => {
+    const leader = members[await findLeader()];
+    if (leader === undefined) throw new Error('the cluster has no leader');
+    return leader();
+  };
+}
+
+/** The position of the node whose member reports that it is the leader, or -1. Of two such members, the one in the higher term counts. */
+export async function leaderPosition(
+  observer: Pick<ServiceDriver, 'look'>,
+  nodes: readonly string[],
+): Promise<number> {
+  const { members } = await observer.look(nodes);
+  const claims = members.flatMap(({ node, answer }, position) =>
+    answer.kind === 'answered' && answer.leader === node ? [{ position, term: answer.term }] : [],
+  );
+  return claims.toSorted((one, other) => other.term - one.term)[0]?.position ?? -1;
 }
 
 function timely(dial: Dial): Promise<Duplex> {

@@ -12,13 +12,15 @@ export interface SecretFiles extends AsyncDisposable {
  * Writes secrets, by name, to a new folder that only its owner can open. The folder is removed on disposal or on process exit, for example after an
  * uncaught error.
  */
-export async function secretFiles(texts: Readonly<Record<string, string>>): Promise<SecretFiles> {
+export async function secretFiles(
+  textsIn: (folder: string) => Readonly<Record<string, string>>,
+): Promise<SecretFiles> {
   // Created with mode 0700 (mkdtemp(3)).
   const folder = await mkdtemp(join(tmpdir(), 'moult-connect-'));
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   process.once('exit', remove);
   try {
-    for (const [name, text] of Object.entries(texts))
+    for (const [name, text] of Object.entries(textsIn(folder)))
       await writeFile(join(folder, name), text, { mode: 0o600, flag: 'wx' });
   } catch (error) {
     remove();

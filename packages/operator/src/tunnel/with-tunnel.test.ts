@@ -62,6 +62,7 @@ const reached = async () => ({
   name: 'dev/kv',
   client,
   members: [await member('kv-1'), await member('kv-2')],
+  findLeader: () => Promise.resolve(1),
   secrets: new Map<string, string>(),
   shell: 'infra-v1 connect -- "$SHELL"',
 });

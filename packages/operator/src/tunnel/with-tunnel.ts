@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { openInBrowser } from '../program/open-in-browser.js';
 import type { ClientSupport, Dial } from '@moult/service';
 import { programVariables, shellLines } from './client-variables.js';
+import { dialLeader } from './dial-member.js';
 import { openTunnels } from './open-tunnels.js';
 import { runInside } from './run-inside.js';
 import { secretFiles } from './secret-files.js';
@@ -13,6 +14,8 @@ export interface TunnelTarget {
   readonly name: string;
   readonly client: ClientSupport;
   readonly members: readonly Dial[];
+  /** The leader's position in `members`, or -1. Called for each connection of a client that needs the leader. */
+  readonly findLeader: () => Promise<number>;
   readonly secrets: ReadonlyMap<string, string>;
   /** The command that opens a shell with all variables. */
   readonly shell: string;
@@ -38,12 +41,15 @@ export interface ConnectRequest {
 
 /** Opens the tunnel, serves the request and closes the tunnel. Returns the program's exit code, or 0. */
 export async function withTunnel(
-  { name, client, members, secrets, shell }: TunnelTarget,
+  { name, client, members, findLeader, secrets, shell }: TunnelTarget,
   { command, page, environment, stop, say, print, show = openInBrowser }: ConnectRequest,
 ): Promise<number> {
-  await using tunnels = await openTunnels(members, client.addresses, say);
-  const settings = client.settings(tunnels.addresses, secrets);
-  await using files = await secretFiles(settings.files);
+  const routes = client.addresses === 'leader' ? [dialLeader(members, findLeader)] : members;
+  await using tunnels = await openTunnels(routes, client.addresses, say);
+  await using files = await secretFiles(
+    (folder) => client.settings(tunnels.addresses, secrets, folder).files,
+  );
+  const settings = client.settings(tunnels.addresses, secrets, files.folder);
   if (page === 'shown') {
     const url = `http://${tunnels.addresses[0] ?? ''}${client.page ?? '/'}`;
     say(`${name}: ${url}`);

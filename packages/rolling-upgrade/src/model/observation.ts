@@ -151,6 +151,16 @@ export interface ServiceSeen {
   readonly facts?: Readonly<Record<string, string>>;
   /** The longest election timeout (ms) that a member is set to; absent where no member tells. */
   readonly electionTimeoutMs?: number;
+  /**
+   * How long a member may be out and still catch up from the others' logs, by the member with the shortest log. `remedy` is a sentence
+   * without a full stop. Absent if a member can always catch up.
+   */
+  readonly catchUp?: {
+    readonly node: string;
+    readonly setting: string;
+    readonly windowMs: number;
+    readonly remedy: string;
+  };
 }
 
 /** One member's own report. */

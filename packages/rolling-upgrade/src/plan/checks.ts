@@ -4,6 +4,7 @@ import { byId } from '../model/index-of.js';
 import type { Observation } from '../model/observation.js';
 import type { Release } from '../model/release.js';
 import type { KnownRoot } from '../model/roots.js';
+import { catchUpWindowTooShort } from './catch-up.js';
 import type { Intent } from './plan.js';
 import type { Refusal } from './refusal.js';
 import { rootsNotReplaceable } from './root-volumes.js';
@@ -37,6 +38,7 @@ export const checks: readonly Check[] = [
   unlessItComesBack(beyondTolerance),
   unlessItComesBack(zoneLost),
   unsafeSettings,
+  catchUpWindowTooShort,
   versionPath,
   wayBack,
   removedMembers,

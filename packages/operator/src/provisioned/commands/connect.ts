@@ -6,7 +6,7 @@ import { type ClusterSession, stateLocation, clusterId, secretsOf } from '../ses
 import { openObservedCluster } from '../rollout/open-run.js';
 import { accessContext } from '../stack/cluster-secrets.js';
 import { withTunnel, type ConnectRequest } from '../../tunnel/with-tunnel.js';
-import { dialMember } from '../../tunnel/dial-member.js';
+import { dialMember, leaderPosition } from '../../tunnel/dial-member.js';
 
 /** Each attempt waits a few seconds for the SSH login, which continues meanwhile. Through a bastion, the first login outlasts one attempt. */
 const tries = 5;
@@ -36,6 +36,7 @@ export async function connect(
     name: `${environment}/${cluster}`,
     client,
     members,
+    findLeader: () => leaderPosition(opened.eyes.driver, reach.nodes),
     secrets: await secretsFor(session, description, reach),
     shell: typed.other('connect', '-- "$SHELL"'),
   };

@@ -102,7 +102,11 @@ export function stackDeployment(session: ClusterSession, stack: RunStack): Deplo
         await holdServiceAddresses(session.clients.ec2Reads, description, session.typed);
       const { service } = release;
       await using opened = await openRun(session, { description, rules: rulesForRun(service, plan), run });
-      const end = await work({ ports: opened.ports, writer: service.keyValue?.bind(service, opened.reach) });
+      const end = await work({
+        ports: opened.ports,
+        writer: service.keyValue?.bind(service, opened.reach),
+        initialize: service.provisioning?.initialize?.bind(service.provisioning, opened.reach, description),
+      });
       if (end.kind === 'finished') await reportKeptSnapshots(storesOf(session), plan.hash, runnerOf(session));
       return end;
     },

@@ -1,0 +1,54 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { until, Ways } from '@moult/member-fixture';
+import { driverConformance, type Subject } from '@moult/rolling-upgrade/conformance';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { memberOf } from '../client/connect.js';
+import { ReplicaSet } from '../test-support/replica-set.js';
+import { mongodbDriver } from './driver.js';
+
+describe('the driver conforms, with three members of 8.0:', () => {
+  let set: ReplicaSet;
+  let subject: Subject;
+  beforeAll(async () => {
+    set = await ReplicaSet.create('8.0.23');
+    const ways = new Ways();
+    const { nodes, connection } = set;
+    const connect = (node: string) => Promise.resolve(memberOf(connection, ways.endOf(node)));
+    subject = {
+      driver: mongodbDriver({ rules: set.driver.rules, nodes, connect, now: Date.now }),
+      nodes,
+      stop: (node) => set.stop(node),
+      start: async (node) => {
+        await set.start(node, '8.0.23');
+        await set.settled();
+      },
+      freeze: (node) => Promise.resolve(set.signal(node, 'SIGSTOP')),
+      thaw: async (node) => {
+        set.signal(node, 'SIGCONT');
+        await set.settled();
+      },
+      misroute: (node, to) => Promise.resolve(ways.misroute(node, to)),
+      // A delayed member is really behind. A position counts 50 ms, and the suite accepts half the requested distance.
+      holdBack: async (node, entries) => {
+        const secondaryDelaySecs = entries === 0 ? 0 : 3_600;
+        await set.reconfigure(node, { secondaryDelaySecs, priority: entries === 0 ? 1 : 0 });
+        if (entries === 0) return void (await set.settled());
+        await sleep(entries * 25);
+        const { primary } = await set.roles();
+        await until('the lag', async () => {
+          const [ahead, behind] = await Promise.all([set.answer(primary), set.answer(node)]);
+          return ahead && behind && ahead.appliedIndex - behind.appliedIndex > entries * 0.6 ? true : null;
+        });
+      },
+      wait: (ms) => sleep(ms),
+      now: Date.now,
+      // More than a heartbeat, with which the secondaries learn of a new primary.
+      settleMs: 3_000,
+    };
+  });
+  afterAll(() => set[Symbol.asyncDispose]());
+
+  for (const row of driverConformance) {
+    it(row.name, async () => expect(await row.check(subject)).toEqual([]));
+  }
+});

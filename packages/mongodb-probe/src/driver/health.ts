@@ -1,0 +1,115 @@
+import { type Consensus, consensusAmong } from '@moult/member-probe';
+import { defaultSettings, type ServiceSeen, type UnsafeSetting } from '@moult/rolling-upgrade';
+import { type ConfiguredMember, positionMs, type ReplicaSetView, votersOf } from '../client/replica-set.js';
+import type { Oplog, ServerView } from '../client/server.js';
+import { byAge, compatibilityFact } from './rules.js';
+
+/** Everything that one member reports about itself. */
+export type MemberFacts = ReplicaSetView & ServerView & { readonly kind: 'answered' };
+
+/** The view of most members. */
+export function consensusOf(all: readonly MemberFacts[]): Consensus {
+  return consensusAmong(
+    all.map((one) => ({
+      leader: one.primary,
+      voters: votersOf(one),
+      term: one.term,
+      index: one.appliedIndex,
+    })),
+  );
+}
+
+/** Why a member is not healthy; empty if it is. */
+export function problemsOf(member: MemberFacts, consensus: Consensus): readonly string[] {
+  const voters = votersOf(member);
+  const reachable = voters.filter((name) => member.reachable.includes(name));
+  const lag = consensus.furthest - member.appliedIndex;
+  const rules: readonly (readonly [boolean, string])[] = [
+    [member.state !== 'PRIMARY' && member.state !== 'SECONDARY', `its state is ${member.state}`],
+    [member.isTooStale, 'it is too stale to catch up, and needs an initial sync'],
+    [member.isLocked, 'it is locked by fsyncLock, and applies no writes'],
+    [member.primary === null, 'it knows no primary'],
+    [
+      member.primary !== null && member.primary !== consensus.leader,
+      'it follows another primary than the others',
+    ],
+    [member.term < (consensus.term ?? 0), 'it is in an old term'],
+    [reachable.length * 2 <= voters.length, 'it does not reach a majority of the voters'],
+    [lag > defaultSettings.maxLag, `it is ${String(Math.round((lag * positionMs) / 1_000))} s behind`],
+  ];
+  return rules.flatMap(([applies, problem]) => (applies ? [problem] : []));
+}
+
+/** What the members' answers say about the replica set as a whole. */
+export function clusterFindings(all: readonly MemberFacts[]): Omit<ServiceSeen, 'members'> {
+  const view = all.find(({ state }) => state === 'PRIMARY') ?? all[0];
+  if (view === undefined) return { guard: { kind: 'not-needed' }, unsafe: [] };
+  const compatibility = [...new Set(all.flatMap((one) => one.compatibility))].toSorted(byAge);
+  const [shortest = view] = all.toSorted(
+    (one, other) => oplogWindowMs(one.oplog) - oplogWindowMs(other.oplog),
+  );
+  return {
+    // MongoDB never removes an absent member.
+    guard: { kind: 'not-needed' },
+    unsafe: [...view.members.flatMap(unsafeMember), ...sharding(all), ...indexBuilds(all, view)],
+    cautions: priorityCautions(view.members),
+    facts: { [compatibilityFact]: compatibility.join(' to ') },
+    electionTimeoutMs: view.electionTimeoutMs,
+    catchUp: {
+      node: shortest.name,
+      setting: 'oplog window',
+      windowMs: oplogWindowMs(shortest.oplog),
+      remedy: 'Enlarge the oplog of every member with replSetResizeOplog (size or minRetentionHours)',
+    },
+  };
+}
+
+/** How long the oplog keeps an entry (ms). One that is not full yet is assumed to fill at its average rate. */
+export function oplogWindowMs({ spanMs, bytes, maxBytes, minRetentionMs }: Oplog): number {
+  // Timestamps have whole seconds, so the span of a new oplog can be 0.
+  const windowMs = Math.max(spanMs, 1_000) * Math.max(1, maxBytes / Math.max(bytes, 1));
+  return Math.round(Math.max(windowMs, minRetentionMs));
+}
+
+function unsafeMember({
+  name: node,
+  isArbiter,
+  delaySeconds,
+  votes,
+}: ConfiguredMember): readonly UnsafeSetting[] {
+  const stalls = 'so majority writes can stall while another member is out';
+  if (isArbiter)
+    return [{ node, setting: 'arbiterOnly', value: 'true', because: `an arbiter has no data, ${stalls}` }];
+  if (delaySeconds > 0) {
+    const because = `a delayed member acknowledges writes late and never catches up, ${stalls}`;
+    return [{ node, setting: 'secondaryDelaySecs', value: String(delaySeconds), because }];
+  }
+  const because = 'Moult upgrades only replica sets in which every member votes';
+  return votes === 0 ? [{ node, setting: 'votes', value: '0', because }] : [];
+}
+
+function sharding(all: readonly MemberFacts[]): readonly UnsafeSetting[] {
+  const because =
+    'a sharded cluster must be upgraded as a whole, with its balancer stopped, which Moult does not do';
+  return all
+    .flatMap(({ name: node, clusterRole: value }) =>
+      value === undefined ? [] : [{ node, setting: 'sharding.clusterRole', value, because }],
+    )
+    .slice(0, 1);
+}
+
+/** An index build waits for every voter. If one is down already, the build must not block its repair. */
+function indexBuilds(all: readonly MemberFacts[], view: MemberFacts): readonly UnsafeSetting[] {
+  if (all.length < votersOf(view).length) return [];
+  const because = 'it would hang while a member is out; try again when it has finished';
+  return view.indexBuilds.map((value) => ({ node: view.name, setting: 'index build', value, because }));
+}
+
+function priorityCautions(members: readonly ConfiguredMember[]): readonly string[] {
+  const electable = members.filter(({ priority }) => priority > 0);
+  if (new Set(electable.map(({ priority }) => priority)).size <= 1) return [];
+  const priorities = electable.map(({ name, priority }) => `${name}: ${String(priority)}`).join(', ');
+  return [
+    `The members' priorities differ (${priorities}). One with a higher priority takes over when it is back, so expect a second change of primary.`,
+  ];
+}

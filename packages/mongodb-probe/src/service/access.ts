@@ -1,0 +1,95 @@
+import { randomBytes } from 'node:crypto';
+import type {
+  AccessGrant,
+  AccessRefused,
+  ApplicationAccess,
+  ClusterConnection,
+  SecretStore,
+} from '@moult/service';
+import { z } from 'zod';
+import { port, secretNames, secretOf } from '../client/connect.js';
+import { keyStore } from '../client/keys.js';
+import { acknowledged, type Login, majority } from '../client/member.js';
+import { primaryOf } from '../client/primary.js';
+import { newPassword } from './secrets.js';
+
+/** An operator-only secret `database-NAME` holds the name of that application's database. */
+const grantPrefix = 'database-';
+
+const reservedDatabases: readonly string[] = ['admin', 'config', 'local', keyStore.database];
+
+/** Creates a new user for an application, which may read and write one database. */
+export async function createApplicationUser(
+  connection: ClusterConnection,
+  { name, database }: { readonly name: string; readonly database: string },
+): Promise<Login> {
+  const login = { username: `${name}-${randomBytes(4).toString('hex')}`, password: newPassword() };
+  const send = {
+    createUser: login.username,
+    pwd: login.password,
+    roles: [{ role: 'readWrite', db: database }],
+    mechanisms: ['SCRAM-SHA-256'],
+    customData: { moultApplication: name },
+    writeConcern: majority,
+  };
+  await (await primaryOf(connection, 'admin')).run({ send, reply: acknowledged });
+  return login;
+}
+
+/** Gives each application its own database. `--prefix` names it; the default is the application's name. */
+export const access: ApplicationAccess = {
+  isAsked: () => Promise.resolve(true),
+  enable: () => Promise.resolve({ kind: 'unchanged' }),
+  list: async (operators) => [...(await databases(operators))].map(([name, one]) => grantOf(name, one)),
+  issue: async ({ reach, operators, description }, { name, prefix, daysSaid }) => {
+    const granted = (await databases(operators)).get(name);
+    const database = prefix ?? granted ?? name;
+    if (daysSaid === true) return refused('--days: a MongoDB password does not expire.');
+    if (!/^[\w-]{1,63}$/.test(database) || reservedDatabases.includes(database.toLowerCase()))
+      return refused(`An application cannot use the database "${database}": name another one with --prefix.`);
+    if (granted !== undefined && granted !== database)
+      return refused(`${name} uses the database ${granted}: revoke that first.`, {
+        command: 'access',
+        args: `end ${name}`,
+      });
+    // Recorded first, so that no user exists that `access list` does not show.
+    await operators.replace(grantPrefix + name, database);
+    const { username, password } = await createApplicationUser(reach, { name, database });
+    const addresses = description.nodes.map(({ serviceAddress }) => `${serviceAddress}:${String(port)}`);
+    const options = `replicaSet=${description.cluster}&authSource=admin&tls=true`;
+    const files = {
+      'ca.pem': await secretOf(reach, secretNames.ca),
+      uri: `mongodb://${username}:${password}@${addresses.join(',')}/${database}?${options}`,
+    };
+    return { kind: 'issued', grant: grantOf(name, database), files, addresses };
+  },
+  end: async ({ reach, operators }, name) => {
+    if (!(await databases(operators)).has(name))
+      return refused('Nothing was issued under this name.', { command: 'access', args: 'list' });
+    const admin = await primaryOf(reach, 'admin');
+    const { users } = await admin.run({
+      send: { usersInfo: 1, filter: { 'customData.moultApplication': name } },
+      reply: z.object({ users: z.array(z.object({ user: z.string() })) }),
+    });
+    for (const { user } of users)
+      await admin.run({ send: { dropUser: user, writeConcern: majority }, reply: acknowledged });
+    await operators.delete([grantPrefix + name]);
+    return { kind: 'ended' };
+  },
+};
+
+/** Database names by application. */
+async function databases(operators: SecretStore): Promise<ReadonlyMap<string, string>> {
+  const names = (await operators.list()).filter((name) => name.startsWith(grantPrefix));
+  return new Map(
+    [...(await operators.read(names))].map(([name, one]) => [name.slice(grantPrefix.length), one]),
+  );
+}
+
+function grantOf(name: string, database: string): AccessGrant {
+  return { name, may: `read and write the database ${database}`, ends: null };
+}
+
+function refused(because: string, next?: AccessRefused['next']): AccessRefused {
+  return { kind: 'refused', because, ...(next === undefined ? {} : { next }) };
+}

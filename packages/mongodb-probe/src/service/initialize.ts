@@ -1,0 +1,81 @@
+import type { ClusterConnection, ClusterLayout } from '@moult/service';
+import type { Document } from 'mongodb';
+import { memberOf, port, secretNames, secretOf, type User } from '../client/connect.js';
+import { keyStore } from '../client/keys.js';
+import { acknowledged, majority, type MongoMember } from '../client/member.js';
+import { hello, primaryOf } from '../client/primary.js';
+import { codes, hasCode } from '../client/refusal.js';
+import { nodeTag } from '../client/replica-set.js';
+import { electionTimeoutMs } from '../driver/rules.js';
+
+const cluster = { cluster: true } as const;
+
+/** The least privileges of Moult's users. Neither can read the applications' data. */
+const privileges: Readonly<Record<Exclude<User, 'admin'>, readonly Document[]>> = {
+  'moult-finalize': [{ resource: cluster, actions: ['setFeatureCompatibilityVersion'] }],
+  moult: [
+    {
+      resource: cluster,
+      actions: [
+        ...['getCmdLineOpts', 'getParameter', 'inprog', 'serverStatus'],
+        ...['replSetGetConfig', 'replSetGetStatus', 'replSetStateChange'],
+      ],
+    },
+    {
+      resource: { db: keyStore.database, collection: keyStore.collection },
+      actions: ['find', 'insert', 'update', 'remove'],
+    },
+    { resource: { db: 'local', collection: '' }, actions: ['listCollections'] },
+    { resource: { db: 'local', collection: 'oplog.rs' }, actions: ['collStats'] },
+  ],
+};
+
+/**
+ * Initiates the replica set and creates Moult's users. It uses MongoDB's localhost exception, which ends with the first user. Every step is
+ * skipped if it is done, so an interrupted call can be repeated.
+ */
+export async function initialize(connection: ClusterConnection, layout: ClusterLayout): Promise<void> {
+  const members = layout.nodes.map(({ name }) => memberOf(connection, name, 'anonymous'));
+  const replies = await Promise.all(members.map((member) => member.run(hello)));
+  // Safety rule: no second replica set is founded beside a member that belongs to one.
+  if (replies.every(({ setName }) => setName === undefined))
+    await members[0]?.run({ send: { replSetInitiate: configurationOf(layout) }, reply: acknowledged });
+  const admin = await primaryOf(connection, 'admin');
+  const newUser = async (user: User, role: string): Promise<Document> => ({
+    createUser: user,
+    pwd: await secretOf(connection, secretNames.password(user)),
+    roles: [role],
+    mechanisms: ['SCRAM-SHA-256'],
+  });
+  try {
+    await admin.run(hello);
+  } catch (error) {
+    if (!hasCode(error, codes.authenticationFailed)) throw error;
+    await create(memberOf(connection, admin.node, 'anonymous'), await newUser('admin', 'root'));
+  }
+  // `moult` comes last: the members count as healthy as soon as it can log in.
+  for (const user of ['moult-finalize', 'moult'] as const) {
+    await create(admin, { createRole: user, privileges: privileges[user], roles: [] });
+    await create(admin, await newUser(user, user));
+  }
+}
+
+function configurationOf({ cluster: name, nodes }: ClusterLayout): Document {
+  return {
+    _id: name,
+    members: nodes.map((node, _id) => ({
+      _id,
+      host: `${node.serviceAddress}:${String(port)}`,
+      tags: { [nodeTag]: node.name },
+    })),
+    settings: { electionTimeoutMillis: electionTimeoutMs },
+  };
+}
+
+async function create(primary: MongoMember, command: Document): Promise<void> {
+  try {
+    await primary.run({ send: { ...command, writeConcern: majority }, reply: acknowledged });
+  } catch (error) {
+    if (!hasCode(error, codes.roleExists) && !hasCode(error, codes.userExists)) throw error;
+  }
+}

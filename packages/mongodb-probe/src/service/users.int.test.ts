@@ -1,0 +1,133 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { ClusterConnection } from '@moult/service';
+import { MongoClient } from 'mongodb';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { memberOf, port } from '../client/connect.js';
+import { keyValueOf } from '../client/keys.js';
+import { acknowledged } from '../client/member.js';
+import { memorySecrets } from '../test-support/memory-secrets.js';
+import { call, ReplicaSet } from '../test-support/replica-set.js';
+import { access } from './access.js';
+import { adoption } from './adoption.js';
+import { initialize } from './initialize.js';
+import { workload } from './workload.js';
+
+describe('a new replica set of five', () => {
+  let set: ReplicaSet;
+  beforeAll(async () => {
+    set = await ReplicaSet.create('7.0.34', { count: 5 });
+  });
+  afterAll(() => set[Symbol.asyncDispose]());
+
+  it('is not changed by initializing it again', async () => {
+    const { primary } = await set.roles();
+    const state = async () =>
+      [
+        (await set.run(primary, { replSetGetConfig: 1 }))['config'],
+        (await set.run(primary, { usersInfo: 1 }))['users'],
+      ] as unknown[];
+    const before = await state();
+    await initialize(set.connection, set.layout);
+    expect(await state()).toEqual(before);
+  });
+
+  it.each([
+    ['anonymous', 'moult', { find: 'keys' }],
+    ['moult', 'shop', { find: 'items' }],
+    ['moult', 'local', { find: 'oplog.rs' }],
+    ['moult', 'admin', { setFeatureCompatibilityVersion: '7.0', confirm: true }],
+    ['moult', 'admin', { createUser: 'other', pwd: 'other', roles: [] }],
+    ['moult-finalize', 'shop', { find: 'items' }],
+  ] as const)('denies %s on %s: %j', async (user, database, send) => {
+    const member = memberOf(set.connection, (await set.roles()).primary, user);
+    await expect(member.run({ database, send, reply: acknowledged })).rejects.toMatchObject({
+      heard: 'no-rights',
+    });
+  });
+
+  it('reports a wrong password as missing rights, and a wrong certificate as silence', async () => {
+    const look = async (change: Partial<ClusterConnection>) =>
+      memberOf({ ...set.connection, ...change }, 'mongodb-0').run({ send: { ping: 1 }, reply: acknowledged });
+    const secrets = () => Promise.resolve(new Map([...set.secrets, ['password-moult', 'wrong']]));
+    await expect(look({ secrets })).rejects.toMatchObject({ heard: 'no-rights' });
+    const forward = () => set.connection.forward('mongodb-1', port);
+    await expect(look({ forward })).rejects.toThrow(/does not match certificate/);
+  });
+
+  it('stores test values, which each member reads from its own copy', async () => {
+    const { primary, secondaries } = await set.roles();
+    const on = (node: string) => keyValueOf(memberOf(set.connection, node));
+    await expect(on(secondaries[0]).write('a', '$1')).rejects.toMatchObject({ code: 10_107 });
+    await on(primary).write('a', '$1');
+    const values = new Map(Object.entries({ a: '$1', b: '2' }));
+    await expect.poll(() => on(secondaries[0]).missing(values)).toEqual(['b']);
+    await on(primary).delete('a');
+    expect(await on(primary).missing(values)).toEqual(['a', 'b']);
+  });
+
+  it('gives an application its own database, until that is revoked', async () => {
+    const stores = { secrets: memorySecrets(set.secrets), operators: memorySecrets() };
+    const context = { ...stores, description: set.layout, reach: set.connection, now: Date.now() };
+    const wanted = { name: 'billing', prefix: null, days: 90 };
+    expect((await access.issue(context, { ...wanted, prefix: 'Admin' })).kind).toBe('refused');
+    const issued = await access.issue(context, wanted);
+    if (issued.kind !== 'issued') throw new Error(issued.because);
+    const folder = await mkdtemp(join(tmpdir(), 'moult-test-access-'));
+    onTestFinished(() => rm(folder, { recursive: true }));
+    await writeFile(join(folder, 'ca.pem'), issued.files['ca.pem'] ?? '');
+    await using client = new MongoClient(issued.files['uri'] ?? '', { tlsCAFile: join(folder, 'ca.pem') });
+    await client.db().collection('invoices').insertOne({ total: 1 });
+    await expect(client.db('moult').collection('keys').findOne()).rejects.toMatchObject({ code: 13 });
+    expect(await access.list(stores.operators)).toMatchObject([{ name: 'billing' }]);
+    expect(await access.end(context, 'billing')).toEqual({ kind: 'ended' });
+    await expect(client.db().collection('invoices').findOne()).rejects.toMatchObject({ code: 13 });
+    expect(await access.list(stores.operators)).toEqual([]);
+  });
+
+  it('serves the rehearsal’s clients across a step-down', async () => {
+    const credentials = (await workload.prepare?.(set.connection)) ?? {};
+    const application = { credentials, dial: (node: string) => set.dial(node) };
+    const target = workload.target('mongodb-0', { ...set.connection, application });
+    const signal = AbortSignal.timeout(60_000);
+    const absent = { value: null, version: 0 };
+    expect(await target.cas('k', '$a', absent, signal)).toEqual({ kind: 'ok', result: true });
+    expect(await target.cas('k', 'b', absent, signal)).toEqual({ kind: 'ok', result: false });
+    expect(await target.get('k', 'consistent', signal)).toEqual({
+      kind: 'ok',
+      result: { value: '$a', version: 1 },
+    });
+    const { primary, secondaries } = await set.roles();
+    await set.driver.transferLeadership(primary, secondaries[1], call());
+    expect((await target.put('k', 'c', signal)).kind).toBe('unknown');
+    expect((await target.put('k', 'd', signal)).kind).toBe('ok');
+    await expect
+      .poll(() => target.get('k', 'own', signal))
+      .toEqual({ kind: 'ok', result: { value: 'd', version: 2 } });
+  });
+
+  it('can be adopted, unless a member is outside the instances', async () => {
+    const adopted = (nodes: readonly string[]): ClusterConnection => ({
+      ...set.connection,
+      nodes,
+      adopted: {
+        login: { user: 'moult', secret: set.secrets.get('password-moult') ?? '' },
+        endpoint: (node) =>
+          Promise.resolve({
+            address: { scheme: 'https', host: set.address(node), port },
+            dial: () => set.dial(node),
+            tls: { ca: set.secrets.get('ca') ?? '' },
+          }),
+      },
+    });
+    await set.settled();
+    expect(await adoption.memberName(adopted(set.nodes), 'mongodb-3')).toBe('mongodb-3');
+    const { members, problems } = await adoption.health(adopted(set.nodes));
+    expect(problems).toEqual([]);
+    expect(members.filter(({ role }) => role === 'leader')).toHaveLength(1);
+    expect((await adoption.health(adopted(set.nodes.slice(1)))).problems).toEqual([
+      expect.stringContaining('mongodb-0'),
+    ]);
+  });
+});

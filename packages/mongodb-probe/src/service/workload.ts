@@ -1,0 +1,143 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { reasonOf } from '@moult/member-probe';
+import type { Answer, Found, KvTarget, QuorumProbe, Workload, WorkloadConnection } from '@moult/service';
+import type { Document } from 'mongodb';
+import { z } from 'zod';
+import { memberOf, port, routeOver } from '../client/connect.js';
+import { acknowledged, type Command, majority, MongoMember } from '../client/member.js';
+import { findPrimary } from '../client/primary.js';
+import { readReplicaSet, votersOf } from '../client/replica-set.js';
+import { firstBatch, readId, readVersion } from '../client/server.js';
+import { electionTimeoutMs } from '../driver/rules.js';
+import { createApplicationUser } from './access.js';
+
+const database = 'rehearsal';
+const collection = 'keys';
+
+const found = z.object({ value: z.string().nullable().default(null), version: z.number().default(0) });
+const absent: Found = { value: null, version: 0 };
+
+/** An application's connections to all members. */
+class Application {
+  readonly #members: ReadonlyMap<string, MongoMember>;
+  #primary: MongoMember | undefined;
+
+  constructor(connection: WorkloadConnection) {
+    const { application } = connection;
+    if (application === undefined) throw new Error('clients of MongoDB must connect as an application');
+    const { username = '', password = '' } = application.credentials;
+    const member = (node: string): MongoMember =>
+      new MongoMember({
+        node,
+        route: () => routeOver(connection, node, () => application.dial(node, port)),
+        login: () => Promise.resolve({ username, password }),
+      });
+    this.#members = new Map(connection.nodes.map((node) => [node, member(node)]));
+  }
+
+  /** Reads a member's own copy. */
+  async onMember<Reply>(node: string, command: Command<Reply>, signal: AbortSignal): Promise<Answer<Reply>> {
+    const member = this.#members.get(node);
+    if (member === undefined) return { kind: 'failed', because: `${node} is not a member` };
+    return answerOf(member.run({ database, ...command }, { signal }), 'failed');
+  }
+
+  /** Waits for a primary, and sends the command once. A write that returns an error may still have been stored. */
+  async onPrimary<Reply>(command: Command<Reply>, signal: AbortSignal): Promise<Answer<Reply>> {
+    while (this.#primary === undefined) {
+      if (signal.aborted) return { kind: 'failed', because: 'the replica set has no primary' };
+      const primary = await findPrimary([...this.#members.values()], { deadlineMs: 1_000 }).catch(() => null);
+      if (primary === null) await sleep(20);
+      else this.#primary = primary;
+    }
+    const sent = this.#primary.run({ database, ...command }, { signal });
+    const answer = await answerOf(sent, 'find' in command.send ? 'failed' : 'unknown');
+    if (answer.kind !== 'ok') this.#primary = undefined;
+    return answer;
+  }
+}
+
+function answerOf<Result>(work: Promise<Result>, onError: 'failed' | 'unknown'): Promise<Answer<Result>> {
+  return work.then(
+    (result) => ({ kind: 'ok', result }),
+    (error: unknown) => ({ kind: onError, because: reasonOf(error) }),
+  );
+}
+
+const applications = new WeakMap<WorkloadConnection, Application>();
+
+function target(member: string, connection: WorkloadConnection): KvTarget {
+  const application = applications.get(connection) ?? new Application(connection);
+  applications.set(connection, application);
+  const upsert = (key: string, update: Document): Document => ({
+    findAndModify: collection,
+    query: { _id: key },
+    update,
+    upsert: true,
+    writeConcern: majority,
+  });
+  return {
+    member,
+    put: (key, value, signal) => {
+      const send = upsert(key, { $set: { value }, $inc: { version: 1 } });
+      return application.onPrimary({ send, reply: acknowledged.transform(() => null) }, signal);
+    },
+    cas: (key, value, { version }, signal) => {
+      const matches = { $eq: [{ $ifNull: ['$version', 0] }, version] };
+      const $set = {
+        value: { $cond: [matches, { $literal: value }, '$value'] },
+        version: { $cond: [matches, version + 1, '$version'] },
+        // A mismatch is written too, so that a deposed primary cannot report one from stale data.
+        attempts: { $add: [{ $ifNull: ['$attempts', 0] }, 1] },
+      };
+      const reply = z
+        .object({ value: found.nullable() })
+        .transform((old) => (old.value ?? absent).version === version);
+      return application.onPrimary({ send: upsert(key, [{ $set }]), reply }, signal);
+    },
+    get: (key, whose, signal) => {
+      const level = whose === 'own' ? 'local' : 'linearizable';
+      const send = { find: collection, filter: { _id: key }, readConcern: { level }, maxTimeMS: 10_000 };
+      const read = { send, reply: firstBatch(found).transform(([first = absent]) => first) };
+      return whose === 'own'
+        ? application.onMember(member, read, signal)
+        : application.onPrimary(read, signal);
+    },
+  };
+}
+
+const quorumProbe: Workload['quorumProbe'] = (node, connection): QuorumProbe => ({
+  node,
+  look: (signal) => {
+    const member = memberOf(connection, node);
+    const read = Promise.all([readReplicaSet(member, { signal }), readVersion(member, { signal })]);
+    const sample = read.then(([view, version]) => ({
+      term: view.term,
+      leader: view.primary,
+      role: 'voter' as const,
+      lastIndex: view.appliedIndex,
+      configuration: votersOf(view),
+      version,
+      spoken: null,
+    }));
+    return answerOf(sample, 'failed');
+  },
+});
+
+/** The rehearsal workload: majority writes and linearizable reads by an application's user. */
+export const workload: Workload = {
+  // Below the election timeout, so that a step-down that ends in an election fails the rehearsal.
+  maxOutageMs: 4_000,
+  bakes: { bakeMs: 2 * electionTimeoutMs, canaryBakeMs: 2 * electionTimeoutMs },
+  takeoverMs: 4 * electionTimeoutMs,
+  prepare: async (connection) => ({
+    ...(await createApplicationUser(connection, { name: database, database })),
+  }),
+  target,
+  quorumProbe,
+  identify: async (node, connection, limits) => {
+    const member = memberOf(connection, node);
+    const [nodeId, version] = await Promise.all([readId(member, limits), readVersion(member, limits)]);
+    return { nodeId, version };
+  },
+};

@@ -1,0 +1,14 @@
+import type { SecretStore } from '@moult/service';
+
+/** A secret store over a map. */
+export function memorySecrets(values: Map<string, string> = new Map()): SecretStore {
+  return {
+    path: '/moult/test/orders',
+    ensure: () => Promise.reject(new Error('not used')),
+    replace: (name, value) => Promise.resolve(void values.set(name, value)),
+    list: () => Promise.resolve([...values.keys()].toSorted()),
+    read: (names) => Promise.resolve(new Map([...values].filter(([name]) => names.includes(name)))),
+    delete: (names) => Promise.resolve(names.forEach((name) => values.delete(name))),
+    deleteAll: () => Promise.resolve(values.clear()),
+  };
+}

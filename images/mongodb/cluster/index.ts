@@ -80,7 +80,8 @@ function nestingProblems(settings: ServiceImageRequest['settings']): readonly Pr
 /** The publisher's builds for arm64 are for Ubuntu, Red Hat and Amazon Linux. */
 const noArm64: Problem = {
   key: 'image.architecture',
-  message: 'must be x86_64, because MongoDB publishes no arm64 build for Debian: use an x86_64 instanceType',
+  message:
+    'must be x86_64, because MongoDB publishes no arm64 build for Debian: remove it, and use an x86_64 instanceType',
 };
 
 /** The image recipe for MongoDB replica sets. */

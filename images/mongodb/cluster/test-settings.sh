@@ -18,8 +18,8 @@ chown -R mongodb "$work" "$mongodb_run"
 timeout 90 setpriv --reuid=mongodb --regid=mongodb --clear-groups \
   /usr/local/bin/mongod --config "$mongodb_run/config.json" --dbpath "$work" >"$work/log" 2>&1 &
 server=$!
-# mongod answers an HTTP request on its own port, once it accepts connections.
-until curl -s --noproxy '*' --max-time 2 --cacert "$secrets/ca" -o /dev/null https://127.0.0.1:27017; do
+# mongod completes a TLS handshake only after its startup.
+until timeout 5 openssl s_client -connect 127.0.0.1:27017 -CAfile "$secrets/ca" -verify_return_error </dev/null >/dev/null 2>&1; do
   if ! kill -0 "$server" 2>/dev/null; then
     # Invalid options are reported in plain text, later errors as JSON with the severity E or F.
     reason=$(grep -E '^[^{]|"s":"[EF]"' "$work/log" | head -n 2 | tr '\n' ' ')

@@ -59,7 +59,7 @@ export class OwnersCluster implements AsyncDisposable {
    * else in one of its own.
    */
   static async make(
-    service: 'consul' | 'etcd',
+    service: 'consul' | 'etcd' | 'mongodb',
     say: (line: string) => void,
     beside: RehearsalCloud | null = null,
   ): Promise<OwnersCluster> {

@@ -1,0 +1,3 @@
+set -eu
+systemctl is-enabled --quiet mongod
+/opt/mongodb/bin/mongod --version

@@ -61,7 +61,7 @@ function upgrade(old: string, next: string, compatibility: string): Ruling {
   const allowed = successors[old] ?? [];
   if (!allowed.includes(next))
     return refused(`a release series would be skipped: upgrade to ${allowed.join(' or ')} first`);
-  // `next`: a member was left behind when the others were finalized, and recovers on the new version.
+  // It ends with `next` if a member was left behind when the others were finalized. That member recovers on the new version.
   if (compatibility === old || compatibility.endsWith(next)) return { kind: 'allowed' };
   return refused(`${compatibilityFact} is still ${compatibility}: run the command finalize first`);
 }

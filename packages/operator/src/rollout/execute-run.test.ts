@@ -26,3 +26,23 @@ test('a run that is resumed takes its lease for as long as its plan says', async
   await executeRun(runner, { execute }, { run: 'run-a', plan });
   expect(asked).toEqual([12_000]);
 });
+
+test.each([
+  ['create', 'nothing', 1],
+  ['upgrade', '1', 0],
+] as const)('%s of a cluster that runs %s initializes it %i times', async (intent, running, times) => {
+  const scenario = new Scenario({ nodes: 3, seed: 1, running });
+  const plan = await scenario.mustPlan(intent, '2');
+  const { ports } = scenario.hands();
+  const runner = {
+    holder: 'this runner',
+    interrupts: neverInterrupted(),
+    say: () => undefined,
+  } as unknown as Runner;
+  let calls = 0;
+  const initialize = () => Promise.resolve(void (calls += 1));
+  const execute: Deployment['execute'] = (_run, _plan, work) =>
+    work({ ports, writer: undefined, initialize });
+  const end = await executeRun(runner, { execute }, { run: 'run-a', plan, journal: ports.journal });
+  expect([end.kind, calls]).toEqual(['finished', times]);
+});

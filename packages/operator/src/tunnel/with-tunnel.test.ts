@@ -79,6 +79,21 @@ test('a program reaches each member, its exit code is ours, and then nothing of 
   expect(existsSync(key ?? '')).toBe(false);
 });
 
+test('a client that needs the leader gets one address, which leads to it', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'moult-test-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const settings: ClientSupport['settings'] = (addresses, _secrets, files) => ({
+    variables: { KV_MEMBERS: `,${addresses.join()}`, KV_KEY: `${files ?? ''}/key`, KV_USER: null },
+    files: { key: 'the key' },
+  });
+  const target = { ...(await reached()), client: { ...client, addresses: 'leader', settings } } as const;
+  const environment = { ...process.env, OUT: `${folder}/out` };
+  await withTunnel(target, request({ command: [process.execPath, '-e', script], environment }));
+  expect(JSON.parse(await readFile(`${folder}/out`, 'utf8'))).toMatchObject({
+    answer: 'kv-2 heard the key 700 nobody',
+  });
+});
+
 test('a program that is not installed is named', async () => {
   const asked = request({ command: ['no-such-program'] });
   await expect(withTunnel(await reached(), asked)).rejects.toThrow(/^no-such-program cannot be started: /);

@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest';
+import { clusterFindings, consensusOf, type MemberFacts, oplogWindowMs, problemsOf } from './health.js';
+
+const names = ['a', 'b', 'c'];
+const oplog = { spanMs: 60_000, bytes: 1_000, maxBytes: 1_000, minRetentionMs: 0 };
+
+function member(name: string, change: Partial<MemberFacts> = {}): MemberFacts {
+  return {
+    ...{ kind: 'answered', name, id: name, replicaSetId: 'set', version: '8.0.23', compatibility: ['7.0'] },
+    members: names.map((one) => ({ name: one, votes: 1, priority: 1, isArbiter: false, delaySeconds: 0 })),
+    ...{ state: name === 'a' ? 'PRIMARY' : 'SECONDARY', term: 2, primary: 'a', reachable: names },
+    ...{ appliedIndex: 1_000, committed: undefined, electionTimeoutMs: 5_000, oplog },
+    ...{ isTooStale: false, isLocked: false, indexBuilds: [], clusterRole: undefined },
+    ...change,
+  };
+}
+
+test.each<[Partial<MemberFacts>, string[]]>([
+  // An idle primary writes every 10 s.
+  [{ appliedIndex: 800 }, []],
+  [{ appliedIndex: 700 }, ['it is 15 s behind']],
+  [{ state: 'STARTUP2' }, ['its state is STARTUP2']],
+  [{ isTooStale: true }, ['it is too stale to catch up, and needs an initial sync']],
+  [{ isLocked: true }, ['it is locked by fsyncLock, and applies no writes']],
+  [{ primary: null }, ['it knows no primary']],
+  [{ primary: 'c', state: 'PRIMARY' }, ['it follows another primary than the others']],
+  [{ term: 1 }, ['it is in an old term']],
+  [{ reachable: ['c'] }, ['it does not reach a majority of the voters']],
+])('the problems of a member with %j', (change, problems) => {
+  const changed = member('c', change);
+  expect(problemsOf(changed, consensusOf([member('a'), member('b'), changed]))).toEqual(problems);
+});
+
+test('the oplog window is projected until the oplog is full', () => {
+  expect(oplogWindowMs(oplog)).toBe(60_000);
+  expect(oplogWindowMs({ ...oplog, bytes: 1_200 })).toBe(60_000);
+  expect(oplogWindowMs({ ...oplog, bytes: 10 })).toBe(6_000_000);
+  expect(oplogWindowMs({ ...oplog, minRetentionMs: 90_000 })).toBe(90_000);
+});
+
+test('the shortest oplog counts, and every member’s compatibility version', () => {
+  const short = member('b', { oplog: { ...oplog, spanMs: 5_000 }, compatibility: ['8.0'] });
+  expect(clusterFindings([short, member('a')])).toMatchObject({
+    catchUp: { node: 'b', windowMs: 5_000 },
+    facts: { featureCompatibilityVersion: '7.0 to 8.0' },
+  });
+});

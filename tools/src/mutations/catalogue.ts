@@ -4,6 +4,7 @@ import { clusterNameInvariants } from './data/cluster-names.js';
 import { definitionInvariants } from './data/definitions.js';
 import { emptyStartInvariants } from './data/empty-start.js';
 import { leaseInvariants } from './data/leases.js';
+import { mongodbInvariants } from './data/mongodb.js';
 import { postgresInvariants } from './data/postgres.js';
 import { removalInvariants } from './data/removal.js';
 import { rollbackInvariants } from './data/rollback.js';
@@ -45,6 +46,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...adoptionInvariants,
   ...postgresInvariants,
   ...emptyStartInvariants,
+  ...mongodbInvariants,
   ...clusterNameInvariants,
 ];
 

@@ -79,6 +79,15 @@ test.each([
   expect(existsSync(join(folder, 'data/founded'))).toBe(marked);
 });
 
+test('an initial sync can be allowed for one start', () => {
+  const { shell, run } = nodeWith({ 'data/founded': '', 'data/resync': '' });
+  expect(run('files/mongodb-configure').status).toBe(0);
+  shell('mkdir data/mongodb; touch data/mongodb/WiredTiger.wt');
+  run('files/mongodb-founded');
+  shell('rm -r data/mongodb');
+  expect(run('files/mongodb-configure').status).toBe(1);
+});
+
 test('the configuration requires TLS and authentication, and settings are merged into it', () => {
   const { folder, run } = nodeWith({ ...data, 'settings.json': '{ "setParameter.notablescan": true }' });
   run('files/mongodb-configure');

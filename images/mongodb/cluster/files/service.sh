@@ -16,6 +16,7 @@ has_data() { [ -e "$mongodb_volume/mongodb/WiredTiger.wt" ]; }
 
 # From now on, mongodb-configure refuses an empty data directory, whatever the instance's tags say.
 mark_founded() {
+  rm -f "$mongodb_volume/resync"
   [ ! -e "$mongodb_volume/founded" ] || return 0
   : >"$mongodb_volume/founded"
   sync -f "$mongodb_volume/founded"

@@ -51,8 +51,8 @@ const writeErrors = z.object({ writeErrors: z.array(writeError).optional() });
 /** The pooled connections to a member, until one of them is lost. */
 interface Session {
   readonly client: Promise<MongoClient>;
-  /** Rejects with the cause when the session ends. */
-  readonly ended: Promise<never>;
+  /** Rejects each running command when the session ends. A race with one long-lived promise would retain every reply. */
+  readonly running: Set<(error: unknown) => void>;
   readonly idle: NodeJS.Timeout;
 }
 
@@ -64,7 +64,6 @@ export class MongoMember {
   readonly node: string;
   readonly #options: MemberOptions;
   #session: Session | undefined;
-  #running = 0;
 
   constructor(options: MemberOptions) {
     this.node = options.node;
@@ -75,10 +74,11 @@ export class MongoMember {
     const asked = { member: this.node, question: Object.keys(command.send)[0] ?? '' };
     const bounded = { ...limits, deadlineMs: limits.deadlineMs ?? defaultDeadlineMs };
     const session = (this.#session ??= this.#open());
-    this.#running += 1;
+    const { promise: ended, reject } = rejectable();
+    session.running.add(reject);
     try {
       const reply = await withinDeadline(asked, bounded, (signal) =>
-        Promise.race([session.ended, send(session.client, asked, command, { ...limits, signal })]),
+        Promise.race([ended, send(session.client, asked, command, { ...limits, signal })]),
       );
       const parsed = command.reply.safeParse(reply);
       if (!parsed.success) throw new MemberUnreadable(asked, z.prettifyError(parsed.error));
@@ -87,26 +87,26 @@ export class MongoMember {
       // A failed login ends the session, so its error arrives as the cause of a lost connection.
       throw (error instanceof Error ? refusalOf(asked, error.cause) : null) ?? error;
     } finally {
-      this.#running -= 1;
+      session.running.delete(reject);
       session.idle.refresh();
     }
   }
 
   #open(): Session {
-    let reject: (error: unknown) => void = () => undefined;
-    const ended = new Promise<never>((_, rejectWith) => (reject = rejectWith));
+    const { promise: ended, reject } = rejectable();
+    const running = new Set<(error: unknown) => void>();
     const end = (error: unknown): void => {
       if (this.#session === session) this.#session = undefined;
-      reject(error);
+      for (const each of [reject, ...running]) each(error);
     };
     const bridge = openBridge(this.#options.route, end);
     const created = createClient(bridge, this.#options);
     // Without `connect`, a client whose first connection has failed rejects every later command.
     const client = created.then((one) => Promise.race([ended, one.connect()]));
     const idle = setTimeout(() => {
-      if (this.#running === 0) end(new Error('idle'));
+      if (running.size === 0) end(new Error('idle'));
     }, idleMs).unref();
-    const session = { client, ended, idle };
+    const session = { client, running, idle };
     client.catch(end);
     void ended
       .catch(async () => {
@@ -117,6 +117,12 @@ export class MongoMember {
       .catch(() => undefined);
     return session;
   }
+}
+
+function rejectable(): { readonly promise: Promise<never>; readonly reject: (error: unknown) => void } {
+  let reject: (error: unknown) => void = () => undefined;
+  const promise = new Promise<never>((_, rejectWith) => (reject = rejectWith));
+  return { promise, reject };
 }
 
 async function createClient(bridge: Promise<Bridge>, { login }: MemberOptions): Promise<MongoClient> {

@@ -11,6 +11,8 @@ const heartbeatAgeMs = 5_000;
 /** A member in the replica set's configuration. */
 export interface ConfiguredMember {
   readonly name: string;
+  /** Without the port. */
+  readonly host: string;
   readonly votes: number;
   readonly priority: number;
   readonly isArbiter: boolean;
@@ -105,6 +107,7 @@ export async function readReplicaSet(member: MongoMember, limits?: CallOptions):
     replicaSetId: config.settings.replicaSetId,
     members: config.members.map((one) => ({
       name: nameOf(one) ?? one.host,
+      host: hostName(one.host),
       votes: one.votes,
       priority: one.priority,
       isArbiter: one.arbiterOnly,

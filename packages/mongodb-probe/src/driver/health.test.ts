@@ -7,7 +7,14 @@ const oplog = { spanMs: 60_000, bytes: 1_000, maxBytes: 1_000, minRetentionMs: 0
 function member(name: string, change: Partial<MemberFacts> = {}): MemberFacts {
   return {
     ...{ kind: 'answered', name, id: name, replicaSetId: 'set', version: '8.0.23', compatibility: ['7.0'] },
-    members: names.map((one) => ({ name: one, votes: 1, priority: 1, isArbiter: false, delaySeconds: 0 })),
+    members: names.map((one) => ({
+      name: one,
+      host: '10.0.0.1',
+      votes: 1,
+      priority: 1,
+      isArbiter: false,
+      delaySeconds: 0,
+    })),
     ...{ state: name === 'a' ? 'PRIMARY' : 'SECONDARY', term: 2, primary: 'a', reachable: names },
     ...{ appliedIndex: 1_000, committed: undefined, electionTimeoutMs: 5_000, oplog },
     ...{ isTooStale: false, isLocked: false, indexBuilds: [], clusterRole: undefined },
@@ -44,4 +51,16 @@ test('the shortest oplog counts, and every member’s compatibility version', ()
     catchUp: { node: 'b', windowMs: 5_000 },
     facts: { featureCompatibilityVersion: '7.0 to 8.0' },
   });
+});
+
+test('an index build does not block the repair of a member that it is waiting for', () => {
+  const unsafe = (third: Partial<MemberFacts>) =>
+    clusterFindings([member('a', { indexBuilds: ['shop.items'] }), member('b'), member('c', third)]).unsafe;
+  expect(unsafe({})).toMatchObject([{ setting: 'index build' }]);
+  expect(unsafe({ isTooStale: true })).toEqual([]);
+});
+
+test('members that are configured by host name are a caution', () => {
+  const members = member('a').members.map((one) => ({ ...one, host: one.name === 'b' ? 'mongo2' : '[::1]' }));
+  expect(clusterFindings([member('a', { members })]).cautions).toEqual([expect.stringContaining('(mongo2)')]);
 });

@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { type Consensus, consensusAmong } from '@moult/member-probe';
 import { defaultSettings, type ServiceSeen, type UnsafeSetting } from '@moult/rolling-upgrade';
 import { type ConfiguredMember, positionMs, type ReplicaSetView, votersOf } from '../client/replica-set.js';
@@ -52,14 +53,15 @@ export function clusterFindings(all: readonly MemberFacts[]): Omit<ServiceSeen, 
     // MongoDB never removes an absent member.
     guard: { kind: 'not-needed' },
     unsafe: [...view.members.flatMap(unsafeMember), ...sharding(all), ...indexBuilds(all, view)],
-    cautions: priorityCautions(view.members),
+    cautions: [...priorityCautions(view.members), ...hostNameCautions(view.members)],
     facts: { [compatibilityFact]: compatibility.join(' to ') },
     electionTimeoutMs: view.electionTimeoutMs,
+    // The remedy is not `minRetentionHours`, because a member forgets that when it restarts.
     catchUp: {
       node: shortest.name,
       setting: 'oplog window',
       windowMs: oplogWindowMs(shortest.oplog),
-      remedy: 'Enlarge the oplog of every member with replSetResizeOplog (size or minRetentionHours)',
+      remedy: 'Enlarge the oplog of every member with { replSetResizeOplog: 1, size: MEGABYTES }',
     },
   };
 }
@@ -98,11 +100,21 @@ function sharding(all: readonly MemberFacts[]): readonly UnsafeSetting[] {
     .slice(0, 1);
 }
 
-/** An index build waits for every voter. If one is down already, the build must not block its repair. */
+/** An index build waits for every voter. If one is unhealthy already, the build must not block its repair. */
 function indexBuilds(all: readonly MemberFacts[], view: MemberFacts): readonly UnsafeSetting[] {
-  if (all.length < votersOf(view).length) return [];
+  const consensus = consensusOf(all);
+  const healthy = all.filter((one) => problemsOf(one, consensus).length === 0);
+  if (healthy.length < votersOf(view).length) return [];
   const because = 'it would hang while a member is out; try again when it has finished';
   return view.indexBuilds.map((value) => ({ node: view.name, setting: 'index build', value, because }));
+}
+
+function hostNameCautions(members: readonly ConfiguredMember[]): readonly string[] {
+  const names = members.map(({ host }) => host).filter((host) => isIP(host.replace(/^\[|\]$/g, '')) === 0);
+  if (names.length === 0) return [];
+  return [
+    `The members find each other by name (${names.join(', ')}). If /etc/hosts resolves these names, the new image or user data must add those lines: the file is not carried over.`,
+  ];
 }
 
 function priorityCautions(members: readonly ConfiguredMember[]): readonly string[] {

@@ -7,6 +7,7 @@ import { acknowledged } from '../client/member.js';
 import { hello } from '../client/primary.js';
 import { codes, hasCode } from '../client/refusal.js';
 import { readReplicaSet } from '../client/replica-set.js';
+import { uriVariable } from './client.js';
 import { clusterFindings, consensusOf, problemsOf } from '../driver/health.js';
 import { readFacts } from '../driver/observer.js';
 
@@ -80,10 +81,11 @@ export const adoption: AdoptionSupport = {
       ],
     };
   },
-  clientVariables: ([url = ''], { scheme, name = '127.0.0.1' }) => {
+  clientVariables: (urls, { scheme, host, name = host }) => {
     // The SSH tunnel has authenticated the machine, whose certificate does not name the tunnel's local end.
     const anyName = name === '127.0.0.1' ? '' : '&tlsAllowInvalidHostnames=true';
     const tls = scheme === 'https' ? `&tls=true${anyName}` : '';
-    return { MONGODB_URI: `mongodb://${new URL(url).host}/?directConnection=true${tls}` };
+    const uri = (url: string): string => `mongodb://${new URL(url).host}/?directConnection=true${tls}`;
+    return Object.fromEntries(urls.map((url, position) => [uriVariable(position), uri(url)]));
   },
 };

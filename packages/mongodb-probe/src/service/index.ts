@@ -1,33 +1,14 @@
-import type { ClientSupport, Provisioning, ServiceDefinition } from '@moult/service';
-import { memberOf, port, secretNames } from '../client/connect.js';
+import type { Provisioning, ServiceDefinition } from '@moult/service';
+import { memberOf, port } from '../client/connect.js';
 import { keyValueOf } from '../client/keys.js';
 import { mongodbDriver } from '../driver/driver.js';
 import { mongodbRules } from '../driver/rules.js';
 import { access } from './access.js';
 import { adoption } from './adoption.js';
+import { client } from './client.js';
 import { finalization } from './finalization.js';
 import { initialize } from './initialize.js';
 import { ensureSecrets, operatorSecrets } from './secrets.js';
-
-/** A client cannot discover the other members through a tunnel, so the tunnel leads to the primary. */
-const client: ClientSupport = {
-  port,
-  addresses: 'leader',
-  settings: ([address = ''], secrets, folder = '.') => {
-    const password = secrets.get(secretNames.password('admin')) ?? '';
-    const options = `directConnection=true&authSource=admin&tls=true&tlsCAFile=${encodeURIComponent(`${folder}/ca.pem`)}`;
-    return {
-      variables: { MONGODB_URI: { file: 'uri', as: 'text' } },
-      files: {
-        uri: `mongodb://admin:${password}@${address}/?${options}`,
-        'ca.pem': secrets.get(secretNames.ca) ?? '',
-      },
-    };
-  },
-  // Keeps the password out of the arguments, which other users can see.
-  example: `mongosh --nodb --shell --eval 'db = connect(process.env.MONGODB_URI)'`,
-  served: { port, authority: secretNames.ca },
-};
 
 const provisioning: Provisioning = {
   loginUser: 'admin',

@@ -1,12 +1,14 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { until } from '@moult/member-fixture';
 import type { ClusterConnection } from '@moult/service';
 import { MongoClient } from 'mongodb';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { memberOf, port } from '../client/connect.js';
 import { keyValueOf } from '../client/keys.js';
 import { acknowledged } from '../client/member.js';
+import { hello } from '../client/primary.js';
 import { memorySecrets } from '../test-support/memory-secrets.js';
 import { call, ReplicaSet } from '../test-support/replica-set.js';
 import { access } from './access.js';
@@ -129,5 +131,20 @@ describe('a new replica set of five', () => {
     expect((await adoption.health(adopted(set.nodes.slice(1)))).problems).toEqual([
       expect.stringContaining('mongodb-0'),
     ]);
+  });
+
+  it('is not founded a second time on a member without data', async () => {
+    const { primary, secondaries } = await set.roles();
+    const [empty] = secondaries;
+    // Moved to an unused port, so that the others do not configure it again.
+    await set.reconfigure(empty, { host: `${set.address(empty)}:1` });
+    await set.stop(empty);
+    await set.eraseData(empty);
+    await set.start(empty, '7.0.34');
+    const ask = () => memberOf(set.connection, empty, 'anonymous').run(hello);
+    await until('its start', () => ask().catch(() => null));
+    const nodes = [empty, primary].map((name) => ({ name, zone: 'a', serviceAddress: set.address(name) }));
+    await initialize(set.connection, { ...set.layout, nodes });
+    expect((await ask()).setName).toBeUndefined();
   });
 });

@@ -37,9 +37,21 @@ export function versionStep(
   return [`${step} cannot be rolled back${when}: ${complete.because}.`];
 }
 
-/** The edits that an existing cluster cannot follow and that Terraform would not notice, a sentence each. Pure. */
-export function refusedEdits(from: ResolvedCluster, to: ResolvedCluster): readonly string[] {
+/**
+ * The edits that an existing cluster cannot follow and that Terraform would not notice, a sentence each. `kept` is the service of a cluster
+ * that has data but no instances. Pure.
+ */
+export function refusedEdits(
+  from: ResolvedCluster,
+  to: ResolvedCluster,
+  kept: Pick<ServiceDefinition, 'finalization'> | null,
+): readonly string[] {
+  const { version } = from.service;
   return [
+    // Only running members can tell whether the last upgrade was finalized.
+    ...(kept?.finalization !== undefined && to.service.version !== version
+      ? [`service.version cannot change while no member runs: apply ${version} to the kept data first.`]
+      : []),
     ...(from.network.subnets !== undefined && to.network.subnets === undefined
       ? ['network.subnets cannot be removed, because the nodes keep their addresses: restore the line.']
       : []),

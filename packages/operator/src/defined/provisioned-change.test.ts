@@ -142,8 +142,17 @@ test('plan says which steps cannot be rolled back', () => {
 
 test('edits that an existing cluster would silently ignore are refused', () => {
   const inSubnets = resolved('3.5.16', { network: { subnets: ['a', 'b', 'c'] } });
-  expect(refusedEdits(inSubnets, resolved('3.5.16', { authentication: false }))).toHaveLength(2);
-  expect(refusedEdits(resolved(), resolved('3.5.30'))).toEqual([]);
+  expect(refusedEdits(inSubnets, resolved('3.5.16', { authentication: false }), null)).toHaveLength(2);
+  expect(refusedEdits(resolved(), resolved('3.5.30'), etcd)).toEqual([]);
+});
+
+test('a service with finalization keeps its version on kept data', () => {
+  const service = {
+    finalization: { pending: () => null, apply: () => Promise.reject(new Error('not used')) },
+  };
+  const [old, next] = [resolved('3.5.16'), resolved('3.5.30')];
+  expect(refusedEdits(old, next, service)).toEqual([expect.stringContaining('apply 3.5.16')]);
+  expect([refusedEdits(old, old, service), refusedEdits(old, next, null)]).toEqual([[], []]);
 });
 
 test('no variable changes a definition, and its region beats AWS_REGION', () => {

@@ -77,7 +77,7 @@ export async function provisionedChange(cluster: DefinedCluster, opened: Cluster
     upgrade,
     plan: async (answer) => {
       refuseOtherRun(managed.situation, isRecorded, session);
-      if (from !== null) sayEdits(session, from, wanted);
+      if (from !== null) sayEdits(session, from, wanted, running);
       if (upgrade === unknownStart) session.say(cautionLine(takeOver));
       const code = await planCluster(managed, answer);
       // A change may affect only the record, or Terraform's outputs.
@@ -148,9 +148,14 @@ function refuseOtherRun(situation: Situation, isRecorded: boolean, { typed }: Cl
   throw CommandFailed.of('under-way', 4, because, typed.other('status'));
 }
 
-function sayEdits({ say, release, typed }: ClusterSession, from: Deployed, to: Deployed): void {
+function sayEdits(
+  { say, release, typed }: ClusterSession,
+  from: Deployed,
+  to: Deployed,
+  { releases }: Running,
+): void {
   const [before, after] = [from.definition, to.definition];
-  const refused = refusedEdits(before, after);
+  const refused = refusedEdits(before, after, releases.length === 0 ? release.service : null);
   if (refused.length > 0) throw CommandFailed.of('setting-refused', 4, refused);
   for (const line of differences(before, after)) say(`definition: ${line}`);
   for (const step of irreversibleSteps(before, after, release.service)) say(cautionLine(step));

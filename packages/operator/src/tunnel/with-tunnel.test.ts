@@ -79,7 +79,7 @@ test('a program reaches each member, its exit code is ours, and then nothing of 
   expect(existsSync(key ?? '')).toBe(false);
 });
 
-test('a client that needs the leader gets one address, which leads to it', async () => {
+test('a client that needs the leader gets it as its first address', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'moult-test-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const settings: ClientSupport['settings'] = (addresses, _secrets, files) => ({

@@ -44,7 +44,7 @@ export async function withTunnel(
   { name, client, members, findLeader, secrets, shell }: TunnelTarget,
   { command, page, environment, stop, say, print, show = openInBrowser }: ConnectRequest,
 ): Promise<number> {
-  const routes = client.addresses === 'leader' ? [dialLeader(members, findLeader)] : members;
+  const routes = client.addresses === 'leader' ? [dialLeader(members, findLeader), ...members] : members;
   await using tunnels = await openTunnels(routes, client.addresses, say);
   await using files = await secretFiles(
     (folder) => client.settings(tunnels.addresses, secrets, folder).files,

@@ -15,7 +15,7 @@ async function refusals(intent: Intent, minutes: number): Promise<readonly strin
     remedy: 'Enlarge the log',
   };
   const observation = { ...seen, service: { ...seen.service, catchUp } };
-  const release = scenario.release(intent === 'heal' ? '1' : '2');
+  const release = scenario.release(intent === 'upgrade' ? '2' : '1');
   const planned = planUpgrade({ intent, release, observation, rules: simRules() });
   return planned.kind === 'refused' ? planned.refusals.map(describeRefusal) : [];
 }
@@ -27,6 +27,7 @@ test('an upgrade is refused if a member could be out for longer than the catch-u
   expect(await refusals('upgrade', 43)).toEqual([]);
 });
 
-test('a short catch-up window does not block a repair', async () => {
+test('a short catch-up window blocks neither a repair nor a rollback', async () => {
   expect(await refusals('heal', 1)).toEqual([]);
+  expect(await refusals('rollback', 1)).toEqual([]);
 });

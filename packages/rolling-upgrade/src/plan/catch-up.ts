@@ -16,13 +16,13 @@ const restart: readonly StepName[] = [
 const move: readonly StepName[] = ['detach-volume', 'attach-volume', 'move-address'];
 
 /** The steps from stopping a member until it has caught up. */
-export const stepsWhileOut: Readonly<Record<StrategyName, readonly StepName[]>> = {
+const stepsWhileOut: Readonly<Record<StrategyName, readonly StepName[]>> = {
   swap: [...restart, ...move],
   replace: [...restart, ...move, 'launch', 'test-replacement'],
   'replace-root-volume': [...restart, 'snapshot-root', 'replace-root', 'test-replacement'],
 };
 
-/** Refuses to stop members that might be unable to catch up within the run's deadlines. A repair stops no healthy member. */
+/** Refuses to stop members that might be unable to catch up within the run's deadlines. A repair or a rollback is never blocked by it. */
 export function catchUpWindowTooShort(request: {
   readonly intent: Intent;
   readonly release: Release;
@@ -30,7 +30,7 @@ export function catchUpWindowTooShort(request: {
 }): readonly Refusal[] {
   const { intent, release, observation } = request;
   const { catchUp } = observation.service;
-  if (catchUp === undefined || intent === 'create' || intent === 'heal') return [];
+  if (catchUp === undefined || intent !== 'upgrade') return [];
   const deadlines = deadlinesOf(release.settings);
   const outMs = stepsWhileOut[release.strategy].reduce((sum, step) => sum + deadlines[step], 0);
   const { node, setting, windowMs, remedy } = catchUp;

@@ -1,0 +1,27 @@
+import type { ClientSupport } from '@moult/service';
+import { port, secretNames } from '../client/connect.js';
+
+/** The variable for a tunnel: `MONGODB_URI` leads to the primary, and `MONGODB_URI_1` to the first node. */
+export function uriVariable(position: number): string {
+  return position === 0 ? 'MONGODB_URI' : `MONGODB_URI_${String(position)}`;
+}
+
+/** A client cannot discover the other members through a tunnel, so each connection string names one. */
+export const client: ClientSupport = {
+  port,
+  addresses: 'leader',
+  settings: (addresses, secrets, folder = '.') => {
+    const login = `admin:${secrets.get(secretNames.password('admin')) ?? ''}`;
+    const options = `directConnection=true&authSource=admin&tls=true&tlsCAFile=${encodeURIComponent(`${folder}/ca.pem`)}`;
+    const uris = addresses.map(
+      (address, position) => [uriVariable(position), `mongodb://${login}@${address}/?${options}`] as const,
+    );
+    return {
+      variables: Object.fromEntries(uris.map(([name]) => [name, { file: name, as: 'text' }])),
+      files: { ...Object.fromEntries(uris), 'ca.pem': secrets.get(secretNames.ca) ?? '' },
+    };
+  },
+  // Keeps the password out of the arguments, which other users can see.
+  example: `mongosh --nodb --shell --eval 'db = connect(process.env.MONGODB_URI)'`,
+  served: { port, authority: secretNames.ca },
+};

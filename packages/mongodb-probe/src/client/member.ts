@@ -24,6 +24,8 @@ export interface MemberOptions {
   readonly route: () => Promise<ConnectionOptions>;
   /** Resolves to undefined for an anonymous client. */
   readonly login: () => Promise<Login | undefined>;
+  /** The limit on connections. Default: 4, because each one costs a tunnel, a TLS handshake and a login. */
+  readonly poolSize?: number;
 }
 
 /** A command, and the schema of its reply. The database defaults to `admin`. */
@@ -125,7 +127,10 @@ function rejectable(): { readonly promise: Promise<never>; readonly reject: (err
   return { promise, reject };
 }
 
-async function createClient(bridge: Promise<Bridge>, { login }: MemberOptions): Promise<MongoClient> {
+async function createClient(
+  bridge: Promise<Bridge>,
+  { login, poolSize = 4 }: MemberOptions,
+): Promise<MongoClient> {
   // Imported here, so that commands that query no member do not load the library.
   const [{ MongoClient }, { path }, auth] = await Promise.all([import('mongodb'), bridge, login()]);
   return new MongoClient(`mongodb://${encodeURIComponent(path)}`, {
@@ -138,8 +143,7 @@ async function createClient(bridge: Promise<Bridge>, { login }: MemberOptions): 
     minHeartbeatFrequencyMS: 50,
     serverSelectionTimeoutMS: defaultDeadlineMs,
     connectTimeoutMS: defaultDeadlineMs,
-    // An SSH server allows many tunnels, but each one costs a TLS handshake and a login.
-    maxPoolSize: 4,
+    maxPoolSize: poolSize,
     ...(auth === undefined ? {} : { auth, authSource: 'admin' }),
   });
 }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { reasonOf } from '@moult/member-probe';
+import { untilAborted } from '@moult/member-probe/workload';
 import type { Answer, Found, KvTarget, QuorumProbe, Workload, WorkloadConnection } from '@moult/service';
 import type { Document } from 'mongodb';
 import { z } from 'zod';
@@ -17,10 +18,14 @@ const collection = 'keys';
 const found = z.object({ value: z.string().nullable().default(null), version: z.number().default(0) });
 const absent: Found = { value: null, version: 0 };
 
+/** A connection carries one command at a time. This many serve a rehearsal's 60 operations a second at a latency of 0.5 s. */
+const poolSize = 32;
+
 /** An application's connections to all members. */
 class Application {
   readonly #members: ReadonlyMap<string, MongoMember>;
-  #primary: MongoMember | undefined;
+  /** Shared by all operations, so that a failure costs one search. Resolves to null if there is no primary. */
+  #primary: Promise<MongoMember | null> | undefined;
 
   constructor(connection: WorkloadConnection) {
     const { application } = connection;
@@ -31,6 +36,7 @@ class Application {
         node,
         route: () => routeOver(connection, node, () => application.dial(node, port)),
         login: () => Promise.resolve({ username, password }),
+        poolSize,
       });
     this.#members = new Map(connection.nodes.map((node) => [node, member(node)]));
   }
@@ -44,16 +50,26 @@ class Application {
 
   /** Waits for a primary, and sends the command once. A write that returns an error may still have been stored. */
   async onPrimary<Reply>(command: Command<Reply>, signal: AbortSignal): Promise<Answer<Reply>> {
-    while (this.#primary === undefined) {
+    for (;;) {
+      const search = (this.#primary ??= this.#findPrimary());
+      const forget = (): void => {
+        if (this.#primary === search) this.#primary = undefined;
+      };
+      const primary = await untilAborted(search, signal).catch(() => null);
       if (signal.aborted) return { kind: 'failed', because: 'the replica set has no primary' };
-      const primary = await findPrimary([...this.#members.values()], { deadlineMs: 1_000 }).catch(() => null);
-      if (primary === null) await sleep(20);
-      else this.#primary = primary;
+      if (primary !== null) {
+        // The library would close the connection of an aborted command. On a busy host, the new logins then make the next commands late too.
+        const sent = untilAborted(primary.run({ database, ...command }), signal);
+        const answer = await answerOf(sent, 'find' in command.send ? 'failed' : 'unknown');
+        if (answer.kind !== 'ok') forget();
+        return answer;
+      }
+      forget();
     }
-    const sent = this.#primary.run({ database, ...command }, { signal });
-    const answer = await answerOf(sent, 'find' in command.send ? 'failed' : 'unknown');
-    if (answer.kind !== 'ok') this.#primary = undefined;
-    return answer;
+  }
+
+  #findPrimary(): Promise<MongoMember | null> {
+    return findPrimary([...this.#members.values()], { deadlineMs: 1_000 }).catch(() => sleep(20, null));
   }
 }
 

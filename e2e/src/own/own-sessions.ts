@@ -54,11 +54,19 @@ export function hintsOf(
   return ownHints(commandOf(request), request.cloud === 'aws' ? cleanUp : undefined);
 }
 
-/** The hints in a rehearsal of a defined cluster. Its environment is not in `moult.config.ts`, so only `rehearse` can act on it. */
-export function ownHints(again: string, cleanUp: string = again): CommandHints {
+/**
+ * The hints in a rehearsal of a defined cluster. Its environment is not in `moult.config.ts`, so only `rehearse` can act on it. The commands that
+ * follow a successful upgrade are shown as for a real environment. `cleanUp` removes leftover resources from an AWS account.
+ */
+export function ownHints(again: string, cleanUp?: string): CommandHints {
+  const commands: Readonly<Partial<Record<string, string>>> = {
+    finalize: 'npx moult finalize ENVIRONMENT',
+    sweep: cleanUp ?? 'npx moult sweep ENVIRONMENT',
+    destroy: cleanUp ?? again,
+  };
   const hints: CommandHints = {
     again,
-    other: (command) => (command === 'destroy' || command === 'sweep' ? cleanUp : again),
+    other: (command) => commands[command] ?? again,
     by: () => again,
     within: () => hints,
   };

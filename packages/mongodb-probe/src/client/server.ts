@@ -125,7 +125,10 @@ export async function readVersion(member: MongoMember, limits?: CallOptions): Pr
 }
 
 /** See {@link ServerView.compatibility}. */
-async function readCompatibility(member: MongoMember, limits?: CallOptions): Promise<readonly string[]> {
+export async function readCompatibility(
+  member: MongoMember,
+  limits?: CallOptions,
+): Promise<readonly string[]> {
   const { featureCompatibilityVersion: found } = await member.run(compatibility, limits);
   return [
     ...new Set([found.previousVersion, found.version, found.targetVersion].flatMap((one) => one ?? [])),

@@ -10,7 +10,7 @@ const version = '8.0.23';
 describe('with three real members', () => {
   let set: ReplicaSet;
   beforeAll(async () => {
-    set = await ReplicaSet.create(version, { args: ['--setParameter', 'enableTestCommands=1'] });
+    set = await ReplicaSet.create(version);
   });
   afterEach(() => set.settled());
   afterAll(() => set[Symbol.asyncDispose]());

@@ -1,10 +1,10 @@
-import { atLeader, contextOf, findLeader, outcomeOfError } from '@moult/member-probe';
+import { atLeader, contextOf, findLeader, outcomeOfError, reasonOf } from '@moult/member-probe';
 import { done } from '@moult/rolling-upgrade';
 import type { Finalization } from '@moult/service';
 import { memberOf } from '../client/connect.js';
 import { acknowledged } from '../client/member.js';
 import { isTransient } from '../client/refusal.js';
-import { readVersion } from '../client/server.js';
+import { readCompatibility, readVersion } from '../client/server.js';
 import { primaryView } from '../driver/driver.js';
 import { byAge, compatibilityFact, seriesOf } from '../driver/rules.js';
 
@@ -39,8 +39,16 @@ export const finalization: Finalization = {
           return { kind: 'refused', because: `${name} runs ${version}, not ${target}` };
       }
       const send = { setFeatureCompatibilityVersion: target, confirm: true };
-      await memberOf(connection, primary.node, 'moult-finalize').run({ send, reply: acknowledged }, limits);
-      return done();
+      try {
+        await memberOf(connection, primary.node, 'moult-finalize').run({ send, reply: acknowledged }, limits);
+        return done();
+      } catch (error) {
+        // A refusal promises that nothing was changed, but the command can fail halfway.
+        const found = await readCompatibility(primary.client, limits).catch(() => [target]);
+        return found.includes(target)
+          ? { kind: 'unknown', because: reasonOf(error) }
+          : rules.outcomeOf(error);
+      }
     });
   },
 };

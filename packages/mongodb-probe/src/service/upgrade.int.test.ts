@@ -48,8 +48,15 @@ describe('from 7.0 to 8.0, with real servers', () => {
     expect((await set.look()).facts).toEqual({ featureCompatibilityVersion: '7.0' });
   });
 
-  it('refuses the next series until it is finalized, and the way back afterwards', async () => {
+  it('a finalization that fails halfway is not reported as refused, and rules out the way back', async () => {
     await set.replace(last, '8.0.23');
+    const { primary } = await set.roles();
+    await set.run(primary, { configureFailPoint: 'failUpgrading', mode: { times: 1 } });
+    expect((await finalization.apply(set.connection, '8.0', call())).kind).toBe('unknown');
+    expect((await wayBack()).kind).toBe('refused');
+  });
+
+  it('refuses the next series until it is finalized, and the way back afterwards', async () => {
     const next = async () =>
       set.driver.rules.versionPath('8.0.23', '8.3.7', [], (await set.look()).facts).kind;
     expect(finalization.pending(await set.look())).toMatchObject({ target: '8.0' });

@@ -48,16 +48,13 @@ export class ReplicaSet implements AsyncDisposable {
     this.driver = mongodb.driver({ connection: this.connection, rules, snapshots: '' });
   }
 
-  static async create(
-    version: Version,
-    { count = 3, args = [] as readonly string[] } = {},
-  ): Promise<ReplicaSet> {
+  static async create(version: Version, { count = 3 } = {}): Promise<ReplicaSet> {
     const set = new ReplicaSet(count);
     set.#folder = await mkdtemp(join(tmpdir(), 'moult-test-replica-set-'));
     try {
       await ensureSecrets(memorySecrets(set.secrets), set.layout, Date.now());
       for (const [name, text] of set.secrets) await writeFile(join(set.#folder, name), text, { mode: 0o600 });
-      for (const node of set.nodes) await set.start(node, version, args);
+      for (const node of set.nodes) await set.start(node, version);
       let problem: unknown;
       const attempt = (): Promise<true | null> =>
         initialize(set.connection, set.layout).then(
@@ -92,6 +89,7 @@ export class ReplicaSet implements AsyncDisposable {
     await mkdir(file(node), { recursive: true });
     const options = [
       ...['--replSet', this.layout.cluster, '--bind_ip', this.address(node), '--nounixsocket'],
+      ...['--setParameter', 'enableTestCommands=1'],
       ...['--dbpath', file(node), '--logpath', file(`${node}.log`), '--logappend', '--oplogSize', '990'],
       ...[
         '--keyFile',

@@ -2,6 +2,9 @@ import type { DataInvariant } from '../mutation.js';
 
 const configure = 'images/mongodb/cluster/files/mongodb-configure';
 const tests = 'images/mongodb/src/scripts.test.ts';
+const finalize = 'packages/operator/src/rollout/finalize.ts';
+const finalizeTests = 'packages/operator/src/rollout/finalize.test.ts';
+const plan = 'packages/rolling-upgrade/src/plan';
 
 /** Invariants that protect acknowledged writes in a MongoDB replica set. */
 export const mongodbInvariants: readonly DataInvariant[] = [
@@ -30,6 +33,48 @@ export const mongodbInvariants: readonly DataInvariant[] = [
         find: 'mark_founded',
         put: 'true',
         test: [tests, 'marks only a volume with data'],
+      },
+    ],
+  },
+  {
+    id: 'finalize-all-members',
+    rules: [
+      {
+        rule: 'a member on another version blocks finalization',
+        file: finalize,
+        find: 'if (answer.version === version) return [];',
+        put: 'return [];',
+        test: [finalizeTests, 'is refused before the question'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'the members are checked again after the confirmation',
+        file: finalize,
+        find: 'const fresh = await assess(finalizing);',
+        put: 'const fresh = shown;',
+        test: [finalizeTests, 'that appears during the question is refused'],
+      },
+    ],
+  },
+  {
+    id: 'catch-up-window',
+    rules: [
+      {
+        rule: 'a window shorter than the deadlines is refused',
+        file: `${plan}/catch-up.ts`,
+        find: 'windowMs >= outMs',
+        put: 'true',
+        test: [`${plan}/catch-up.test.ts`, 'an upgrade is refused'],
+      },
+    ],
+    callSites: [
+      {
+        rule: 'the planner checks the window',
+        file: `${plan}/checks.ts`,
+        find: '  catchUpWindowTooShort,',
+        put: '',
+        test: [`${plan}/catch-up.test.ts`, 'an upgrade is refused'],
       },
     ],
   },

@@ -22,17 +22,26 @@ describe('the driver conforms, with three members of 8.0:', () => {
         await set.start(node, '8.0.23');
         await set.settled();
       },
-      freeze: (node) => Promise.resolve(set.signal(node, 'SIGSTOP')),
+      freeze: (node) => {
+        set.signal(node, 'SIGSTOP');
+        return Promise.resolve();
+      },
       thaw: async (node) => {
         set.signal(node, 'SIGCONT');
         await set.settled();
       },
-      misroute: (node, to) => Promise.resolve(ways.misroute(node, to)),
+      misroute: (node, to) => {
+        ways.misroute(node, to);
+        return Promise.resolve();
+      },
       // A delayed member is really behind. A position counts 50 ms, and the suite accepts half the requested distance.
       holdBack: async (node, entries) => {
         const secondaryDelaySecs = entries === 0 ? 0 : 3_600;
         await set.reconfigure(node, { secondaryDelaySecs, priority: entries === 0 ? 1 : 0 });
-        if (entries === 0) return void (await set.settled());
+        if (entries === 0) {
+          await set.settled();
+          return;
+        }
         await sleep(entries * 25);
         const { primary } = await set.roles();
         await until('the lag', async () => {

@@ -24,7 +24,10 @@ export const finalization: Finalization = {
   },
   apply: (connection, target, call) => {
     const { nodes, now } = connection;
-    const context = contextOf({ nodes, now, connect: async (node: string) => memberOf(connection, node) }, 1);
+    const context = contextOf(
+      { nodes, now, connect: (node: string) => Promise.resolve(memberOf(connection, node)) },
+      1,
+    );
     const rules = {
       find: (signal: AbortSignal) => findLeader(context, signal, primaryView),
       outcomeOf: (error: unknown) => outcomeOfError(error, isTransient),

@@ -8,7 +8,10 @@ export function memorySecrets(values: Map<string, string> = new Map()): SecretSt
     replace: (name, value) => Promise.resolve(void values.set(name, value)),
     list: () => Promise.resolve([...values.keys()].toSorted()),
     read: (names) => Promise.resolve(new Map([...values].filter(([name]) => names.includes(name)))),
-    delete: (names) => Promise.resolve(names.forEach((name) => values.delete(name))),
-    deleteAll: () => Promise.resolve(values.clear()),
+    delete: (names) => {
+      for (const name of names) values.delete(name);
+      return Promise.resolve();
+    },
+    deleteAll: () => Promise.reject(new Error('not used')),
   };
 }

@@ -122,8 +122,9 @@ export class ReplicaSet implements AsyncDisposable {
 
   async stop(node: string, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     const child = this.#processes.get(node);
-    if (child?.exitCode === null && child.signalCode === null)
-      await Promise.all([once(child, 'exit'), child.kill(signal)]);
+    if (child?.exitCode !== null || child.signalCode !== null) return;
+    child.kill(signal);
+    await once(child, 'exit');
   }
 
   /** Stops a member, starts it with another version, and waits until all members are healthy. */

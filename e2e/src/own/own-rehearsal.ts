@@ -166,7 +166,7 @@ function refuseChange({ source: { definition: from }, origin }: Start, to: Resol
     ...(from.nodes === to.nodes
       ? []
       : [`nodes cannot change from ${from.nodes} to ${to.nodes} in an existing cluster: restore the count.`]),
-    ...refusedEdits(from, to),
+    ...refusedEdits(from, to, null),
   ];
   if (refused.length === 0) return;
   const remedy = `The rehearsal starts from ${origin}. For a cluster that does not exist yet, commit the definition first.`;

@@ -18,9 +18,17 @@ export class TeamFolder implements AsyncDisposable {
   readonly path: string;
   /** Further variables of every command. */
   variables: Readonly<Record<string, string>> = {};
+  readonly #moult: readonly [program: string, ...string[]];
 
-  private constructor(path: string) {
+  private constructor(path: string, moult?: readonly [program: string, ...string[]]) {
     this.path = path;
+    this.#moult = moult ?? [join(path, 'node_modules/.bin/moult')];
+  }
+
+  /** An empty folder whose `moult` is the checkout's build of the cluster commands, which saves the installation. */
+  static async withCheckout(): Promise<TeamFolder> {
+    const main = join(root, 'packages/cli/dist/embedded-main.js');
+    return new TeamFolder(await mkdtemp(join(tmpdir(), 'moult-team-')), [process.execPath, main]);
   }
 
   /** Installs npm specifiers into an empty folder. */
@@ -62,7 +70,7 @@ export class TeamFolder implements AsyncDisposable {
 
   /** Runs `moult`, expects the exit code, and returns the output. */
   async moult(line: string, expected = 0): Promise<string> {
-    const { code, said } = await this.run(join(this.path, 'node_modules/.bin/moult'), ...line.split(' '));
+    const { code, said } = await this.run(...this.#moult, ...line.split(' '));
     expect(code, `moult ${line}\n${said}`).toBe(expected);
     return said;
   }

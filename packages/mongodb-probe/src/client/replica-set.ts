@@ -35,6 +35,8 @@ export interface ReplicaSetView {
   readonly state: string;
   readonly term: number;
   readonly primary: string | null;
+  /** The term in which `primary` was last seen writing. A secondary learns of a new term before it learns of the new primary. */
+  readonly primaryTerm?: number | undefined;
   /** This member, and those that answered a recent heartbeat. */
   readonly reachable: readonly string[];
   readonly isTooStale: boolean;
@@ -82,6 +84,7 @@ const statusReply = z.object({
       _id: z.number(),
       health: z.number(),
       stateStr: z.string(),
+      optime: z.object({ t: z.number() }).optional(),
       self: z.boolean().default(false),
       lastHeartbeat: z.date().optional(),
     }),
@@ -117,6 +120,7 @@ export async function readReplicaSet(member: MongoMember, limits?: CallOptions):
     state: self?.stateStr ?? 'REMOVED',
     term: status.term,
     primary: self?.stateStr === 'PRIMARY' ? nameOf(self) : nameOf(reachable.find(isPrimary)),
+    primaryTerm: reachable.find((one) => isPrimary(one) && !one.self)?.optime?.t,
     reachable: reachable.flatMap((one) => nameOf(one) ?? []),
     isTooStale: status.tooStale,
     appliedIndex: Math.floor(Number(status.optimes.lastAppliedWallTime) / positionMs),

@@ -128,7 +128,7 @@ const quorumProbe: Workload['quorumProbe'] = (node, connection): QuorumProbe => 
     const member = memberOf(connection, node);
     const read = Promise.all([readReplicaSet(member, { signal }), readVersion(member, { signal })]);
     const sample = read.then(([view, version]) => ({
-      term: view.term,
+      term: view.primaryTerm ?? view.term,
       leader: view.primary,
       role: 'voter' as const,
       lastIndex: view.appliedIndex,

@@ -25,10 +25,13 @@ test('a machine too many or too few is red, and another network’s is not count
   const description = { vpcId: 'vpc-1', nodes: [{}, {}] } as unknown as Parameters<
     typeof machinesCheck
   >[0]['description'];
-  const check = (...vpcs: readonly string[]): string => machinesCheck({ description }, running(...vpcs)).held;
+  const check = (...vpcs: readonly string[]): string =>
+    machinesCheck({ description, service: {} }, running(...vpcs)).held;
   expect(check('vpc-1', 'vpc-1', 'vpc-of-others')).toBe('yes');
   expect(check('vpc-1', 'vpc-1', 'vpc-1')).toBe('no');
   expect(check('vpc-1')).toBe('no');
+  const withClients = { description, service: { admit: () => Promise.resolve({}) } };
+  expect(machinesCheck(withClients, running('vpc-1', 'vpc-1', 'vpc-1')).held).toBe('yes');
 });
 
 test('faults beyond those that a picture can show are counted', () => {

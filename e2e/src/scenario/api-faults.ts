@@ -138,17 +138,24 @@ export function hitCheck({ faults }: Pick<LocalCloud, 'faults'>, fault: Fault): 
   };
 }
 
-/** Nothing was forgotten: as many machines run as there are nodes. */
+/** Nothing was forgotten: as many machines run as there are nodes, apart from that of clients with credentials. */
 export function machinesCheck(
-  { description }: { readonly description: Pick<ScenarioContext['description'], 'vpcId' | 'nodes'> },
+  {
+    description,
+    service,
+  }: {
+    readonly description: Pick<ScenarioContext['description'], 'vpcId' | 'nodes'>;
+    readonly service: Pick<ScenarioContext['service'], 'admit'>;
+  },
   cloud: Pick<LocalCloud, 'machines'>,
 ): Check {
-  const running = cloud.machines().filter(({ vpcId }) => vpcId === description.vpcId);
+  const inVpc = cloud.machines().filter(({ vpcId }) => vpcId === description.vpcId);
+  const running = inVpc.length - (service.admit === undefined ? 0 : 1);
   const wanted = description.nodes.length;
   return {
     name: 'as many machines run as there are nodes',
-    held: running.length === wanted ? 'yes' : 'no',
-    evidence: `${String(running.length)} machines for ${String(wanted)} nodes`,
+    held: running === wanted ? 'yes' : 'no',
+    evidence: `${String(running)} machines for ${String(wanted)} nodes`,
   };
 }
 

@@ -21,8 +21,9 @@ export async function listCreated(client: EC2Client, environment: string): Promi
   const Filters = [{ Name: `tag:${tagKeys.environment}`, Values: [environment] }];
   const machines: string[] = [];
   for await (const { Reservations = [] } of paginateDescribeInstances({ client }, { Filters })) {
-    for (const { Instances = [] } of Reservations)
-      machines.push(...Instances.flatMap(({ InstanceId }) => InstanceId ?? []));
+    // The clients' machine belongs to no node.
+    for (const { InstanceId = '', Tags = [] } of Reservations.flatMap(({ Instances = [] }) => Instances))
+      if (Tags.some(({ Key }) => Key === tagKeys.node)) machines.push(InstanceId);
   }
   const snapshots: { readonly id: string; readonly volume: string }[] = [];
   for await (const { Snapshots = [] } of paginateDescribeSnapshots(

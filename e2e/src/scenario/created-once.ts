@@ -3,6 +3,7 @@ import {
   paginateDescribeSnapshots,
   paginateDescribeVolumes,
   type EC2Client,
+  type Instance,
 } from '@aws-sdk/client-ec2';
 import { tagKeys } from '@moult/aws';
 import type { Check } from '@moult/report';
@@ -21,9 +22,7 @@ export async function listCreated(client: EC2Client, environment: string): Promi
   const Filters = [{ Name: `tag:${tagKeys.environment}`, Values: [environment] }];
   const machines: string[] = [];
   for await (const { Reservations = [] } of paginateDescribeInstances({ client }, { Filters })) {
-    // The clients' machine belongs to no node.
-    for (const { InstanceId = '', Tags = [] } of Reservations.flatMap(({ Instances = [] }) => Instances))
-      if (Tags.some(({ Key }) => Key === tagKeys.node)) machines.push(InstanceId);
+    machines.push(...Reservations.flatMap(({ Instances = [] }) => Instances.flatMap(nodeInstanceId)));
   }
   const snapshots: { readonly id: string; readonly volume: string }[] = [];
   for await (const { Snapshots = [] } of paginateDescribeSnapshots(
@@ -38,6 +37,11 @@ export async function listCreated(client: EC2Client, environment: string): Promi
     volumes.push(...Volumes.flatMap(({ VolumeId }) => VolumeId ?? []));
   }
   return { machines, snapshots, volumes };
+}
+
+/** Empty for the clients' machine, which belongs to no node. */
+function nodeInstanceId({ InstanceId = '', Tags = [] }: Instance): readonly string[] {
+  return Tags.some(({ Key }) => Key === tagKeys.node) ? [InstanceId] : [];
 }
 
 /** The runs that may have made things, and the volumes that Terraform made for them. */

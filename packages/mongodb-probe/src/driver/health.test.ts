@@ -6,7 +6,12 @@ const oplog = { spanMs: 60_000, bytes: 1_000, maxBytes: 1_000, minRetentionMs: 0
 
 function member(name: string, change: Partial<MemberFacts> = {}): MemberFacts {
   return {
-    ...{ kind: 'answered', name, id: name, replicaSetId: 'set', version: '8.0.23', compatibility: ['7.0'] },
+    kind: 'answered',
+    name,
+    id: name,
+    replicaSetId: 'set',
+    version: '8.0.23',
+    compatibility: ['7.0'],
     members: names.map((one) => ({
       name: one,
       host: '10.0.0.1',
@@ -15,9 +20,18 @@ function member(name: string, change: Partial<MemberFacts> = {}): MemberFacts {
       isArbiter: false,
       delaySeconds: 0,
     })),
-    ...{ state: name === 'a' ? 'PRIMARY' : 'SECONDARY', term: 2, primary: 'a', reachable: names },
-    ...{ appliedIndex: 1_000, committed: undefined, electionTimeoutMs: 5_000, oplog },
-    ...{ isTooStale: false, isLocked: false, indexBuilds: [], clusterRole: undefined },
+    state: name === 'a' ? 'PRIMARY' : 'SECONDARY',
+    term: 2,
+    primary: 'a',
+    reachable: names,
+    appliedIndex: 1_000,
+    committed: undefined,
+    electionTimeoutMs: 5_000,
+    oplog,
+    isTooStale: false,
+    isLocked: false,
+    indexBuilds: [],
+    clusterRole: undefined,
     ...change,
   };
 }

@@ -208,3 +208,17 @@ test('repair refuses nodes that run two definitions', async () => {
   await expect(repairDefined(cluster, session)).rejects.toMatchObject({ reasons: ['other-release'] });
   expect(commands()).not.toContain('apply');
 });
+
+test('a service with finalization does not change its version on kept data', async () => {
+  const { cluster, session, records } = scene({
+    DescribeInstancesCommand: { Reservations: [] },
+    DescribeVolumesCommand: { Volumes: [{ VolumeId: 'vol-1', State: 'available' }] },
+  });
+  const current = { definition: older, imageId };
+  await writeDeployment(records, { version: 1, current, previous: null, direction: 'forward' });
+  const finalization = { pending: () => null, apply: () => Promise.reject(new Error('not used')) };
+  const change = await provisionedChange({ ...cluster, service: { ...consul, finalization } }, session);
+  await expect(applyChange(change, { confirm: () => Promise.resolve(true) })).rejects.toMatchObject({
+    reasons: ['setting-refused'],
+  });
+});

@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { expect, test, vi } from 'vitest';
 import type { Dial } from '@moult/service';
-import { dialAnyMember, dialMember } from './dial-member.js';
+import { dialAnyMember, dialMember, leaderPosition } from './dial-member.js';
 
 const taking = (): Dial => vi.fn(() => Promise.resolve(new PassThrough()));
 const refusing = (because: string): Dial => vi.fn(() => Promise.reject(new Error(because)));
@@ -53,4 +53,17 @@ test('where no member answers each reason is named once', async () => {
   await expect(dialAnyMember([refusing('refused'), refusing('gone'), refusing('refused')])()).rejects.toThrow(
     /^no member takes a connection: refused; gone$/,
   );
+});
+
+test('of two members that claim to lead, the one in the higher term is the leader', async () => {
+  const position = (...claims: (readonly [leader: string, term: number])[]) => {
+    const members = claims.map(([leader, term], at) => ({
+      node: `n${String(at)}`,
+      answer: { kind: 'answered', leader, term },
+    }));
+    return leaderPosition({ look: () => Promise.resolve({ members } as never) }, []);
+  };
+  expect(await position(['n0', 4], ['n2', 5], ['n2', 5])).toBe(2);
+  expect(await position(['n0', 6], ['n0', 6], ['n2', 5])).toBe(0);
+  expect(await position(['n1', 4], ['n0', 4])).toBe(-1);
 });

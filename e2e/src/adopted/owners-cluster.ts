@@ -13,6 +13,7 @@ import { provideImage } from '../cloud/images.js';
 import { runTerraform } from '../cloud/run-terraform.js';
 import { unusedBlock } from '../cloud/unused-block.js';
 import { workspace } from '../cloud/workspace.js';
+import { moultArguments } from './moult-arguments.js';
 
 const nodesSchema = z.record(
   z.string(),
@@ -160,7 +161,7 @@ export class OwnersCluster implements AsyncDisposable {
     onLine: (line: string, stop: (signal?: NodeJS.Signals) => void) => void = () => undefined,
     env: Readonly<Record<string, string>> = {},
   ): Promise<Ended> {
-    const child = execa(process.execPath, [join(workspace, 'packages/cli/dist/main.js'), ...args], {
+    const child = execa(process.execPath, moultArguments(args), {
       cwd: this.workingFolder,
       env: {
         ...this.#env,

@@ -1,0 +1,12 @@
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { workspace } from '../cloud/workspace.js';
+
+/** Node's arguments for a `moult` command. They never use the bundle of `@moult/moult`, which machine tests do not build. */
+export function moultArguments(args: readonly string[]): readonly string[] {
+  if (args[0] !== 'rehearse') return [join(workspace, 'packages/cli/dist/embedded-main.js'), ...args];
+  const tsx = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
+  const main = join(workspace, 'e2e/src/rehearse/main.ts');
+  return ['--conditions=@moult/source', '--import', tsx, main, ...args.slice(1)];
+}

@@ -143,3 +143,29 @@ test('an address with a mask is no block, and the place it came from is named', 
   ]);
   expect(problems({ environment: { MOULT_OPERATOR_CIDR: '203.0.113.0/24' } })).toEqual([]);
 });
+
+test.each([
+  '2027-01-31T12:00:00Z',
+  '2027-01-31T12:00:00+00:00',
+  '2027-01-31T13:00+01:00',
+  '2027-01-31 07:00:00-05:00',
+  '2027-01-31T17:30:00+0530',
+])('the expiry time %s is read in UTC', (expires) => {
+  expect(mergeConfig(layers({ flags: { expires } }))).toMatchObject({
+    config: { expires: '2027-01-31T12:00:00Z' },
+  });
+});
+
+test.each([
+  ['nodes', null, /"nodes" in moult.config.ts is null/],
+  ['dataVolumeGiB', null, /is null/],
+  ['dataVolumeGiB', true, /must be a number/],
+  ['dataVolumeGiB', '20GiB', /must be a number/],
+  ['nodes', 'three', /must be a number/],
+  ['nodes', 7, /must be 3 or 5\.$/],
+  ['nodes', 4, /an even number/],
+  ['expires', '2027-01-31T12:00:00', /with a zone/],
+])('%s: %s is refused with its real cause', (key, value, cause) => {
+  const file = { name: 'moult.config.ts', values: { ...complete, [key]: value } };
+  expect(problems({ file })).toEqual([expect.stringMatching(cause)]);
+});

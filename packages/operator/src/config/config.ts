@@ -128,6 +128,34 @@ export function settingsProblems(given: Readonly<Record<string, unknown>>): read
   );
 }
 
+/** Flags and variables are strings. Other types are refused, because coercion would read null as 0 and true as 1. */
+const number = z
+  .union([z.number(), z.string().trim().min(1).transform(Number)], 'must be a number')
+  .pipe(z.number('must be a number'));
+
+const nodes = number.pipe(
+  z.literal([3, 5], {
+    error: ({ input }) =>
+      [2, 4, 6].includes(Number(input))
+        ? 'must be 3 or 5: an even number tolerates no more losses than the odd one below it'
+        : 'must be 3 or 5',
+  }),
+);
+
+const notATime = 'must be a time with a zone, like 2026-01-31T12:00:00Z or 2026-01-31T13:00:00+01:00';
+
+/** Accepts what `date -Iseconds`, `-Iminutes`, `--rfc-3339=seconds` and `+%FT%T%z` print. The result is in UTC, as tags require. */
+const time = z
+  .string(notATime)
+  .transform((text) =>
+    text
+      .replace(/^(\S{10}) /, '$1T')
+      .replace(/([+-]\d\d)(\d\d)$/, '$1:$2')
+      .replace(/(T\d\d:\d\d)(?=[Z+-])/, '$1:00'),
+  )
+  .pipe(z.iso.datetime({ offset: true, error: notATime }))
+  .transform((text) => (text.endsWith('Z') ? text : new Date(text).toISOString().replace('.000Z', 'Z')));
+
 /** Validates the merged values. Numbers may be strings, because flags and variables are. */
 export const configSchema: z.ZodType<Config> = z.strictObject({
   environment: z
@@ -137,15 +165,7 @@ export const configSchema: z.ZodType<Config> = z.strictObject({
   cloud: z.enum(['aws', 'local'], 'must be aws or local').default('aws'),
   region: regionSchema,
   zones: zones.exactOptional(),
-  nodes: z.coerce
-    .number()
-    .pipe(
-      z.union(
-        [z.literal(3), z.literal(5)],
-        'must be 3 or 5: an even number tolerates no more losses than the odd one below it',
-      ),
-    )
-    .exactOptional(),
+  nodes: nodes.exactOptional(),
   instanceType: z.string().min(1).exactOptional(),
   cidr: z.string().exactOptional(),
   subnets: subnets.exactOptional(),
@@ -172,12 +192,12 @@ export const configSchema: z.ZodType<Config> = z.strictObject({
   clients: clients.exactOptional(),
   stateBucket: z.string().min(3).exactOptional(),
   strategy: z.enum(['swap', 'replace'], 'must be swap or replace').exactOptional(),
-  dataVolumeGiB: z.coerce.number().pipe(z.int().min(1).max(16_384)).exactOptional(),
+  dataVolumeGiB: number.pipe(z.int('must be a whole number').min(1).max(16_384)).exactOptional(),
   imageId: z
     .string()
     .regex(/^(ami-[0-9a-f]+|by-name)$/, 'must be an image id like ami-0123456789abcdef0, or by-name')
     .exactOptional(),
   permissionsBoundary: boundarySchema.exactOptional(),
-  expires: z.iso.datetime('must be a time like 2026-01-31T12:00:00Z').exactOptional(),
+  expires: time.exactOptional(),
   settings: settings.exactOptional(),
 });

@@ -38,7 +38,8 @@ export function mergeConfig(layers: Layers): Merged {
     if (issue.code === 'unrecognized_keys' && issue.path.length === 0)
       return issue.keys.map((key) => `"${key}" in ${layers.file.name} is not a setting of Moult.`);
     const key = issue.path[0] as keyof Config;
-    const from = chosen.get(key)?.from;
+    const { from, value } = chosen.get(key) ?? {};
+    if (value === null) return [`${String(from)} is null: give it a value, or remove it.`];
     return [from === undefined ? missing(key) : `${from}: ${issue.message}.`];
   });
   return { kind: 'wrong', problems };

@@ -8,6 +8,7 @@ import { OutsideHandler } from '../network/outside-handler.js';
 import type { Environment } from '../network/variables.js';
 import { hasProxySettings } from '../network/proxy-agent.js';
 import { selectedCredentials } from './selected-credentials.js';
+import { withBucketAccess } from './bucket-access.js';
 import { ClockSkewRetry } from './clock-skew-retry.js';
 import { ReadRetry } from './read-retry.js';
 
@@ -99,7 +100,7 @@ export function newClients(options: ClientOptions = {}): Clients {
   return {
     ec2: new EC2Client({ ...common(), retryStrategy: new ClockSkewRetry() }),
     ec2Reads: new EC2Client(reads()),
-    s3: new S3Client(s3),
+    s3: withBucketAccess(new S3Client(s3)),
     ssm: new SSMClient(reads()),
     iam: new IAMClient(reads()),
     sts: new STSClient(reads()),

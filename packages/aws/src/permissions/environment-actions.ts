@@ -113,6 +113,11 @@ export const environmentActions: readonly NeededAction[] = [
     commands: ['DeleteObjectCommand', 'DeleteObjectsCommand'],
     on: 'state bucket',
   },
+  {
+    action: 's3:GetEncryptionConfiguration',
+    commands: ['GetBucketEncryptionCommand'],
+    on: 'asked where allowed',
+  },
   { action: 's3:ListBucket', commands: ['HeadBucketCommand'], on: 'state bucket' },
   {
     action: 'servicequotas:GetServiceQuota',

@@ -27,6 +27,7 @@ import {
   type Live,
   memberHealth,
   memberLive,
+  memberQuota,
   type MemberStatus,
   memberStatus,
   memberVersions,
@@ -56,6 +57,8 @@ export interface EtcdClient {
   versions(more?: More): Promise<Versions>;
   health(more?: More): Promise<HealthPage>;
   live(more?: More): Promise<Live>;
+  /** The backend quota, or null if there is none. Optional, so that clients written by others stay valid. */
+  quotaBytes?(more?: More): Promise<number | null>;
   members(more?: More): Promise<readonly ListedMember[]>;
   alarms(more?: More): Promise<readonly Alarm[]>;
   hashKv(revision: number, more?: More): Promise<HashKv>;
@@ -90,6 +93,7 @@ export function etcdClient(
     versions: (more = {}) => memberVersions(caller, more),
     health: (more = {}) => memberHealth(caller, more),
     live: (more = {}) => memberLive(caller, more),
+    quotaBytes: (more = {}) => memberQuota(caller, more),
     members: (more = {}) => memberList(caller, more),
     alarms: (more = {}) => clusterAlarms(caller, more),
     hashKv: (revision, more = {}) => hashKv(caller, revision, more),

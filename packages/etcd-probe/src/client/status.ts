@@ -94,3 +94,14 @@ export async function memberLive(caller: Caller, options: CallOptions): Promise<
   if (code === 404) return 'unsupported';
   return code === 200 ? 'live' : 'not-live';
 }
+
+/** The member's backend quota in bytes, or null if its metrics lack it. Before 3.6, the status does not include it. */
+export async function memberQuota(caller: Caller, options: CallOptions): Promise<number | null> {
+  return quotaIn((await ask(caller, { ...options, path: '/metrics' })).text);
+}
+
+/** Reads the quota from a metrics page. A disabled quota is negative, and gives null. Pure. */
+export function quotaIn(metrics: string): number | null {
+  const bytes = Number(/^etcd_server_quota_backend_bytes (\S+)$/m.exec(metrics)?.[1]);
+  return bytes > 0 ? bytes : null;
+}

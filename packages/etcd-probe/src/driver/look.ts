@@ -1,4 +1,4 @@
-import { memberAnswer, type Observer } from '@moult/member-probe';
+import { answersOf, memberAnswer, type Observer } from '@moult/member-probe';
 import type { EtcdClient } from '../client/client.js';
 import type { KeysRead } from '../client/kv.js';
 import { memberFacts, withHash } from '../gather/gather.js';
@@ -6,6 +6,7 @@ import type { HashSeen, MemberFacts } from '../gather/seen.js';
 import { judge } from '../health/judge.js';
 import { ownName } from '../health/names.js';
 import { sentinelsOn } from '../sentinel/sentinel.js';
+import { GrowthCautions } from './growth-cautions.js';
 import { HashTurns } from './hash-turns.js';
 import type { DriverContext } from './options.js';
 import { unsafeSettings } from './unsafe.js';
@@ -13,6 +14,7 @@ import { unsafeSettings } from './unsafe.js';
 /** Queries every member, then the leader for the sentinels and every member for the hash of its data. */
 export function etcdObserver(context: DriverContext): Observer<EtcdClient, MemberFacts, KeysRead> {
   const turns = new HashTurns(context);
+  const growth = new GrowthCautions();
   // Shorter than the whole query: a health endpoint that blocks must not make the member unreachable.
   const deadlineMs = Math.floor(context.questionMs * 0.8);
   return {
@@ -33,6 +35,7 @@ export function etcdObserver(context: DriverContext): Observer<EtcdClient, Membe
       ]);
       const seen = { at, members: members.map((report, index) => withHash(report, hashes[index])) };
       const judged = judge(seen);
+      const cautions = await growth.of(answersOf(seen), leader);
       return {
         answerOf: ({ label, answer, sentinels }, index) =>
           memberAnswer(judged.members[index], {
@@ -42,6 +45,7 @@ export function etcdObserver(context: DriverContext): Observer<EtcdClient, Membe
           }),
         guard: { kind: 'not-needed' },
         unsafe: unsafeSettings(seen),
+        ...(cautions.length === 0 ? {} : { cautions }),
         ...(facts === null ? {} : { facts }),
       };
     },

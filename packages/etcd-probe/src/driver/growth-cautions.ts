@@ -1,0 +1,43 @@
+import type { EtcdClient } from '../client/client.js';
+import type { MemberFacts } from '../gather/seen.js';
+
+const mib = 2 ** 20;
+
+/** Below this size, and below `manyRevisions`, the history is no concern. */
+const largeBytes = 64 * mib;
+const manyRevisions = 100_000;
+
+/** A warning at this share of the quota leaves time to act. */
+const nearShare = 0.8;
+
+type Member = Pick<MemberFacts, 'hash'> & {
+  readonly status: Pick<MemberFacts['status'], 'dbBytes' | 'revision'>;
+};
+
+/** Warns about a database that grows towards its quota, at which etcd stops accepting writes. */
+export class GrowthCautions {
+  /** Read once, because the metrics page is large. Null if it could not be read. */
+  #quota: Promise<number | null> | undefined;
+
+  async of(
+    members: readonly Member[],
+    leader: Pick<EtcdClient, 'quotaBytes'> | null,
+  ): Promise<readonly string[]> {
+    const bytes = Math.max(0, ...members.map(({ status }) => status.dbBytes));
+    if (bytes >= largeBytes) this.#quota ??= leader?.quotaBytes?.().catch(() => null);
+    const quota = (await this.#quota) ?? Infinity;
+    const size = `${String(Math.round(bytes / mib))} MiB`;
+    const nearQuota = `The database has ${size}, and etcd stops accepting writes at its quota of ${String(Math.round(quota / mib))} MiB. Run etcdctl compact and etcdctl defrag, or raise the setting quota-backend-bytes.`;
+    const uncompacted = `The history of the database (${size}) has never been compacted. Unless the cluster is new, set auto-compaction-mode to periodic and auto-compaction-retention to 1h, or run etcdctl compact regularly.`;
+    return [
+      ...(members.some(isUncompacted) ? [uncompacted] : []),
+      ...(bytes >= nearShare * quota ? [nearQuota] : []),
+    ];
+  }
+}
+
+/** etcd does not report its compaction settings, only the revision of the last compaction. */
+function isUncompacted({ hash, status }: Member): boolean {
+  const isLarge = status.dbBytes >= largeBytes || status.revision >= manyRevisions;
+  return isLarge && hash.kind === 'read' && hash.compactRevision <= 0;
+}

@@ -4,6 +4,7 @@ import { knownRoots, type NodeSpec, type Observation, releaseSchema } from '@mou
 import { CommandFailed } from '@moult/service';
 import { runEnvironment } from '../report/environment.js';
 import { rulesForRun } from '../rollout/execute-run.js';
+import { settleLocalSnapshots } from '../rollout/local-snapshots.js';
 import type { Deployment, Target } from '../rollout/managed-cluster.js';
 import { neededMs, observeUntilHealthy } from '../rollout/observe-until-healthy.js';
 import { refuseWithoutOldRoot, type RolloutTarget } from './choose-image.js';
@@ -81,14 +82,16 @@ export function adoptedDeployment(session: AdoptedSession): Deployment {
     return members.every(({ answer }) => answer.kind === 'answered' && answer.healthy);
   };
   return {
-    execute: (run, plan, work) => {
+    execute: async (run, plan, work) => {
       const ports = opened.ports(run, rulesForRun(opened, plan));
       const obstacles = (of: Pick<AdoptedCluster, 'name' | 'nodes'>) => findObstacles(account, of);
       const guests = refusingChangedUserData(ports.guests, { intent: plan.intent, obstacles, cluster });
-      return withGroupsSuspended(account, cluster, {
+      const ended = await withGroupsSuspended(account, cluster, {
         work: () => work({ ports: { ...ports, guests }, writer: opened.writer?.bind(opened) }),
         isOver: (end) => areAllNodesBack(end, allHealthy),
       });
+      await settleLocalSnapshots(join(account.folder, cluster.name), ended, account.say);
+      return ended;
     },
     recheck: ({ image, serviceVersion, settings }) =>
       Promise.resolve({ target: adoptedTarget(session, { image, serviceVersion }, settings), pending: null }),

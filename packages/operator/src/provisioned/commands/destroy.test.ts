@@ -1,6 +1,9 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { SavedPlan } from '../terraform/terraform.js';
 import { type AwsAnswers, awsClients } from '../../testing/aws-clients.js';
+import { saveLocalSnapshots } from '../../testing/local-snapshots.js';
 import { account, testSession, instances } from '../../testing/test-session.js';
 import { destroy } from './destroy.js';
 import { destroyStackResources } from './destroy.js';
@@ -80,6 +83,28 @@ test('what is the cluster’s own is in nobody’s way', async () => {
   expect(await destroy(session, refused)).toBe(1);
   expect(said.at(-1)).toBe('reason: declined');
 });
+
+test.each([
+  [false, true, 1],
+  [true, false, 1],
+  [true, true, 0],
+])(
+  'local snapshots are listed, and go only with the data (data goes: %s, confirmed: %s)',
+  async (deleteData, yes, left) => {
+    const empty = ['Instances', 'Subnets', 'SecurityGroups', 'Vpcs'].map(
+      (name) => [`Describe${name}Command`, {}] as const,
+    );
+    const { session, said } = onAws(holding([], Object.fromEntries(empty)));
+    saveLocalSnapshots(session.folder, ['a1-consul-1.snap'], new Date(0));
+    const interrupts = { ...session.interrupts, until: (_: string, work: () => unknown) => work() };
+    await destroy({ ...session, interrupts } as typeof session, {
+      deleteData,
+      confirm: () => Promise.resolve(yes),
+    });
+    expect(said.join('\n')).toContain('a1-consul-1.snap');
+    expect(readdirSync(join(session.folder, 'snapshots'))).toHaveLength(left);
+  },
+);
 
 // Safety rule: IAM deletes no role that has a policy, so Terraform would fail when the machines are gone.
 test('policies that others attached to the role are taken off before Terraform removes it', async () => {

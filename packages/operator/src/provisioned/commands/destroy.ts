@@ -10,6 +10,11 @@ import {
 } from '@moult/aws';
 import type { ClusterDescription, ClusterSpec } from '@moult/cluster-stack';
 import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
+import {
+  describeLocalSnapshot,
+  listLocalSnapshots,
+  removeLocalSnapshots,
+} from '../../rollout/local-snapshots.js';
 import { type StackState, volumesIn } from '../session/stack-state.js';
 import {
   type ClusterSession,
@@ -60,7 +65,10 @@ export async function destroy(session: ClusterSession, request: DestroyRequest):
   const { going, staying } = splitForDestroy(remains, deleteData);
   for (const line of listByKind('to be removed:', going)) session.say(line);
   for (const line of listByKind('to be kept:', staying)) session.say(line);
-  if (going.length === 0) {
+  const copies = await listLocalSnapshots(session.folder);
+  for (const copy of copies)
+    session.say(`local snapshot to be ${deleteData ? 'removed' : 'kept'}: ${describeLocalSnapshot(copy)}`);
+  if (going.length === 0 && (!deleteData || copies.length === 0)) {
     await clearRunPointer(session, deleteData);
     session.say(`there is nothing of ${label} to destroy`);
     return 0;
@@ -74,6 +82,7 @@ export async function destroy(session: ClusterSession, request: DestroyRequest):
   await session.interrupts.until('before the next resource is removed', () =>
     withClusterLease(session, (leased) => takeDown(leased, deleteData)),
   );
+  if (deleteData) await removeLocalSnapshots(copies);
   await sayKept(session, deleteData);
   return 0;
 }

@@ -1,8 +1,12 @@
-import { expect, test } from 'vitest';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
 import { openSession, type SessionOptions } from '../session/open-session.js';
 import { clusterTags, recordedSession } from '../../testing/recorded-session.js';
+import { saveLocalSnapshots, withFullHash } from '../../testing/local-snapshots.js';
 import { openThrowaway } from './throwaway.js';
-import { sweepAll } from './sweep.js';
+import { pruneLocalSnapshots, sweepAll } from './sweep.js';
 
 function tagSet(tags: Readonly<Record<string, string>>): string {
   const items = clusterTags(tags).map(
@@ -64,6 +68,26 @@ test('a dry run of the sweep command lists the expired environments and deletes 
     answer: (found) => void listed.push(...found.map(({ environment }) => environment)),
   });
   expect({ listed, writes }).toEqual({ listed: ['expired'], writes: [] });
+});
+
+test('sweep expires local snapshots, except those that an unfinished run may need', async () => {
+  const home = mkdtempSync(join(tmpdir(), 'moult-'));
+  onTestFinished(() => rmSync(home, { recursive: true }));
+  const folders = [join(home, 'prod/orders'), join(home, '_adopted/kv')];
+  for (const folder of folders) {
+    saveLocalSnapshots(folder, ['20200101T000000Z-a1-kv-1.db', 'b2-kv-1.db'], new Date(past));
+    saveLocalSnapshots(folder, ['c3-kv-1.db'], new Date());
+  }
+  const swept = async (dryRun: boolean): Promise<readonly (readonly string[])[]> => {
+    await using session = await openSession({ ...httpAccount().options, home });
+    await pruneLocalSnapshots(session, { dryRun, swept: [] });
+    return folders.map((folder) => readdirSync(join(folder, 'snapshots')));
+  };
+  expect((await swept(true)).flat()).toHaveLength(6);
+  expect(await swept(false)).toEqual([
+    [withFullHash('c3-kv-1.db')],
+    ['b2-kv-1.db', 'c3-kv-1.db'].map(withFullHash),
+  ]);
 });
 
 test('an expiry time on the command line does not make a lasting environment a throwaway', async () => {

@@ -1,10 +1,18 @@
-import { listResources, keptSnapshots, removeResource } from '@moult/aws';
+import { dirname, join } from 'node:path';
+import { adoptedEnvironment, listResources, keptSnapshots, removeResource } from '@moult/aws';
 import type { ExitCode } from '@moult/service';
 import { type SessionOptions, openAccountSession } from '../session/open-session.js';
 import { findClusterRoles, unplacedLines } from '../stack/cluster-roles.js';
 import { type RemovalTarget, removeEnvironment } from './remove-environment.js';
 import { clusterId, recordsOf, type ClusterSession } from '../session/cluster-session.js';
 import { currentRun, runUnderWay } from '../../rollout/current-run.js';
+import {
+  describeLocalSnapshot,
+  hasExpired,
+  listLocalSnapshots,
+  namesIn,
+  removeLocalSnapshots,
+} from '../../rollout/local-snapshots.js';
 import { prunableSnapshots } from '../../rollout/prunable-snapshots.js';
 
 /** An environment that a sweep found. */
@@ -60,7 +68,7 @@ interface SweepRequest {
   readonly answer: (found: readonly SweptEnvironment[]) => void;
 }
 
-/** Removes expired throwaway environments and expired volume snapshots of upgrades. */
+/** Removes expired throwaway environments and expired volume snapshots and local snapshots of upgrades. */
 export async function sweepAll(parts: SessionOptions, { dryRun, answer }: SweepRequest): Promise<ExitCode> {
   await using session = await openAccountSession(parts);
   const { clients, stateBucket, interrupts, say } = session;
@@ -73,6 +81,7 @@ export async function sweepAll(parts: SessionOptions, { dryRun, answer }: SweepR
     signal: interrupts.first,
   });
   await pruneSnapshots(session, { dryRun });
+  await pruneLocalSnapshots(session, { dryRun, swept: found.map(({ environment }) => environment) });
   answer(found);
   return 0;
 }
@@ -98,6 +107,39 @@ export async function pruneSnapshots(
     say(`snapshot ${id} of ${environment}/${node} has expired${dryRun ? ' and would be removed' : ''}`);
     if (!dryRun) await removeResource(clients.ec2, { kind: 'snapshot', id });
   }
+}
+
+/** Removes this machine's expired snapshots of every cluster, and all snapshots of the `swept` environments, or only lists them. */
+export async function pruneLocalSnapshots(
+  session: ClusterSession,
+  { dryRun, swept }: { readonly dryRun: boolean; readonly swept: readonly string[] },
+): Promise<void> {
+  const home = dirname(dirname(session.folder));
+  for (const environment of await namesIn(home))
+    for (const cluster of await namesIn(join(home, environment))) {
+      const all = await listLocalSnapshots(join(home, environment, cluster));
+      const old = all.filter((one) => hasExpired(one, session.now().getTime()));
+      // Safety rule: an unfinished run keeps its snapshots, which have no date yet.
+      const isHeld =
+        old.some(({ kind }) => kind === 'undated') && (await mayBeRunning(session, environment, cluster));
+      const going = swept.includes(environment)
+        ? all
+        : old.filter(({ kind }) => !isHeld || kind !== 'undated');
+      for (const one of going)
+        session.say(
+          `local snapshot ${describeLocalSnapshot(one)} has expired${dryRun ? ' and would be removed' : ''}`,
+        );
+      if (!dryRun) await removeLocalSnapshots(going);
+    }
+}
+
+/** The records of an adopted cluster may be in another bucket, and the IAM policy may cover only one cluster. */
+function mayBeRunning(session: ClusterSession, environment: string, cluster: string): Promise<boolean> {
+  if (environment === adoptedEnvironment) return Promise.resolve(true);
+  return planUnderWay({ ...session, config: { ...session.config, cluster } }, environment).then(
+    (plans) => plans.length > 0,
+    () => true,
+  );
 }
 
 async function planUnderWay(session: ClusterSession, environment: string): Promise<readonly string[]> {

@@ -4,6 +4,7 @@ import type { Observation, StrategyName } from '@moult/rolling-upgrade';
 import { withAppliedChanges } from '../../report/applied-changes.js';
 import { runEnvironment } from '../../report/environment.js';
 import { rulesForRun } from '../../rollout/execute-run.js';
+import { settleLocalSnapshots } from '../../rollout/local-snapshots.js';
 import type { Deployment, Target } from '../../rollout/managed-cluster.js';
 import { planStack } from './apply-stack.js';
 import { finishCreation, finishUpgrade } from './finish-creation.js';
@@ -108,6 +109,7 @@ export function stackDeployment(session: ClusterSession, stack: RunStack): Deplo
         initialize: service.provisioning?.initialize?.bind(service.provisioning, opened.reach, description),
       });
       if (end.kind === 'finished') await reportKeptSnapshots(storesOf(session), plan.hash, runnerOf(session));
+      await settleLocalSnapshots(folder, end, session.say);
       return end;
     },
     recheck: async () => {

@@ -84,6 +84,7 @@ export { S3Lease } from './s3/lease.js';
 export type { ObjectLocation } from './s3/objects.js';
 export { SshPool, type SshPoolOptions, type SshLogin } from './guest/ssh-pool.js';
 export { withdrawInitialise } from './guest/initialise-tag.js';
+export { type FileSystemSize, fileSystemSize, growFileSystem } from './guest/file-system.js';
 export { SshGuests, type SessionSource } from './guest/guests.js';
 export { dataPath, guestStatusSchema, type GuestStatus } from './guest/protocol.js';
 export { credentialsExpiry } from './observe/credentials-expiry.js';

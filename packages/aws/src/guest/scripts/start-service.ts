@@ -20,6 +20,8 @@ if [ "$mode" = form ]; then
 else
   [ -z "$initialise" ] || answer again 'the tag that allows founding a cluster has not left the machine yet'
 fi
+# A volume that was enlarged while its node had no instance may be too full for the service to start.
+resize2fs "$(findmnt -no SOURCE --mountpoint "$data")" </dev/null >/dev/null 2>&1 || :
 case $(state_of "$service") in activating | deactivating) ;; *) systemctl reset-failed "$service.service" 2>/dev/null || : ;; esac
 systemctl start --no-block "$service.service"
 tries=0

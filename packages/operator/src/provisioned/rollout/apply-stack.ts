@@ -20,6 +20,7 @@ import { withClusterLease, workspaceOf } from '../stack/with-cluster-lease.js';
 import { changeLines } from '../stack/change-lines.js';
 import { ensureSecrets } from '../stack/ensure-secrets.js';
 import { holdServiceAddresses } from '../stack/hold-addresses.js';
+import { growFileSystems } from './grow-file-systems.js';
 import { parametersOf, readOutputs } from './outputs.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
 import { refuseForbidden } from '../stack/refuse-forbidden.js';
@@ -92,12 +93,13 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
   throw new DOMException('stopped after Terraform, before any machine', 'AbortError');
 }
 
-/** Applies the stack, ensures the secrets that instances read at boot, and publishes the outputs. */
+/** Applies the stack, ensures the secrets that instances read at boot, publishes the outputs, and grows the file systems of enlarged volumes. */
 export async function applyStackWithSecrets(session: ClusterSession): Promise<AppliedStack> {
   const applied = await applyStack(session);
   await restoreSharedSecret(session, applied.description);
   await ensureSecrets(session, applied.description);
   await updateOutputs(session, applied.description);
+  if (applied.before !== null) await growFileSystems(session, applied.description);
   return applied;
 }
 

@@ -30,7 +30,11 @@ export async function openObservedCluster(
   return openForObservation(await wayTo(session, description));
 }
 
-async function wayTo(session: ClusterSession, description: ClusterDescription): Promise<ClusterTarget> {
+/** The inputs for connecting to a cluster's instances. */
+export async function wayTo(
+  session: ClusterSession,
+  description: ClusterDescription,
+): Promise<ClusterTarget> {
   const { clients, release, stateBucket, lifetime, cloud, config, sshPools } = session;
   const expires = lifetime.kind === 'throwaway' ? { [tagKeys.expires]: lifetime.expires } : {};
   return {

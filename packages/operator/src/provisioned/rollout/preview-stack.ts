@@ -4,6 +4,7 @@ import type { Preview } from '../../rollout/managed-cluster.js';
 import { isWaitedFor } from '../../rollout/observe-until-healthy.js';
 import { planStack } from './apply-stack.js';
 import { sayCredentialsEnd } from './credentials-end.js';
+import { findGrowths, type Growth } from './grow-file-systems.js';
 import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
 import { changeLines } from '../stack/change-lines.js';
 import { isLockedOut } from '../stack/choose-spec.js';
@@ -40,9 +41,15 @@ export async function previewStack(
   say(`image: ${name} ${version} (${id}), ${release.service.name} ${image.serviceVersion}`);
   if (running === null) return withoutNodes(`${String(spec.nodes)} nodes would be created, all side by side`);
   await refuseWeakerAccess(secretsOf(session), session.release, session.typed);
-  const hasChanges = changes.length > 0;
   if (planned.isSshBlocked)
-    return withoutNodes('the order is known once Terraform has opened SSH to this machine', hasChanges);
+    return withoutNodes(
+      'the order is known once Terraform has opened SSH to this machine',
+      changes.length > 0,
+    );
+  const growths = await previewGrowths(session, running, spec.dataVolumeGiB);
+  if (growths.some(({ isNearlyFull }) => isNearlyFull))
+    return withoutNodes('the order is known once the full file systems have grown');
+  const hasChanges = changes.length + growths.length > 0;
   // A launch template that Terraform changes gets the next version.
   const step = changes.some(({ type }) => type === 'aws_launch_template') ? 1 : 0;
   const launchTemplate = { ...running.launchTemplate, version: running.launchTemplate.version + step };
@@ -53,6 +60,17 @@ export async function previewStack(
     result,
     target: stackTarget(session, { description, before: running, image, strategy, cautions, observed }),
   };
+}
+
+async function previewGrowths(
+  session: ClusterSession,
+  running: ClusterDescription,
+  wantedGiB: number,
+): Promise<readonly Growth[]> {
+  const growths = await findGrowths(session, running, wantedGiB);
+  for (const { node, toGiB } of growths)
+    session.say(`the file system of ${node} would grow to ${String(toGiB)} GiB`);
+  return growths;
 }
 
 /** Terraform may have starved an observation that ran beside it. Null makes the planner observe again. */

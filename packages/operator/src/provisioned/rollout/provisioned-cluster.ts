@@ -2,7 +2,7 @@ import { clusterInstances, type RunRecord, tagKeys, tagOf } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { requireCapability } from '@moult/service';
 import { currentRun, isRunnerGone } from '../../rollout/current-run.js';
-import type { Deployment, ManagedCluster, Target } from '../../rollout/managed-cluster.js';
+import type { Deployment, ManagedCluster, RolloutRequest, Target } from '../../rollout/managed-cluster.js';
 import { type Situation, situationOf } from '../../rollout/situation.js';
 import { applyStack, applyStackWithSecrets } from './apply-stack.js';
 import { sayCredentialsEnd } from './credentials-end.js';
@@ -21,6 +21,7 @@ import {
 } from '../session/cluster-session.js';
 import { chooseSpec, isLockedOut } from '../stack/choose-spec.js';
 import { restoreSecrets } from '../stack/ensure-secrets.js';
+import { findGrowths } from './grow-file-systems.js';
 import { previewStack } from './preview-stack.js';
 import { refuseWeakerAccess } from './refuse-weaker-access.js';
 import { rollbackSession, sessionOfRun } from './rollback-session.js';
@@ -118,18 +119,25 @@ function rolloutSteps(
   options: ProvisionedOptions,
 ): Pick<ManagedCluster, 'check' | 'prepare'> {
   return {
-    check: () => check(session, required(known.stack)),
+    check: (request) => check(session, required(known.stack), request),
     prepare: async () => stackTarget(session, { ...(await applyStackWithSecrets(session)), ...options }),
   };
 }
 
-async function check(session: ClusterSession, before: ClusterDescription): Promise<Target | null> {
+async function check(
+  session: ClusterSession,
+  before: ClusterDescription,
+  { intent }: RolloutRequest,
+): Promise<Target | null> {
   await checkAccount(accountCheckOf(session), before, session.say);
   await restoreSecrets(session, before);
   await refuseWeakerAccess(secretsOf(session), session.release, session.typed);
-  const { image, strategy, isSshBlocked } = await chooseSpec(session, before);
+  const { spec, image, strategy, isSshBlocked } = await chooseSpec(session, before);
   // The remaining checks run after Terraform has opened SSH.
   if (isSshBlocked) return null;
+  // A full disk would refuse the change that enlarges it. A rollback is not refused for that, and needs its checks before it aborts a run.
+  const growths = intent === 'rollback' ? [] : await findGrowths(session, before, spec.dataVolumeGiB);
+  if (growths.some(({ isNearlyFull }) => isNearlyFull)) return null;
   await restoreSharedSecret(session, before);
   const description = { ...before, release: session.release.name, imageId: image.image.id };
   return stackTarget(session, { description, before, image, strategy, isUnapplied: true });

@@ -34,6 +34,7 @@ const kinds: Readonly<Record<StepName, 'bootMs' | 'stateMs' | 'serviceMs' | null
   'convert-data': null,
   'copy-data': null,
   'restore-data': null,
+  'rebuild-member': null,
   'set-guard': null,
   'remove-unused': null,
   'restore-guard': null,

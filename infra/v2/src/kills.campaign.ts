@@ -7,8 +7,8 @@ import { saysOn } from './testing/shells.js';
 const { v1, v2 } = scripts.consul;
 
 type Entry = Awaited<ReturnType<S3Journal['read']>>[number];
-/** Steps that replace root volumes or convert data: Consul's releases take none. */
-type OtherStep = 'snapshot-root' | 'replace-root' | 'complete-snapshot' | `${string}-data`;
+/** Steps that replace root volumes, convert data or rebuild a member: Consul's upgrades take none. */
+type OtherStep = 'rebuild-member' | 'snapshot-root' | 'replace-root' | 'complete-snapshot' | `${string}-data`;
 type StepName = Exclude<Extract<Entry['fact'], { readonly kind: 'step-started' }>['step'], OtherStep>;
 
 /**

@@ -237,3 +237,4 @@ export {
 } from './deprecated.js';
 export { othersInVpc, othersUsing } from './deprecated.js';
 export { retagCluster } from './environment/retag.js';
+export { markFounding, type VolumeUse, volumeUseCommand, volumeUses } from './ec2/volume-tags.js';

@@ -88,3 +88,4 @@ export type { EtcdAccessIssued, EtcdAccessWanted } from './access/issue.js';
 export type { EtcdAccessPlace, EtcdAccessRefusal } from './access/place.js';
 export { etcdService } from './service/etcd-service.js';
 export type { EtcdReach } from './access/reach.js';
+export { etcdRebuild } from './service/rebuild.js';

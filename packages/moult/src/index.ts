@@ -51,6 +51,7 @@ export const programs: readonly Program[] = [
   cliProgram('list', 'list the clusters and their environments', ''),
   cliProgram('finalize', 'complete an upgrade, which rules out a rollback'),
   cliProgram('repair', 'replace failed nodes'),
+  cliProgram('replace', 'give named nodes a new machine, and rebuild lost data'),
   cliProgram('pause', 'pause the run at its next safe point'),
   cliProgram('resume', 'resume a run that was paused or has halted'),
   cliProgram('abort', 'end the run where it is'),

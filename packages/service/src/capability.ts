@@ -12,6 +12,7 @@ const purposes: Readonly<Record<Capability, string>> = {
   adoption: 'adopt its clusters',
   rotations: 'rotate its secrets',
   finalization: 'finalize its upgrades',
+  rebuild: 'rebuild a member that has lost its data',
   access: 'issue access to applications',
   client: 'connect its command line',
   keyValue: 'write test values',

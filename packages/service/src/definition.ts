@@ -5,6 +5,7 @@ import type { ClientSupport, KeyValueClient } from './client.js';
 import type { ClusterConnection } from './connection.js';
 import type { Finalization } from './finalization.js';
 import type { Provisioning } from './provisioning.js';
+import type { Rebuild } from './rebuild.js';
 import type { Rotation } from './rotation.js';
 import type { Workload } from './workload.js';
 
@@ -39,6 +40,8 @@ export interface ServiceDefinition {
   readonly rotations?: Readonly<Record<string, Rotation>>;
   /** For `finalize`: the step after an upgrade that rules out a rollback. */
   readonly finalization?: Finalization;
+  /** For `replace`: rebuilds a member that has lost its data. */
+  readonly rebuild?: Rebuild;
   /** For `access`: issues credentials to applications. */
   readonly access?: ApplicationAccess;
   /** For `connect`: configures the service's own command line. */

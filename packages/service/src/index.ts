@@ -49,3 +49,4 @@ export type {
   Workload,
   WorkloadConnection,
 } from './workload.js';
+export type { Rebuild, RebuildContext } from './rebuild.js';

@@ -39,6 +39,10 @@ export const tagKeys = {
   initialise: 'moult:initialise',
   /** On a volume, once it holds data; from then on nobody formats it. */
   initialised: 'moult:initialised',
+  /** On a data volume: `VOLUME RELEASE IMAGE VERSION` of the last instance that it was attached to. */
+  lastUse: 'moult:last-use',
+  /** On a data volume: the ids of all volumes while the first creation is unfinished, and then `done`. */
+  founding: 'moult:founding',
   /** On a data volume: the VPC block its node lives in. */
   block: 'moult:block',
   /** On a data volume of a cluster in a VPC of others: the subnet of its node. Its address is there too. */

@@ -9,6 +9,7 @@ import { z } from 'zod';
 const volumeSchema = z.object({
   VolumeId: z.string(),
   AvailabilityZone: z.string(),
+  SnapshotId: z.string().default(''),
   MultiAttachEnabled: z.boolean().default(false),
   Attachments: z
     .array(
@@ -30,6 +31,8 @@ export interface VolumeFacts {
     | { readonly kind: 'attached' | 'attaching' | 'detaching'; readonly instance: string };
   /** Whether EC2 would attach it to a second instance (Multi-Attach). Omitted: no. */
   readonly multiAttach?: boolean;
+  /** The snapshot that it was made from, if any. */
+  readonly snapshot?: string;
   readonly tags: readonly Tag[];
 }
 
@@ -38,8 +41,14 @@ function parseVolume(raw: unknown): VolumeFacts {
   const parsed = volumeSchema.safeParse(raw);
   if (!parsed.success)
     throw new Error(`EC2 returned an unexpected description of a volume: ${z.prettifyError(parsed.error)}`);
-  const { VolumeId: id, AvailabilityZone: zone, Attachments, Tags: tags } = parsed.data;
-  const facts = { id, zone, multiAttach: parsed.data.MultiAttachEnabled, tags };
+  const { VolumeId: id, AvailabilityZone: zone, Attachments, Tags: tags, SnapshotId: snapshot } = parsed.data;
+  const facts = {
+    id,
+    zone,
+    multiAttach: parsed.data.MultiAttachEnabled,
+    tags,
+    ...(snapshot === '' ? {} : { snapshot }),
+  };
   const held = Attachments.find((one) => one.State !== 'detached');
   if (held === undefined) return { ...facts, attachment: { kind: 'free' } };
   // "busy": the guest still has it mounted, so the detaching that was asked for has not ended.

@@ -1,4 +1,11 @@
-import { done, type Call, type EffectOf, type Guests, type Outcome } from '@moult/rolling-upgrade';
+import {
+  done,
+  type Call,
+  type EffectOf,
+  type Guests,
+  type Outcome,
+  type Result,
+} from '@moult/rolling-upgrade';
 import { failureOf } from '../calls/failure-of.js';
 import type { Ec2Parts } from '../ec2/machines.js';
 import type { SshSession } from '../ssh/session.js';
@@ -9,6 +16,7 @@ import { noteInitialised, setInitialise } from './initialise-tag.js';
 import { serviceName } from './protocol.js';
 import { convertDataScript } from './scripts/convert-data.js';
 import { mountScript } from './scripts/mount.js';
+import { readFilesScript, resetDataScript } from './scripts/reset-data.js';
 import { startServiceScript } from './scripts/start-service.js';
 import { stopServiceScript } from './scripts/stop-service.js';
 
@@ -84,6 +92,31 @@ export class SshGuests implements Guests {
 
   convertData({ instance, act, version }: EffectOf<'convert-data'>, call: Call): Promise<Outcome> {
     return this.#ask(instance, { script: convertDataScript, arguments: [act, version, call.token] }, call);
+  }
+
+  /** Reads small files of the data volume. The result is for {@link resetData}. */
+  readFiles(instance: string, paths: readonly string[], call: Call): Promise<Outcome> {
+    return this.#ask(instance, { script: readFilesScript, arguments: paths }, call);
+  }
+
+  /** Empties directories of the data volume, and then creates empty and copied files. Refused while the service runs. */
+  resetData(
+    instance: string,
+    {
+      clear,
+      create,
+      copied,
+    }: Readonly<Record<'clear' | 'create', readonly string[]>> & { readonly copied: Result },
+    call: Call,
+  ): Promise<Outcome> {
+    const { says } = copied;
+    const words = [
+      this.#service,
+      ...clear.flatMap((path) => ['clear', path]),
+      ...(typeof says === 'string' ? says.split(',') : []),
+      ...create.flatMap((path) => ['create', path]),
+    ];
+    return this.#ask(instance, { script: resetDataScript, arguments: words }, call);
   }
 
   /** The tag alone allows formatting; whether the disk is blank as well is for the machine to see. */

@@ -28,6 +28,8 @@ export interface GuestStatus {
         readonly node: string;
         /** The service's user has another number here than where the data was written. Absent: the data is its own. */
         readonly data?: 'of-another-user';
+        /** Present if the service is not running and its data directory has no file. */
+        readonly empty?: true;
       };
   /** `local-ipv4s` of the instance's own metadata service, read now, that are also on its interface. */
   readonly addresses: readonly string[];
@@ -57,6 +59,7 @@ export const guestStatusSchema: z.ZodType<GuestStatus> = z.object({
       cluster: z.string(),
       node: z.string(),
       data: z.literal('of-another-user').exactOptional(),
+      empty: z.literal(true).exactOptional(),
     }),
   ]),
   addresses: z.array(z.ipv4()),

@@ -6,6 +6,7 @@ import { describeInstances, type InstanceFacts } from '../ec2/instance.js';
 import { describeSnapshots } from '../ec2/snapshots.js';
 import { isClientAgent, tagKeys, tagOf } from '../ec2/tags.js';
 import { describeVolumes, type VolumeFacts } from '../ec2/volume.js';
+import { parseVolumeUse } from '../ec2/volume-tags.js';
 
 /** What a look at a cloud is about. */
 export interface CloudAsked {
@@ -62,7 +63,17 @@ function versionOf({ tags }: InstanceFacts): number {
 }
 
 /** A volume with its history: the tag alone decides, and an unclear one counts as initialised, so nobody formats it. */
-function volumeSeen({ id, zone, attachment, tags }: VolumeFacts): VolumeSeen {
+function volumeSeen({ id, zone, attachment, snapshot, tags }: VolumeFacts): VolumeSeen {
   const history = tagOf(tags, tagKeys.initialised) === undefined ? 'blank' : 'initialised';
-  return { id, zone, attachment, history };
+  const use = parseVolumeUse(id, tagOf(tags, tagKeys.lastUse));
+  const isFounding = tagOf(tags, tagKeys.founding)?.split(' ').includes(id) === true;
+  return {
+    id,
+    zone,
+    attachment,
+    history,
+    ...(isFounding ? { founding: true } : {}),
+    ...(use === null ? {} : { version: use.serviceVersion }),
+    ...(use === null && snapshot !== undefined ? { restored: true } : {}),
+  };
 }

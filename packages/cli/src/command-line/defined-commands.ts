@@ -6,6 +6,7 @@ import { type ReleaseCommand, releaseCommands } from './release-commands.js';
 
 /** The commands of a release that a defined cluster has unchanged. */
 const shared = [
+  'replace',
   'status',
   'connect',
   'outputs',

@@ -54,6 +54,16 @@ const rolls: readonly ReleaseCommand[] = [
     ],
   },
   {
+    name: 'replace',
+    says: 'give the named nodes a new machine; rebuild one that has lost its data from the others',
+    operands: { are: '<nodes...>', says: 'nodes, as status names them' },
+    options: [
+      new Option('--rebuild', 'discard the data of these nodes, and copy it from the other members'),
+      new Option('--yes', 'do not ask for confirmation before a rebuild'),
+      noWrites,
+    ],
+  },
+  {
     name: 'renew-certificates',
     says: "renew the cluster's certificates and keys while it runs, or resume a renewal",
     options: [

@@ -22,6 +22,7 @@ import {
   rehearseAdopted,
   releaseInvocation,
   repairDefined,
+  replaceDefined,
   requireAdoptedAs,
   rollBackDefined,
   selectCluster,
@@ -45,6 +46,7 @@ interface Options {
   readonly out?: string;
   readonly json?: true;
   readonly yes?: true;
+  readonly rebuild?: true;
   readonly rehearsal?: string;
   readonly skipRehearsal?: string;
   readonly writes?: boolean;
@@ -57,7 +59,15 @@ interface Verb {
 }
 
 /** These verbs make changes for minutes, so their credentials must not expire midway. */
-const lasting: ReadonlySet<string> = new Set(['abort', 'apply', 'finalize', 'repair', 'resume', 'rollback']);
+const lasting: ReadonlySet<string> = new Set([
+  'abort',
+  'apply',
+  'finalize',
+  'repair',
+  'replace',
+  'resume',
+  'rollback',
+]);
 
 /** Runs a verb for the clusters of the working folder. The first operand is the environment. Returns the exit code. */
 export async function runDefinedCommand(
@@ -107,6 +117,13 @@ function runProvisioned(cluster: DefinedCluster, { name, operands }: Verb): Prom
       const next = cluster.hints.other(name, '--yes');
       const confirm = confirmer({ yes: options.yes === true, next }, terminalOf(session.interrupts.first));
       return (name === 'rollback' ? rollBackDefined : finalizeDefined)(cluster, session, confirm);
+    });
+  if (name === 'replace')
+    return onSession((session) => {
+      const next = `${cluster.hints.again} --yes`;
+      const confirm = confirmer({ yes: options.yes === true, next }, terminalOf(session.interrupts.first));
+      const only = { nodes: operands, rebuild: options.rebuild === true };
+      return replaceDefined(cluster, session, { only, confirm });
     });
   if (name === 'repair') return onSession((session) => repairDefined(cluster, session));
   return runReleaseCommand(name, { ...releaseInvocation(cluster, name, 'recorded'), operands });

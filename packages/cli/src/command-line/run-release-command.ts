@@ -14,6 +14,7 @@ import {
   policy,
   preflight,
   renewCertificates,
+  replace,
   rollback,
   status,
   sweepAll,
@@ -127,6 +128,14 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
       );
       const confirm = confirmer({ yes: typed.yes === true, next }, terminalOf(session.interrupts.first));
       return rollback(rolling(session, typed), confirm, to);
+    }),
+  ),
+  replace: lasting(({ operands: nodes = [], ...invocation }) =>
+    withSession(invocation, (session) => {
+      const typed = invocation.options as unknown as Rolling & Record<'rebuild' | 'yes', Flag>;
+      const next = `${session.typed.again} --yes`;
+      const confirm = confirmer({ yes: typed.yes === true, next }, terminalOf(session.interrupts.first));
+      return replace(rolling(session, typed), { nodes, rebuild: typed.rebuild === true }, confirm);
     }),
   ),
   'renew-certificates': lasting(

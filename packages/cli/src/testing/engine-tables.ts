@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import {
+  deadlinesOf,
   defaultSettings,
   type DataStep,
   type RootStep,
@@ -38,6 +39,7 @@ const steps: Readonly<Record<Exclude<StepName, DataStep | RootStep>, string>> = 
   'snapshot-volume': 'starts an EBS snapshot of the data volume',
   'attach-volume': 'attaches the data volume to the new instance',
   'mount-volume': 'mounts it and checks whose data it holds',
+  'rebuild-member': 'replaces a member that has lost its data',
   'start-service': 'starts the service',
   prove: 'waits until the node is a healthy voter with current data, and stays one',
   'retire-old': 'terminates the old instance',
@@ -67,7 +69,7 @@ export async function deadlinesTable(): Promise<string> {
     Object.entries(steps).map(([name, does]) => [
       `\`${name}\``,
       does,
-      spanText(defaultSettings.deadlinesMs[name as keyof typeof steps]),
+      spanText(deadlinesOf(defaultSettings)[name as keyof typeof steps]),
       reasons.get(name) ?? '',
     ]),
   );

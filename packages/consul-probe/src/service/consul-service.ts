@@ -23,6 +23,7 @@ import {
 import { consulAdoption } from './adoption.js';
 import { gossipKeyName, newGossipKey } from './gossip-key.js';
 import { gossipStageSays, nextGossipStage, writeGossipStage } from './gossip-renewal.js';
+import { consulRebuild } from './rebuild.js';
 import { sharedGossipKey } from './shared-gossip-key.js';
 
 /** Raft's election timeout with `raft_multiplier` 1, which the images set (ms). Used until members report their own. */
@@ -112,6 +113,7 @@ export const consulLoopback: ServiceDefinition = {
     }),
   provisioning: loopbackProvisioning,
   adoption: consulAdoption,
+  rebuild: consulRebuild,
   rotations: { default: gossipRotation },
   client: consulCommandLine,
   workload: async () => (await import('../workload/index.js')).workload,

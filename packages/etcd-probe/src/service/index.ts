@@ -4,6 +4,7 @@ import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
 import { etcdAdoption } from './adoption.js';
 import { accessToEtcd } from './application-access.js';
 import { etcdService } from './etcd-service.js';
+import { etcdRebuild } from './rebuild.js';
 
 /** Deadline of a local read (ms). A healthy member responds at once. */
 const readMs = 10_000;
@@ -79,6 +80,7 @@ export const etcd: ServiceDefinition = {
         etcdService.renewal.write(secrets, step, { nodes, now, operators: await operators?.() }),
     },
   },
+  rebuild: etcdRebuild,
   access: accessToEtcd,
   client,
   workload: async () => (await import('../workload/index.js')).workload,

@@ -8,6 +8,7 @@ import { adoption } from './adoption.js';
 import { client } from './client.js';
 import { finalization } from './finalization.js';
 import { initialize } from './initialize.js';
+import { rebuild } from './rebuild.js';
 import { ensureSecrets, operatorSecrets } from './secrets.js';
 
 const provisioning: Provisioning = {
@@ -38,6 +39,7 @@ export const mongodb: ServiceDefinition = {
   provisioning,
   adoption,
   finalization,
+  rebuild,
   access,
   client,
   keyValue: (connection, node) => Promise.resolve(keyValueOf(memberOf(connection, node))),

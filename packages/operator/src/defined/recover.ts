@@ -1,6 +1,8 @@
+import type { Selection } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { create } from '../provisioned/commands/create.js';
 import { rollback } from '../provisioned/commands/operate.js';
+import { replace } from '../provisioned/commands/replace.js';
 import { applyStack } from '../provisioned/rollout/apply-stack.js';
 import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
 import { type ClusterSession, clusterLabel, recordsOf } from '../provisioned/session/cluster-session.js';
@@ -63,6 +65,24 @@ export async function repairDefined(cluster: DefinedCluster, opened: ClusterSess
     if (direction !== record.direction) await recordDeployment(leased, { ...record, direction });
   };
   return create({ ...session, beforeApply });
+}
+
+/** Gives named nodes a new instance with the definition that they ran. The working tree plays no part. */
+export async function replaceDefined(
+  cluster: DefinedCluster,
+  opened: ClusterSession,
+  { only, confirm }: { readonly only: Selection; readonly confirm: Confirm },
+): Promise<ExitCode> {
+  const { current, previous } = await requireRecord(opened);
+  const recorded = await recordedSession(cluster, opened);
+  // A node may have run either definition, and only the session of the current one holds both.
+  const hasTwo = previous !== null && releaseName(previous) !== releaseName(current);
+  const running = await withRunningKeyPair(cluster, opened);
+  return replace(
+    hasTwo ? deployedSession(running, opened, { to: current, from: previous }) : recorded,
+    only,
+    confirm,
+  );
 }
 
 /** Finalizes the last upgrade of an environment. The working tree plays no part. */

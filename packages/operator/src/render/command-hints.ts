@@ -8,6 +8,7 @@ export type ReleaseCommandName =
   | 'plan'
   | 'upgrade'
   | 'rollback'
+  | 'replace'
   | 'renew-certificates'
   | 'access'
   | 'status'

@@ -9,6 +9,7 @@ import type {
   Refusal,
   RunEnd,
   RunEvent,
+  Selection,
   ServiceSeen,
 } from '@moult/rolling-upgrade';
 import type { ClusterConnection, Finalization, KeyValueClient } from '@moult/service';
@@ -44,10 +45,24 @@ export interface ManagedCluster {
   /** Rejects if aborting the unfinished run would leave a node without a way to recover. */
   checkAbort?(): Promise<void>;
   /** For `status`: prints the members. Returns the fields to add to the JSON result. */
-  describe(): Promise<object>;
+  describe(): Promise<Described>;
   /** Null if the service's upgrades need no finalization, or there is no cluster. Opens no connection. */
   finalizer(): Promise<Finalizer | null>;
 }
+
+/** What is wrong with a cluster's nodes. */
+export interface RepairAdvice {
+  /** The nodes that are not healthy voters. */
+  readonly out: readonly string[];
+  readonly problems: readonly string[];
+  /** The command for the next repair. Absent if a new instance would not help. */
+  readonly next?: string;
+  /** Whether data or the quorum is lost, so that no upgrade or rollback can begin before the repair. */
+  readonly comesFirst?: boolean;
+}
+
+/** The members' part of a status. */
+export type Described = object & { readonly repair?: RepairAdvice | undefined };
 
 /** A service's finalization, and the members that it applies to. */
 export interface Finalizer {
@@ -90,6 +105,8 @@ export interface RolloutRequest {
   readonly cautions?: readonly string[];
   /** How often to observe at most while a member is unhealthy. Default: a few times. */
   readonly maxObservations?: number;
+  /** The only nodes to replace. */
+  readonly only?: Selection;
 }
 
 /** A plan or the reasons why none is needed, and the observation that it rests on. */

@@ -1,8 +1,11 @@
 import type { RunRecord } from '@moult/aws';
-import { CommandFailed, type ExitCode, type Reason } from '@moult/service';
+import { CommandFailed } from '@moult/service';
 import { reasonPlaceholder } from '../render/command-hints.js';
 import { recoveryCommand, type RecoveryContext } from './recovery-command.js';
+import { describeRun, lost, refused, type RefusedAction } from './refused-action.js';
 import { isOngoing, type OngoingRun, type Situation } from './situation.js';
+
+export { describeRun, type RefusedAction };
 
 /** Continue the unfinished run. */
 type Resume = { readonly kind: 'resume'; readonly record: RunRecord };
@@ -26,6 +29,7 @@ export interface Actions {
         readonly record: RunRecord;
         readonly abort: 'to-record' | 'recorded';
       };
+  readonly replace: Roll | Resume;
   readonly 'renew-certificates': Roll | Resume;
   readonly pause: { readonly kind: 'record'; readonly record: RunRecord };
   readonly resume: Resume | RecordAndResume;
@@ -34,15 +38,6 @@ export interface Actions {
 
 /** The commands whose action depends on the situation. */
 export type ActionCommand = keyof Actions;
-
-/** A refusal, and the command that helps. */
-export interface RefusedAction {
-  readonly kind: 'refused';
-  readonly reason: Reason;
-  readonly exitCode: ExitCode;
-  readonly because: string;
-  readonly next?: string;
-}
 
 /** The release and the environment of a command. */
 export interface CommandContext extends RecoveryContext {
@@ -90,6 +85,7 @@ const actions: {
   plan: () => ({ kind: 'show' }),
   upgrade,
   rollback,
+  replace,
   'renew-certificates': renewCertificates,
   pause,
   resume: (situation, context) => control('resume', situation, context),
@@ -127,6 +123,21 @@ function upgrade(situation: Known, context: CommandContext): Actions['upgrade'] 
   const { intent, release } = situation.record;
   const isOurs = release === context.release && intent !== 'create' && intent !== 'rollback';
   return isOurs ? { kind: 'resume', record: situation.record } : underWay(situation.record, context);
+}
+
+/** A repair may follow any run that has ended, whatever the nodes run. */
+function replace(situation: Known, context: CommandContext): Actions['replace'] | RefusedAction {
+  if (!isOngoing(situation)) {
+    const because = `There is no cluster in ${context.environment} to repair.`;
+    const hasStack = situation.kind === 'no-machines' || !isBare(situation);
+    return hasStack ? { kind: 'roll' } : refused('no-cluster', because, context.typed.other('create'));
+  }
+  const { record, kind } = situation;
+  if (kind === 'halted') {
+    const because = `${describeRun(record)} has halted. Resume it, or abort it before you replace a node.`;
+    return refused('under-way', because, context.typed.by(record.release, 'abort', reasonPlaceholder));
+  }
+  return record.intent === 'heal' ? { kind: 'resume', record } : underWay(record, context);
 }
 
 /** Only the release that launched all instances may rotate secrets, so that a rotation never upgrades. */
@@ -259,11 +270,6 @@ function leftOut(
   return refused('aborted-incomplete', because, recoveryCommand(record, context));
 }
 
-/** A run as the subject of a sentence. */
-export function describeRun({ intent, release, since }: RunRecord): string {
-  return `${intent} to ${release}, begun ${since},`;
-}
-
 /** The command that continues a run. */
 function continueCommand({ intent, release }: RunRecord, { previous, typed }: CommandContext): string {
   if (intent === 'rollback') {
@@ -271,26 +277,4 @@ function continueCommand({ intent, release }: RunRecord, { previous, typed }: Co
     return previous === release ? typed.other('rollback') : typed.by(release, 'resume', reasonPlaceholder);
   }
   return typed.by(release, intent === 'heal' ? 'create' : intent === 'scale' ? 'upgrade' : intent);
-}
-
-function lost(
-  { instances, record }: Extract<Situation, { readonly kind: 'stack-lost' }>,
-  { environment, state, typed }: CommandContext,
-): RefusedAction {
-  if (instances.length > 0) {
-    return refused(
-      'stack-lost',
-      `${instances.join(', ')} of ${environment} run, and Terraform's state does not know their stack: bring back an earlier version of ${state}.`,
-    );
-  }
-  const described = record === null ? 'A run' : describeRun(record);
-  return refused(
-    'stack-lost',
-    `${described} has not finished, and its stack was destroyed or its state is missing.`,
-    typed.other('destroy'),
-  );
-}
-
-function refused(reason: Reason, because: string, next?: string, exitCode: ExitCode = 4): RefusedAction {
-  return { kind: 'refused', reason, exitCode, because, ...(next === undefined ? {} : { next }) };
 }

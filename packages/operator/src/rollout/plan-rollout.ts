@@ -30,6 +30,7 @@ export async function planRollout(target: Target, request: RolloutRequest): Prom
     release: withDefaultBake(input),
     observation: seen,
     intent,
+    ...(request.only === undefined ? {} : { only: request.only }),
     guardLeft: guardLeft(last.progress),
   });
   if (result.kind === 'refused') {

@@ -4,10 +4,10 @@ import { type CommandHints, reasonPlaceholder } from '../render/command-hints.js
 import { describeRunEnd } from '../render/describe-run-end.js';
 import { type RunSeen, runUnderWay } from './current-run.js';
 import { type FinalizationStatus, reportFinalization } from './finalization-state.js';
-import type { ManagedCluster } from './managed-cluster.js';
+import type { Described, ManagedCluster, RepairAdvice } from './managed-cluster.js';
 import type { CommandContext } from './next-action.js';
 import { recoveryCommand } from './recovery-command.js';
-import type { Situation } from './situation.js';
+import { isOngoing, type Situation } from './situation.js';
 
 /** The fields of `status --json` that every kind of cluster has. */
 export interface RunStatus {
@@ -20,15 +20,16 @@ export interface RunStatus {
 }
 
 /** Prints the current run and the health of every member. Changes nothing. */
-export async function clusterStatus<Details extends object>(
+export async function clusterStatus<Details extends Described>(
   cluster: Omit<ManagedCluster, 'describe'> & { describe(): Promise<Details> },
   answer: (status: Details & RunStatus) => void,
 ): Promise<ExitCode> {
   const { runner, last, situation, context } = cluster;
   const { progress, pointer } = last;
-  for (const line of [...runLines(last, runner.hints), ...situationLines(situation, context)])
-    runner.say(line);
+  const early = situation.kind === 'aborted-incomplete' ? [] : situationLines(situation, context);
+  for (const line of [...runLines(last, runner.hints), ...early]) runner.say(line);
   const details = await cluster.describe();
+  for (const line of repairLines(situation, context, details.repair)) runner.say(line);
   const finalization = await reportFinalization(cluster);
   answer({
     situation: situation.kind,
@@ -39,6 +40,23 @@ export async function clusterStatus<Details extends object>(
     ...details,
   });
   return 0;
+}
+
+/** The last lines of a status: what is wrong with the nodes now, and the next command. An unfinished run has printed its own. Pure. */
+export function repairLines(
+  situation: Situation,
+  context: Parameters<typeof situationLines>[1],
+  repair: RepairAdvice | undefined,
+): readonly string[] {
+  if (isOngoing(situation)) return [];
+  const problems = repair?.problems ?? [];
+  if (situation.kind === 'aborted-incomplete' && repair?.comesFirst !== true) {
+    const left = situation.left.filter((node) => repair?.out.includes(node) ?? true);
+    if (left.length > 0) return [...problems, ...situationLines({ ...situation, left }, context)];
+  }
+  if (situation.kind === 'no-machines')
+    return [...problems, `next: ${context.typed.by(context.release, 'create')}`];
+  return repair?.next === undefined ? problems : [...problems, `next: ${repair.next}`];
 }
 
 /** The lines about a situation that the journal does not show. Pure. */

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { tmpdir } from 'node:os';
-import { etcdSecretNames, etcdService as etcd } from '@moult/etcd-probe';
+import { etcdRebuild, etcdSecretNames, etcdService as etcd } from '@moult/etcd-probe';
 import type { ClientPort, ClientSupport, Provisioning, ServiceDefinition } from '@moult/service';
 import { databasePort, passwordNames, patroniPort, postgresMember } from '../client/member.js';
 import { postgresDriver } from '../driver/driver.js';
@@ -76,6 +76,8 @@ export const postgres: ServiceDefinition = {
       vote: etcd.driver(etcd.rules(), connection, tmpdir()),
     }),
   provisioning,
+  // Patroni copies an empty standby from the primary. The file `major` says which of an image's versions the cluster runs.
+  rebuild: { ...etcdRebuild, clear: [...etcdRebuild.clear, 'postgres'], copy: ['postgres/major'] },
   rotations: { default: postgresRenewal },
   client,
   workload: async () => (await import('../workload/index.js')).workload,

@@ -13,6 +13,7 @@ const phaseOf: Readonly<Record<StepName, Phase>> = {
   'snapshot-volume': 'move',
   'attach-volume': 'move',
   'mount-volume': 'move',
+  'rebuild-member': 'move',
   'start-service': 'start',
   prove: 'catch-up',
   'retire-old': 'retire',

@@ -17,6 +17,7 @@ import {
   type Step,
   unfinished,
 } from './site.js';
+import { withRebuild } from './steps/rebuild.js';
 import {
   abortingSteps,
   aheadUntil,
@@ -152,7 +153,7 @@ function whole(situation: Situation, move: Move): readonly Active[] {
   const isLaunched = subjectOf(situation.progress, move.node).steps.launch !== undefined;
   // Only a node that was brought back gets another machine where root volumes are replaced, and it has the new root with that.
   const steps = strategies[strategy === 'replace-root-volume' && isLaunched ? 'swap' : strategy];
-  return inTurn(situation, move, steps, 'now');
+  return inTurn(situation, move, move.rebuild === true ? withRebuild(steps) : steps, 'now');
 }
 
 function until(situation: Situation, move: Move, end: StepName): readonly Active[] {

@@ -178,7 +178,7 @@ export function excused({ plan, progress }: Situation): ReadonlySet<string> {
   const waiting = plan.moves.filter(
     (move) => move.place === 'unhealthy' && subjectOf(progress, move.node).stage !== 'proven',
   );
-  return new Set(waiting.map((move) => move.node));
+  return new Set([...waiting.map((move) => move.node), ...(plan.excused ?? [])]);
 }
 
 /** The subject a step belongs to when a gate at `here` sends the run back to it. */

@@ -52,7 +52,10 @@ function ofNode(situation: Situation, node: NodeSpec, move: Move): readonly stri
   const { plan, progress, observation } = situation;
   const { name, volume } = node;
   if (plan.forms === 'yes')
-    return ['The cluster is being formed: no member was taken down.', `${name}'s volume is ${volume}.`];
+    return [
+      `${plan.restart === 'members' ? 'Only nodes that were down are replaced' : 'The cluster is being formed'}: no member was taken down.`,
+      `${name}'s volume is ${volume}.`,
+    ];
   const isHealthy = isHealthyVoter(observation, name, plan.settings.freshMs);
   switch (subjectOf(progress, name).stage) {
     case 'before':

@@ -80,6 +80,7 @@ export type Effect =
       /** The nodes whose turn comes after this one. */
       readonly then: readonly string[];
     }
+  | { readonly kind: 'rebuild-member'; readonly instance: string; readonly node: string }
   | { readonly kind: 'hand-over'; readonly from: string; readonly to: string }
   | { readonly kind: 'save-snapshot'; readonly plan: string; readonly node: string }
   | { readonly kind: 'set-guard'; readonly found: Readonly<Record<string, string>> }
@@ -151,6 +152,7 @@ export const effectSchema: z.ZodType<Effect> = z.discriminatedUnion('kind', [
     version: id,
     then: z.array(id),
   }),
+  z.strictObject({ kind: z.literal('rebuild-member'), instance: id, node: id }),
   z.strictObject({ kind: z.literal('hand-over'), from: id, to: id }),
   z.strictObject({ kind: z.literal('save-snapshot'), plan: id, node: id }),
   z.strictObject({ kind: z.literal('set-guard'), found: settings }),

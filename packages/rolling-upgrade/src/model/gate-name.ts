@@ -18,6 +18,8 @@ export const gateNames = [
   'identity-matches',
   'leadership-elsewhere',
   'machine-lives',
+  'member-down',
+  'member-rebuilt',
   'new-root',
   'new-root-kept',
   'none-unused',

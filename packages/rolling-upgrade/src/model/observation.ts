@@ -62,6 +62,12 @@ export interface VolumeSeen {
     | { readonly kind: 'attached' | 'attaching' | 'detaching'; readonly instance: string };
   /** Its tag: a volume that was ever initialised is never formatted again. */
   readonly history: 'blank' | 'initialised';
+  /** Present while it belongs to a first creation that has not finished. */
+  readonly founding?: true;
+  /** Present if it was made from a snapshot, and no run has used it since. */
+  readonly restored?: true;
+  /** The service version of the last instance that it was attached to. Absent: unknown. */
+  readonly version?: string;
 }
 
 /** A snapshot of a data volume, tagged with the plan it was taken for. */
@@ -90,6 +96,8 @@ export interface GuestSeen {
               readonly node: string;
               /** The service's user has another number here than where the data was written. Absent: the data is its own. */
               readonly data?: 'of-another-user';
+              /** Present if the service is not running and its data directory has no file. */
+              readonly empty?: true;
             };
         /** What its metadata service shows on its interface: an address has moved when the new holder sees it. */
         readonly addresses: readonly string[];

@@ -64,6 +64,8 @@ const laterDeadlinesMs: Readonly<Record<LaterStep, number>> = {
   // All the data goes over the network, once for each of the other members.
   'copy-data': 12 * 60 * minute,
   'restore-data': 12 * 60 * minute,
+  // Deleting a large data directory takes minutes. The copy from the other members is part of `prove`.
+  'rebuild-member': 10 * minute,
 };
 
 /** How long each step may stay unfinished before the run halts, in milliseconds: those that were set, and the defaults of the others. */

@@ -28,7 +28,7 @@ const dataSteps = ['check-data', 'convert-data', 'copy-data', 'restore-data'] as
 export type DataStep = (typeof dataSteps)[number];
 
 /** A step that plans of the first release know nothing of. */
-export type LaterStep = RootStep | DataStep;
+export type LaterStep = RootStep | DataStep | 'rebuild-member';
 
 /** Steps of the run as a whole: they belong to the cluster, not to a node. */
 const clusterSteps = ['set-guard', 'remove-unused', 'restore-guard'] as const;
@@ -37,7 +37,13 @@ const clusterSteps = ['set-guard', 'remove-unused', 'restore-guard'] as const;
 export type StepName = (typeof nodeSteps)[number] | (typeof clusterSteps)[number] | LaterStep;
 
 /** Every step name, for schemas. */
-export const stepNames: readonly StepName[] = [...clusterSteps, ...nodeSteps, ...rootSteps, ...dataSteps];
+export const stepNames: readonly StepName[] = [
+  ...clusterSteps,
+  ...nodeSteps,
+  ...rootSteps,
+  ...dataSteps,
+  'rebuild-member',
+];
 
 /** Who a step belongs to: a node's name, or one of the two ends of the run, which no node may be called. */
 export type Subject = string;

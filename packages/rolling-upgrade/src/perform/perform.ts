@@ -19,6 +19,11 @@ const noConversion: Promise<Outcome> = Promise.resolve({
   because: 'this program cannot convert data',
 });
 
+const noRebuild: Promise<Outcome> = Promise.resolve({
+  kind: 'refused',
+  because: 'this program cannot rebuild a member',
+});
+
 /** Which port does which effect. */
 const senders: { readonly [Kind in Effect['kind']]: Send<Kind> } = {
   launch: ({ machines }, effect, call) => machines.launch(effect, call),
@@ -32,6 +37,7 @@ const senders: { readonly [Kind in Effect['kind']]: Send<Kind> } = {
   'mount-volume': ({ guests }, effect, call) => guests.mount(effect, call),
   'start-service': ({ guests }, effect, call) => guests.startService(effect, call),
   'convert-data': ({ guests }, effect, call) => guests.convertData?.(effect, call) ?? noConversion,
+  'rebuild-member': ({ rebuildMember }, effect, call) => rebuildMember?.(effect, call) ?? noRebuild,
   'hand-over': ({ driver }, { from, to }, call) => driver.transferLeadership(from, to, call),
   'save-snapshot': ({ driver }, { plan, node }, call) => driver.saveSnapshot(plan, node, call),
   'set-guard': ({ driver }, { found }, call) => driver.setGuard(found, call),

@@ -98,6 +98,11 @@ export interface Ports {
   readonly eyes: Observer;
   /** Absent: this program replaces no root volumes, and a plan that does is refused. */
   readonly roots?: Roots;
+  /**
+   * Removes a node's old member from the cluster, empties its mounted volume, and lets a new member join; must be idempotent. The service is
+   * not running on the instance. Absent: a plan that rebuilds a member halts.
+   */
+  readonly rebuildMember?: (effect: EffectOf<'rebuild-member'>, call: Call) => Promise<Outcome>;
   readonly journal: Journal;
   readonly lease: Lease;
   readonly clock: Clock;

@@ -7,6 +7,8 @@ import type { KnownRoot } from '../model/roots.js';
 import { catchUpWindowTooShort } from './catch-up.js';
 import type { Intent } from './plan.js';
 import type { Refusal } from './refusal.js';
+import { isRebuilt, isSelected, type Selection } from './repair.js';
+import { dataLost, olderThanData, otherNodeOut, rebuildWithoutQuorum } from './repair-checks.js';
 import { rootsNotReplaceable } from './root-volumes.js';
 import { pathFrom } from './conversion.js';
 import type { Ruling, ServiceRules, WayBack } from './service-rules.js';
@@ -22,6 +24,7 @@ interface Request {
   readonly rules: ServiceRules;
   readonly states: readonly NodeState[];
   readonly roots?: readonly KnownRoot[];
+  readonly only?: Selection;
 }
 
 type Check = (request: Request) => readonly Refusal[];
@@ -33,11 +36,15 @@ export const checks: readonly Check[] = [
   imageNotReleasable,
   bakeTooShort,
   volumes,
-  diskFull,
+  dataLost,
+  rebuildWithoutQuorum,
+  otherNodeOut,
+  olderThanData,
+  unlessOnlyRebuilding(diskFull),
   notLetIn,
   unlessItComesBack(beyondTolerance),
   unlessItComesBack(zoneLost),
-  unsafeSettings,
+  unlessOnlyRebuilding(unsafeSettings),
   catchUpWindowTooShort,
   versionPath,
   wayBack,
@@ -49,6 +56,15 @@ export const checks: readonly Check[] = [
 /** A cluster that is created again on the data it left has no member to lose, and founds nothing beside it. */
 function unlessItComesBack(check: Check): Check {
   return (request) => (request.intent === 'create' && comesBack(request.states) ? [] : check(request));
+}
+
+/** A rebuild cannot be planned as a restart, but it takes nothing down either if its members are down. */
+function unlessOnlyRebuilding(check: Check): Check {
+  return (request) => {
+    const named = request.states.filter((state) => isSelected(request, state));
+    const isHarmless = named.every((state) => state.isDown && isRebuilt(request, state));
+    return isHarmless ? [] : check(request);
+  };
 }
 
 function evenCount({ release }: Request): readonly Refusal[] {
@@ -75,8 +91,9 @@ function bakeTooShort({ release, rules }: Request): readonly Refusal[] {
   return bakeMs >= neededMs ? [] : [{ kind: 'bake-too-short', bakeMs, neededMs }];
 }
 
-function volumes({ release, observation }: Request): readonly Refusal[] {
-  return release.nodes.flatMap((node): readonly Refusal[] => {
+function volumes({ release, observation, only }: Request): readonly Refusal[] {
+  const nodes = release.nodes.filter(({ name }) => only?.nodes.includes(name) ?? true);
+  return nodes.flatMap((node): readonly Refusal[] => {
     const volume = byId(observation.cloud.volumes).get(node.volume);
     if (volume === undefined) return [{ kind: 'volume-missing', node: node.name, volume: node.volume }];
     if (volume.zone === node.zone) return [];
@@ -133,11 +150,12 @@ function unsafeSettings({ intent, observation }: Request): readonly Refusal[] {
   return unsafeFor(intent, observation).map((setting) => ({ kind: 'unsafe-setting', setting }));
 }
 
-function versionPath({ intent, release, observation, rules, states }: Request): readonly Refusal[] {
+function versionPath(request: Request): readonly Refusal[] {
+  const { intent, release, observation, rules, states } = request;
   if (intent === 'rollback') return [];
   const unhealthy = states.filter(({ health }) => health === 'unhealthy').map(({ spec }) => spec.name);
   return states.flatMap((state): readonly Refusal[] => {
-    if (state.version === null) return [];
+    if (state.version === null || !isSelected(request, state)) return [];
     const ruling = pathFrom(state.version, { release, rules, observation, unhealthy });
     if (ruling.kind === 'allowed') return [];
     const { because, next } = ruling;

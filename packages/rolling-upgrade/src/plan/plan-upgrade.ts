@@ -6,9 +6,10 @@ import type { KnownRoot } from '../model/roots.js';
 import { checks } from './checks.js';
 import { conversionOf } from './conversion.js';
 import { seal } from './hash.js';
-import { fateOf, inOrder, returnOf } from './order.js';
+import { type Fate, fateOf, inOrder, returnOf } from './order.js';
 import type { Conversion, Intent, Move, Plan, PlanContent } from './plan.js';
 import { describeRefusal, type Refusal } from './refusal.js';
+import { despiteRestart, isSelected, restartOf, selectedFate, type Selection } from './repair.js';
 import { nodeBefore } from './root-volumes.js';
 import type { ServiceRules } from './service-rules.js';
 import { comesBack, type NodeState, nodeStates } from './situation.js';
@@ -24,6 +25,8 @@ export interface PlanRequest {
   readonly guardLeft?: Plan['guardLeft'] | null;
   /** The root volumes that the run before recorded (`knownRoots` of its progress). Absent: none. */
   readonly roots?: readonly KnownRoot[];
+  /** With the intent `heal`: the only nodes to replace. Absent: every node that is unhealthy or outdated. */
+  readonly only?: Selection;
 }
 
 /** A plan to approve, nothing to do (with the reason for each node), or every reason why not. */
@@ -46,9 +49,7 @@ export type Planned =
 export function planUpgrade(request: PlanRequest): Planned {
   const { release, observation, rules, intent, roots = [] } = request;
   const states = nodeStates(release, observation, roots);
-  const refusals = checks.flatMap((check) => check({ ...request, states }));
-  const back = comesBack(states);
-  const fates = states.map((state) => (back ? returnOf(state) : fateOf(state, release)));
+  const { refusals, fates, shape } = courseOf({ ...request, states });
   const skipped = fates.flatMap((fate) =>
     fate.kind === 'skip' ? [{ node: fate.node, because: fate.because }] : [],
   );
@@ -56,7 +57,8 @@ export function planUpgrade(request: PlanRequest): Planned {
     withWhatItWas(move, request, states),
   );
   const cautions = cautionsOf(request, states);
-  const conversion = conversionOf(request, states);
+  const isWhole = request.only === undefined && shape.restart === undefined;
+  const conversion = isWhole ? conversionOf(request, states) : null;
   // A guard that an abort has left on is something to do, although every node is well by now.
   const isIdle = moves.length === 0 && conversion === null && request.guardLeft == null;
   // Unsafe settings endanger a roll, and here is none: after a conversion the archive may still have to be told of it.
@@ -76,11 +78,41 @@ export function planUpgrade(request: PlanRequest): Planned {
     nodes,
     moves,
     skipped,
-    forms: states.every((state) => state.health === 'absent') || comesBack(states) ? 'yes' : 'no',
+    ...shape,
     cautions: conversion === null ? cautions : [conversion.says, ...cautions],
     ...whereGiven(request, conversion),
   });
   return { kind: 'planned', plan };
+}
+
+/** Which nodes move, under which rules. */
+interface Course {
+  readonly refusals: readonly Refusal[];
+  readonly fates: readonly Fate[];
+  readonly shape: Pick<Plan, 'excused' | 'forms' | 'restart'>;
+}
+
+function courseOf(request: PlanRequest & { readonly states: readonly NodeState[] }): Course {
+  const { release, states, only } = request;
+  const refusals = checks.flatMap((check) => check(request));
+  const restart = restartOf(request, refusals);
+  if (restart !== null) {
+    const shape = { forms: 'yes', restart: restart.kind, ...excusing(restart.excused) } as const;
+    return { refusals: despiteRestart(refusals), fates: restart.fates, shape };
+  }
+  if (only !== undefined) {
+    const out = states.filter((state) => !isSelected(request, state) && state.health !== 'healthy');
+    const shape = { forms: 'no', ...excusing(out.map(({ spec }) => spec.name)) } as const;
+    return { refusals, fates: states.map((state) => selectedFate(request, state)), shape };
+  }
+  const back = comesBack(states);
+  const forms = back || states.every((state) => state.health === 'absent') ? 'yes' : 'no';
+  const fates = states.map((state) => (back ? returnOf(state) : fateOf(state, release)));
+  return { refusals, fates, shape: { forms } };
+}
+
+function excusing(excused: readonly string[]): Pick<Plan, 'excused'> {
+  return excused.length === 0 ? {} : { excused };
 }
 
 function idle(skipped: Plan['skipped'], refusals: readonly Refusal[], cautions: readonly string[]): Planned {

@@ -42,6 +42,10 @@ export interface Move {
   readonly canary: boolean;
   /** Only where its root volume is replaced. */
   readonly was?: NodeBefore;
+  /** Its member was down when a repair was planned. While it stays down, the gates that protect a running member do not apply. */
+  readonly down?: true;
+  /** Its data is discarded, and it joins as a new member. */
+  readonly rebuild?: true;
 }
 
 /** What the engine must know of the service while it runs, copied into the plan so that a resumed run cannot differ. */
@@ -85,6 +89,10 @@ export interface Plan {
   readonly nodes: readonly NodeSpec[];
   /** `yes`: no cluster exists yet, so there is no quorum to guard and all nodes start side by side. */
   readonly forms: 'yes' | 'no';
+  /** Present with `forms` if other members may be running. `creation`: the nodes found the cluster. `members`: they rejoin it. */
+  readonly restart?: 'creation' | 'members';
+  /** Nodes that are out and that the plan leaves alone: no gate waits for them. Absent: none. */
+  readonly excused?: readonly string[];
   readonly moves: readonly Move[];
   readonly skipped: readonly { readonly node: string; readonly because: string }[];
   /** Not refused, but the approver should know. */
@@ -123,6 +131,8 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   settings: settingsSchema,
   nodes: z.array(nodeSchema),
   forms: z.enum(['yes', 'no']),
+  restart: z.enum(['creation', 'members']).exactOptional(),
+  excused: z.array(node).exactOptional(),
   moves: z.array(
     z.strictObject({
       node,
@@ -131,6 +141,8 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
       from: z.string().nullable(),
       change: z.enum(['join', 'return']),
       canary: z.boolean(),
+      down: z.literal(true).exactOptional(),
+      rebuild: z.literal(true).exactOptional(),
       was: z
         .strictObject({
           image: z.string().nullable(),

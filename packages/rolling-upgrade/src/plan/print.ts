@@ -5,7 +5,7 @@ export function printPlan(plan: Plan): string {
   const width = Math.max(...plan.nodes.map((node) => node.name.length));
   const how =
     plan.forms === 'yes'
-      ? 'all side by side: there is no quorum yet'
+      ? `all side by side: ${plan.restart === undefined ? 'there is no quorum yet' : 'no running member is stopped'}`
       : `${plan.strategy}, one node at a time`;
   const isRoot = plan.strategy === 'replace-root-volume';
   const template = isRoot ? '' : `, template ${plan.template.id} version ${String(plan.template.version)}`;

@@ -1,4 +1,5 @@
 import type { UnsafeSetting } from '../model/observation.js';
+import { type DataLoss, describeDataLoss } from './data-loss.js';
 import { describeDisk } from './warnings.js';
 
 /** Why a plan was refused: each with the numbers that decided it. */
@@ -42,6 +43,14 @@ export type Refusal =
       readonly volumeZone: string;
     }
   | { readonly kind: 'volume-missing'; readonly node: string; readonly volume: string }
+  | { readonly kind: 'data-lost'; readonly node: string; readonly loss: DataLoss }
+  | {
+      readonly kind: 'no-quorum';
+      readonly nodes: readonly string[];
+      readonly healthy: number;
+      readonly needed: number;
+    }
+  | { readonly kind: 'other-node-out'; readonly nodes: readonly string[] }
   | { readonly kind: 'would-remove-members'; readonly nodes: readonly string[] }
   | { readonly kind: 'root-not-replaceable'; readonly node: string; readonly because: string }
   | { readonly kind: 'cluster-exists'; readonly members: readonly string[] }
@@ -76,6 +85,10 @@ const sentences: { readonly [Kind in Refusal['kind']]: Sentence<Kind> } = {
   'volume-in-other-zone': (refusal) =>
     `${refusal.node} belongs in zone ${refusal.zone}, its volume is in ${refusal.volumeZone}.`,
   'volume-missing': (refusal) => `${refusal.node}'s volume ${refusal.volume} was not found.`,
+  'data-lost': ({ node, loss }) => `${node} has lost its data: ${describeDataLoss(loss)}.`,
+  'no-quorum': ({ nodes, healthy, needed }) =>
+    `${nodes.join(', ')} cannot be rebuilt: ${String(healthy)} other members are healthy, and a quorum needs ${String(needed)}.`,
+  'other-node-out': ({ nodes }) => `No healthy node is taken down while ${nodes.join(', ')} is out.`,
   'would-remove-members': (refusal) =>
     `${refusal.nodes.join(', ')} would have to leave the cluster; removing members is not done by a roll.`,
   'root-not-replaceable': ({ node, because }) => `The root volume of ${node} cannot be replaced: ${because}.`,

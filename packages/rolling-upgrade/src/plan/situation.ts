@@ -1,8 +1,10 @@
+import { isDown } from '../model/down.js';
 import { answerOf, isHealthyVoter, leaderOf } from '../model/health.js';
-import { byId, groupByNode } from '../model/index-of.js';
+import { byId, byInstance, groupByNode } from '../model/index-of.js';
 import type { InstanceSeen, Observation, VolumeSeen } from '../model/observation.js';
 import type { NodeSpec, Release } from '../model/release.js';
 import type { KnownRoot } from '../model/roots.js';
+import { type DataLoss, dataLossOf } from './data-loss.js';
 import { rootOf, type RootState } from './root-volumes.js';
 
 /** What the planner concluded about each node. */
@@ -19,11 +21,16 @@ export interface NodeState {
   /** What its instance runs from. Absent: nobody looked, as the strategy replaces no root volumes. */
   readonly root?: RootState;
   readonly history: 'blank' | 'initialised' | 'missing';
+  /** Whether its member is known not to run. */
+  readonly isDown: boolean;
+  /** Whether neither its member nor its running instance responds. */
+  readonly isUnreachable: boolean;
+  readonly lost: DataLoss | null;
 }
 
 /** The state of every node the release names. */
 export function nodeStates(
-  release: Release,
+  release: Pick<Release, 'nodes' | 'settings'>,
   observation: Observation,
   roots: readonly KnownRoot[] = [],
 ): readonly NodeState[] {
@@ -37,7 +44,7 @@ export function nodeStates(
 
 function nodeState(
   spec: NodeSpec,
-  release: Release,
+  release: Pick<Release, 'nodes' | 'settings'>,
   observation: Observation,
   leader: string | null,
 ): NodeState {
@@ -59,7 +66,14 @@ function nodeState(
     version,
     member,
     history: volume?.history ?? 'missing',
+    isDown: isDown(observation, spec.name),
+    isUnreachable: version === null && isSilent(observation, instance),
+    lost: dataLossOf(spec, release.nodes, observation),
   };
+}
+
+function isSilent({ guests }: Observation, instance: InstanceSeen | null): boolean {
+  return instance?.state === 'running' && byInstance(guests).get(instance.id)?.answer.kind !== 'answered';
 }
 
 function holderOf(volume: VolumeSeen | undefined): string | null {
@@ -86,7 +100,11 @@ function isAlive(instance: InstanceSeen): boolean {
  */
 export function comesBack(states: readonly NodeState[]): boolean {
   return states.every(
-    ({ instance, surplus, version, history }) =>
-      instance === null && surplus.length === 0 && version === null && history === 'initialised',
+    ({ instance, surplus, version, history, lost }) =>
+      instance === null &&
+      surplus.length === 0 &&
+      version === null &&
+      history === 'initialised' &&
+      lost === null,
   );
 }

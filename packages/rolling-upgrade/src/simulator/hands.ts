@@ -54,6 +54,7 @@ export class Hands {
         setGuard: (found, call) => effect({ kind: 'set-guard', found }, call),
         restoreGuard: (settings, call) => effect({ kind: 'restore-guard', settings }, call),
       },
+      rebuildMember: effect,
       roots: {
         look: (asked) => Promise.resolve(world.roots.look(asked)),
         snapshot: effect,

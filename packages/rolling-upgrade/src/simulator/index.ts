@@ -8,3 +8,4 @@ export { simRules } from './sim-rules.js';
 export { Interleaved, OnlyRunner, type Turns } from './turns.js';
 export { Transcript } from './transcript.js';
 export { World } from './world.js';
+export { type Breakage, breakages, breakNode, recreateVolumes } from './breakage.js';

@@ -12,6 +12,7 @@ import type { NodeSpec, Release, StrategyName } from '../model/release.js';
 import { defaultSettings, type Settings } from '../model/settings.js';
 import type { Intent, Plan } from '../plan/plan.js';
 import { planUpgrade, type Planned } from '../plan/plan-upgrade.js';
+import type { Selection } from '../plan/repair.js';
 import type { ServiceRules } from '../plan/service-rules.js';
 import { MemoryJournal } from '../testing/memory-journal.js';
 import type { Faults } from './faults.js';
@@ -82,11 +83,11 @@ export class Scenario {
   }
 
   /** Plans on what is seen once reads have caught up, and opens a journal for it. */
-  async plan(intent: Intent, release: Release): Promise<Planned> {
+  async plan(intent: Intent, release: Release, only?: Selection): Promise<Planned> {
     this.world.time.pass(2 * this.world.profile.staleMs + this.world.profile.stopMs * 2);
     const before = replay(nothingYet, await this.world.journal.read(0));
     const observation = await this.observe();
-    const left = { guardLeft: guardLeft(before), roots: knownRoots(before) };
+    const left = { guardLeft: guardLeft(before), roots: knownRoots(before), ...(only && { only }) };
     const planned = planUpgrade({ intent, release, observation, rules: this.rules, ...left });
     if (planned.kind === 'planned') this.world.journal = new MemoryJournal();
     return planned;

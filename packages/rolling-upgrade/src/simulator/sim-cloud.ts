@@ -51,6 +51,11 @@ export class SimCloud {
     this.#show(disk);
   }
 
+  deleteDisk(id: string): void {
+    this.disks.delete(id);
+    this.#volumesSeen.write(id, null, this.#parts.time.now);
+  }
+
   launch(effect: EffectOf<'launch'>, call: Pick<Call, 'token'>): Outcome {
     const known = this.#byToken.get(call.token);
     // A token hands out the same instance for ever, dead or alive.
@@ -220,14 +225,16 @@ export class SimCloud {
   }
 
   /** Whether the machine's service is in a restart loop. */
-  crashes({ service, root }: Machine): boolean {
-    return service === 'running' && this.crashingImages.has(root?.image ?? '');
+  crashes({ service, root, mounted }: Machine): boolean {
+    const isEmpty = this.disks.get(mounted ?? '')?.damage === 'empty';
+    return service === 'running' && (isEmpty || this.crashingImages.has(root?.image ?? ''));
   }
 
   #mounted({ mounted }: Machine): GuestAnswer['volume'] {
     if (mounted === null) return { kind: 'unmounted' };
-    const identity = this.disks.get(mounted)?.identity;
-    return { kind: 'mounted', cluster: identity?.cluster ?? '', node: identity?.node ?? '' };
+    const { identity, damage } = this.disks.get(mounted) ?? {};
+    const { cluster = '', node = '' } = identity ?? {};
+    return { kind: 'mounted', cluster, node, ...(damage === 'empty' ? { empty: true } : {}) };
   }
 
   /** Makes a change of a machine visible, in a while. */
@@ -246,8 +253,8 @@ export class SimCloud {
   }
 
   /** Makes a change of a disk visible, in a while. */
-  #show({ id, zone, attachment, history }: Disk): void {
-    this.#volumesSeen.write(id, { id, zone, attachment, history }, this.#parts.time.now);
+  #show({ id, zone, attachment, history, marks }: Disk): void {
+    this.#volumesSeen.write(id, { id, zone, attachment, history, ...marks }, this.#parts.time.now);
   }
 
   initialise(disk: Disk, identity: NonNullable<Disk['identity']>): void {

@@ -51,6 +51,7 @@ export class World {
     'mount-volume': (effect) => this.#mount(effect),
     'start-service': (effect) => this.#startService(effect),
     'convert-data': ({ act, node }) => this.service.convert(act, node),
+    'rebuild-member': (effect) => this.#rebuild(effect),
     'hand-over': ({ from, to }) => this.service.transfer(from, to),
     'save-snapshot': () => this.service.saveSnapshot(),
     'set-guard': () => this.service.setGuard({ ...this.service.guard, cleanup: 'false' }),
@@ -158,6 +159,16 @@ export class World {
       this.cloud.initialise(disk, { cluster, node });
     }
     machine.mounted = volume;
+    return done();
+  }
+
+  #rebuild({ instance, node }: EffectOf<'rebuild-member'>): Outcome {
+    const disk = this.cloud.disks.get(this.cloud.machines.get(instance)?.mounted ?? '');
+    if (disk === undefined) return { kind: 'again', because: 'the volume is not mounted' };
+    if (this.service.isUp(node)) return { kind: 'refused', because: 'the member is running' };
+    if (this.service.leader === null) return { kind: 'again', because: 'no leader' };
+    this.service.voters = this.service.voters.filter((name) => name !== node);
+    this.cloud.addDisk(Object.assign(disk, { applied: 0, damage: undefined, marks: {} }));
     return done();
   }
 

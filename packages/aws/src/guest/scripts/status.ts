@@ -71,6 +71,9 @@ if mountpoint -q "$data"; then
   if [ -n "$user" ] && [ -n "$(find "$data/$service" ! -user "$user" -print -quit 2>/dev/null)" ]; then
     data_of=',"data":"of-another-user"'
   fi
+  if [ "$service_active" != active ] && [ -z "$(find "$data/$service" -type f -print -quit 2>/dev/null)" ]; then
+    data_of=$data_of',"empty":true'
+  fi
 fi
 told=
 ask_addresses() {

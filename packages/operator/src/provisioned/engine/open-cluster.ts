@@ -15,13 +15,15 @@ import {
   SshGuests,
 } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Clock, LookPorts, Ports, ServiceRules } from '@moult/rolling-upgrade';
+import type { Clock, LookPorts, Plan, Ports, ServiceRules } from '@moult/rolling-upgrade';
 import type { ServiceDefinition, ClusterConnection } from '@moult/service';
 import { observerOf } from '../../rollout/members.js';
 import { hostOf } from '../../account/host-of.js';
 import { memoize } from '../../program/memoize.js';
 import { runnerClock } from '../../program/runner-clock.js';
 import { provisioningOf } from '../release/cluster-release.js';
+import { memberRebuilder } from './rebuild-member.js';
+import { withVolumeUse } from './record-volume-use.js';
 
 /** The inputs for connecting to a cluster's instances. */
 export interface ClusterTarget {
@@ -45,6 +47,8 @@ export interface RunTarget extends ClusterTarget {
   readonly run: string;
   /** Folder for the service's own snapshots. */
   readonly snapshots: string;
+  /** Without it, the run neither rebuilds members nor tags volumes with their image. */
+  readonly plan?: Plan;
 }
 
 /** A cluster opened for observation. The only possible changes are client writes to its members. */
@@ -106,16 +110,28 @@ export function openCluster(access: RunTarget): OpenCluster {
   const { clients, description, stateBucket: bucket, service } = access;
   const prefix = clusterPrefix(description);
   const { parts, sshPool, observer, reach, clock, close } = connectCluster(access);
-  const ports: Ports = {
+  const guests = new SshGuests(parts, sshPool, service.name);
+  const basic: Ports = {
     machines: new Ec2Machines(parts),
     belongings: new Ec2Attachments(parts, { keepSnapshotsMs }),
-    guests: new SshGuests(parts, sshPool, service.name),
+    guests,
     driver: service.driver({ connection: reach, rules: access.rules, snapshots: access.snapshots }),
     eyes: observer,
     journal: new S3Journal(clients.s3, { bucket, prefix: `${prefix}journal/${access.run}/` }),
     lease: clusterLease(clients, { bucket, prefix }, clock),
     clock,
   };
+  const { plan } = access;
+  if (plan === undefined) return { ports: basic, reach, [Symbol.asyncDispose]: close };
+  const { rebuild } = service;
+  const instanceOf = (node: string): Promise<string> => observer.instanceOf(node, sameMomentMs);
+  const rebuilding = rebuild && {
+    rebuildMember: memberRebuilder(
+      { rebuild, layout: description, connection: reach, guests, instanceOf },
+      plan,
+    ),
+  };
+  const ports = withVolumeUse({ ...basic, ...rebuilding }, clients.ec2Reads, plan);
   return { ports, reach, [Symbol.asyncDispose]: close };
 }
 

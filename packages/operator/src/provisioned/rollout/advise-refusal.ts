@@ -1,9 +1,32 @@
-import type { Observation, Refusal } from '@moult/rolling-upgrade';
+import { describeRefusal, type Observation, type Refusal } from '@moult/rolling-upgrade';
 import type { CommandHints } from '../../render/command-hints.js';
-import type { RolloutRequest, Target } from '../../rollout/managed-cluster.js';
+import type { RepairAdvice, RolloutRequest, Target } from '../../rollout/managed-cluster.js';
 import { recoveryCommand } from '../../rollout/recovery-command.js';
 import type { ClusterRelease } from '../release/cluster-release.js';
 import { intermediateVersion } from './intermediate-version.js';
+
+/** A refused plan, and what is wrong with the nodes. */
+interface Refused {
+  readonly refusals: readonly Refusal[];
+  readonly seen: Observation;
+  readonly repair?: RepairAdvice;
+}
+
+const curedByRepair: ReadonlySet<Refusal['kind']> = new Set<Refusal['kind']>([
+  'unhealthy-beyond-tolerance',
+  'zone-lost',
+  'volume-missing',
+  'data-lost',
+  'data-without-cluster',
+  'no-quorum',
+  'other-node-out',
+]);
+
+/** `replace` keeps the version that a node ran. */
+const avoidedByReplace: ReadonlySet<Refusal['kind']> = new Set<Refusal['kind']>([
+  'version-path',
+  'no-way-back',
+]);
 
 /** Advice for a refused plan of `release`, for a cluster that runs the release `current`. Pure. */
 export function adviseRefusal(
@@ -12,8 +35,24 @@ export function adviseRefusal(
     typed,
     current,
   }: { readonly release: ClusterRelease; readonly typed: CommandHints; readonly current: string },
+  request: RolloutRequest,
+  refused: Refused,
+): Awaited<ReturnType<Target['advise']>> {
+  const { refusals, repair } = refused;
+  const isRepair = request.intent === 'create' || request.intent === 'heal';
+  const needsRepair = refusals.some(
+    ({ kind }) => curedByRepair.has(kind) || (isRepair && avoidedByReplace.has(kind)),
+  );
+  if (!needsRepair || repair?.next === undefined)
+    return adviseOtherwise({ release, typed, current }, request, refused);
+  const said = refusals.map(describeRefusal);
+  return { sentences: repair.problems.filter((one) => !said.includes(one)), next: repair.next };
+}
+
+function adviseOtherwise(
+  { release, typed, current }: Parameters<typeof adviseRefusal>[0],
   { intent, last }: RolloutRequest,
-  { refusals, seen }: { readonly refusals: readonly Refusal[]; readonly seen: Observation },
+  { refusals, seen }: Refused,
 ): Awaited<ReturnType<Target['advise']>> {
   if (intent !== 'upgrade') return { sentences: [], next: typed.other('status') };
   const isMemberDown = seen.service.members.some(({ answer }) => answer.kind === 'silent');

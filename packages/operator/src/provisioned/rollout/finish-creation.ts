@@ -1,4 +1,4 @@
-import { clusterInstances, withdrawInitialise } from '@moult/aws';
+import { clusterInstances, markFounding, volumeUses, withdrawInitialise } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { CommandFailed } from '@moult/service';
 import { type ClusterSession, clusterId, storesOf, secretsOf, runnerOf } from '../session/cluster-session.js';
@@ -7,6 +7,7 @@ import type { ObservedCluster } from '../engine/open-cluster.js';
 import { accessContext, allowedOperatorSecrets } from '../stack/cluster-secrets.js';
 import { nodesOf } from '../engine/release-of.js';
 import { observeCluster } from './observe-cluster.js';
+import { repairAdvice } from './repair-advice.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
 import { type ClusterSummary, saySummary, summarise } from './summary.js';
 import { type ClusterValues, clusterValues } from '../../rollout/members.js';
@@ -21,9 +22,7 @@ export async function finishCreation(
   session: ClusterSession,
   description: ClusterDescription,
 ): Promise<ClusterSummary> {
-  const { ec2, ec2Reads } = session.clients;
-  const ids = (await clusterInstances(ec2Reads, clusterId(session))).map(({ id }) => id);
-  await withdrawInitialise({ ec2, now: Date.now }, ids, { notAfter: Date.now() + 20_000 });
+  await endFounding(session, description);
   await using opened = await openObservedCluster(session, description);
   const refusal = await enableAuthentication(session, description, opened);
   if (refusal !== null) throw CommandFailed.of('access-refused', 3, refusal, session.typed.other('status'));
@@ -38,6 +37,30 @@ export async function finishCreation(
   }
   saySummary(summary, provisioningOf(session.release), session.say);
   return summary;
+}
+
+/** After a repair that may leave the cluster unable to take a test write on every member: prints the members, and the next repair. */
+export async function finishPartialRepair(
+  session: ClusterSession,
+  description: ClusterDescription,
+): Promise<ClusterSummary> {
+  await endFounding(session, description);
+  const summary = await sayCluster(session, description);
+  const { problems = [], next } = summary.repair ?? {};
+  for (const line of [...problems, ...(next === undefined ? [] : [`next: ${next}`])]) session.say(line);
+  return summary;
+}
+
+async function endFounding(session: ClusterSession, { nodes }: ClusterDescription): Promise<void> {
+  const { ec2, ec2Reads } = session.clients;
+  const volumes = nodes.map(({ volumeId }) => volumeId);
+  const [instances, existing] = await Promise.all([
+    clusterInstances(ec2Reads, clusterId(session)),
+    volumeUses(ec2Reads, volumes),
+  ]);
+  const ids = instances.map(({ id }) => id);
+  await withdrawInitialise({ ec2, now: Date.now }, ids, { notAfter: Date.now() + 20_000 });
+  if (existing.size > 0) await markFounding(ec2Reads, [...existing.keys()], 'done');
 }
 
 /** After an upgrade: turns authentication on if the cluster was created to require it, and prints the members. */
@@ -82,7 +105,9 @@ export async function describeCluster(
   ]);
   const user = provisioningOf(release).loginUser;
   const route = sshRoute({ ...config, cloud, user, auth: await session.login() });
-  return summarise(description, { seen, instances, cautions }, route, config);
+  const summary = summarise(description, { seen, instances, cautions }, route, config);
+  const repair = repairAdvice(session, description, seen);
+  return repair.out.length === 0 ? summary : { ...summary, repair };
 }
 
 /** The warnings about a cluster's secrets. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { ServiceRules } from '@moult/rolling-upgrade';
+import type { Plan, ServiceRules } from '@moult/rolling-upgrade';
 import { type ClusterSession } from '../session/cluster-session.js';
 import {
   openCluster,
@@ -16,7 +16,12 @@ import { provisioningOf } from '../release/cluster-release.js';
 /** Opens the cluster for one run. The tags are equal for every run of one plan, because tokens cover them. */
 export async function openRun(
   session: ClusterSession,
-  what: { readonly description: ClusterDescription; readonly rules: ServiceRules; readonly run: string },
+  what: {
+    readonly description: ClusterDescription;
+    readonly rules: ServiceRules;
+    readonly run: string;
+    readonly plan?: Plan;
+  },
 ): Promise<OpenCluster> {
   const way = await wayTo(session, what.description);
   return openCluster({ ...way, ...what, snapshots: join(session.folder, 'snapshots') });

@@ -2,7 +2,7 @@ import { clusterInstances, type RunRecord, tagKeys, tagOf } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { requireCapability } from '@moult/service';
 import { currentRun, isRunnerGone } from '../../rollout/current-run.js';
-import type { Deployment, ManagedCluster, RolloutRequest, Target } from '../../rollout/managed-cluster.js';
+import type { Deployment, Described, ManagedCluster, RolloutRequest, Target } from '../../rollout/managed-cluster.js';
 import { type Situation, situationOf } from '../../rollout/situation.js';
 import { applyStack, applyStackWithSecrets } from './apply-stack.js';
 import { sayCredentialsEnd } from './credentials-end.js';
@@ -35,7 +35,7 @@ import { sayCluster } from './finish-creation.js';
 export interface ProvisionedCluster extends ManagedCluster {
   /** Null if Terraform's state describes no complete stack. */
   readonly stack: ClusterDescription | null;
-  describe(): Promise<{ readonly cluster: ClusterSummary | null }>;
+  describe(): Promise<Described & { readonly cluster: ClusterSummary | null }>;
 }
 
 /** What one command adds to the flow. */
@@ -96,7 +96,8 @@ export async function readProvisioned(
     },
     resume: (record) => resume(session, { record, known }, options),
     describe: async () => {
-      if (stack !== null) return { cluster: await sayCluster(session, stack) };
+      const summary = stack === null ? null : await sayCluster(session, stack);
+      if (summary !== null) return { cluster: summary, repair: summary.repair };
       await sayCredentialsEnd(session);
       return { cluster: null };
     },

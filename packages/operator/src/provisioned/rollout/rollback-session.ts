@@ -61,7 +61,7 @@ export function sessionOfRun(session: ClusterSession, { intent, release }: RunRe
 }
 
 /** The session for the release that a rollback goes to. It ignores `--image-id`, which names the image that is being left. */
-function sessionOfPrevious(session: ClusterSession, previous: ClusterRelease): ClusterSession {
+export function sessionOfPrevious(session: ClusterSession, previous: ClusterRelease): ClusterSession {
   if (previous.config !== undefined) return { ...session, release: previous, config: previous.config };
   const config: { -readonly [Key in keyof Config]: Config[Key] } = { ...session.config };
   delete config.imageId;

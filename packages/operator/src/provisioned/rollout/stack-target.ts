@@ -1,13 +1,13 @@
-import { clusterInstances, tagKeys, tagOf, templateVersions } from '@moult/aws';
+import { clusterInstances, markFounding, tagKeys, tagOf, templateVersions } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
-import type { Observation, StrategyName } from '@moult/rolling-upgrade';
+import type { Observation, Plan, StrategyName } from '@moult/rolling-upgrade';
 import { withAppliedChanges } from '../../report/applied-changes.js';
 import { runEnvironment } from '../../report/environment.js';
 import { rulesForRun } from '../../rollout/execute-run.js';
 import { settleLocalSnapshots } from '../../rollout/local-snapshots.js';
 import type { Deployment, Target } from '../../rollout/managed-cluster.js';
 import { planStack } from './apply-stack.js';
-import { finishCreation, finishUpgrade } from './finish-creation.js';
+import { finishCreation, finishPartialRepair, finishUpgrade } from './finish-creation.js';
 import type { ClusterSummary } from './summary.js';
 import { nodesOf, releaseOf } from '../engine/release-of.js';
 import type { ChosenImage } from '../session/choose-image.js';
@@ -22,6 +22,7 @@ import { openObservedCluster, openRun } from './open-run.js';
 import { pickTemplate } from './pick-template.js';
 import { refuseHiddenRoll } from './refuse-hidden-roll.js';
 import { refuseUnreachable } from './refuse-unreachable.js';
+import { repairAdvice } from './repair-advice.js';
 import { type RunOrigin, runOrigin } from './run-origin.js';
 
 /** A stack that a run works on. */
@@ -78,7 +79,8 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
     },
     advise: (request, refusals, seen) => {
       const current = stack.before?.release ?? release.name;
-      return Promise.resolve(adviseRefusal({ release, typed, current }, request, { refusals, seen }));
+      const repair = repairAdvice(session, description, seen);
+      return Promise.resolve(adviseRefusal({ release, typed, current }, request, { refusals, seen, repair }));
     },
     origin: async (plan, last) => {
       if (stack.origin !== undefined || plan.intent === 'create') return stack.origin ?? {};
@@ -102,7 +104,16 @@ export function stackDeployment(session: ClusterSession, stack: RunStack): Deplo
       if (stack.isResumed === true)
         await holdServiceAddresses(session.clients.ec2Reads, description, session.typed);
       const { service } = release;
-      await using opened = await openRun(session, { description, rules: rulesForRun(service, plan), run });
+      if (isFirstCreation(plan))
+        await markFounding(
+          clients.ec2Reads,
+          plan.nodes.map(({ volume }) => volume),
+          'begun',
+        );
+      // A repair launches the release that its nodes ran, which may not be the applied one.
+      const launched = plan.intent === 'heal' ? { ...description, release: plan.release } : description;
+      const rules = rulesForRun(service, plan);
+      await using opened = await openRun(session, { description: launched, rules, run, plan });
       const end = await work({
         ports: opened.ports,
         writer: service.keyValue?.bind(service, opened.reach),
@@ -123,9 +134,10 @@ export function stackDeployment(session: ClusterSession, stack: RunStack): Deplo
         ],
       };
     },
-    finish: async ({ intent }) => {
+    finish: async ({ intent, restart, excused }) => {
       if (intent !== 'create' && intent !== 'heal') return finishUpgrade(session, description);
-      const summary = await finishCreation(session, description);
+      const isPartial = restart === 'members' || excused !== undefined;
+      const summary = await (isPartial ? finishPartialRepair : finishCreation)(session, description);
       stack.onCreated?.(summary);
     },
     report: {
@@ -144,6 +156,10 @@ export function stackDeployment(session: ClusterSession, stack: RunStack): Deplo
       observe: () => observeStack(session, description),
     },
   };
+}
+
+function isFirstCreation({ forms, moves, nodes }: Plan): boolean {
+  return forms === 'yes' && moves.filter(({ change }) => change === 'join').length === nodes.length;
 }
 
 /** Observes a stack's nodes for a plan. */

@@ -7,6 +7,7 @@ import { hostOf } from '../../account/host-of.js';
 import { columnLines } from '../../render/column-lines.js';
 import { sshCommand } from '../../render/ssh-command.js';
 import type { Config } from '../../config/config.js';
+import type { RepairAdvice } from '../../rollout/managed-cluster.js';
 import type { SshRoute } from '../../account/ssh-route.js';
 
 /** One row of the node table. */
@@ -21,7 +22,7 @@ interface NodeLine {
   readonly volume: string;
   /** As reported by the member. Null if it does not respond. */
   readonly version: string | null;
-  readonly role: 'leader' | 'voter' | 'not a voter' | 'learner' | 'refuses' | 'silent';
+  readonly role: 'leader' | 'voter' | 'unhealthy voter' | 'not a voter' | 'learner' | 'refuses' | 'silent';
   /** Why the member does not respond, if known. */
   readonly because?: string;
 }
@@ -39,6 +40,8 @@ export interface ClusterSummary {
   readonly login?: 'asked';
   /** The SSH command for the first node, with the key in use. Absent if the node cannot be logged in to. */
   readonly connect?: string;
+  /** Present while a node is out. */
+  readonly repair?: RepairAdvice;
 }
 
 /** The readings that a summary is made of. */
@@ -147,7 +150,8 @@ function roleOf(
   if (answer.kind === 'silent')
     return answer.heard === undefined ? 'silent' : answer.heard === 'learner' ? 'learner' : 'refuses';
   if (leader === node) return 'leader';
-  return answer.healthy && answer.voters.includes(node) ? 'voter' : 'not a voter';
+  if (!answer.voters.includes(node)) return 'not a voter';
+  return answer.healthy ? 'voter' : 'unhealthy voter';
 }
 
 /** Prints a summary as a table, and how to connect. */

@@ -10,6 +10,7 @@ import { clusterPrefix, type SshPools } from '../engine/open-cluster.js';
 import type { PlannedChange } from '../terraform/messages.js';
 import type { CloudAccess } from '../../account/cloud-access.js';
 import { readStackState, type StackState } from './stack-state.js';
+import type { ChosenImage } from './choose-image.js';
 import type { TypeSeen } from './instance-type.js';
 import { type ClusterId, type ClusterStores, type SecretStores, secretStores } from './cluster-stores.js';
 import type { Runner } from '../../rollout/managed-cluster.js';
@@ -37,6 +38,8 @@ export interface ClusterSession {
   readonly sshPools?: SshPools | undefined;
   /** Cache of journal entries. Entries are immutable, so only newer ones are fetched. Omit to read all. */
   readonly entries?: Map<string, readonly Entry[]>;
+  /** The image for Terraform's template, in place of the one that the settings choose. It does not pin the cluster. */
+  readonly image?: ChosenImage;
   /** Looks up an instance type in EC2. Omit to skip the lookup. */
   readonly typeSeen?: (name: string) => Promise<TypeSeen>;
   /** Folder of this environment on this machine: logs, Terraform's working files, snapshots. */

@@ -52,7 +52,7 @@ export async function chooseSpec(
   });
   if (refusals.length > 0) throw CommandFailed.of('setting-refused', 4, refusals);
   const context = { id: clusterId(session), ec2: session.clients.ec2Reads, config, hints: session.typed };
-  const image = await chooseImage(context.ec2, release, settled.imageId, context.hints);
+  const image = await imageOf(session, settled.imageId);
   const { instanceType, keyPair, nodes, dataVolumeGiB, strategy, operator } = settled;
   const { cautions, ...place } = await choosePlacement(
     context,
@@ -96,6 +96,13 @@ export async function chooseSpec(
     cautions: [...cautions, ...secondaryBlockCautions(image, place.network)],
     isSshBlocked: isClosedTo(operator.cidr, existing),
   };
+}
+
+function imageOf(
+  { image, clients, release, typed }: ClusterSession,
+  id: string | null,
+): Promise<ChosenImage> {
+  return image === undefined ? chooseImage(clients.ec2Reads, release, id, typed) : Promise.resolve(image);
 }
 
 /** The zones of the existing subnets, else those of the cluster. Null if it has none yet. */

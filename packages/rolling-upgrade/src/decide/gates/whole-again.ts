@@ -35,10 +35,7 @@ export function toleranceRestored(here: NodeSite): Verdict {
   const { observation, plan, node } = here;
   const exempt = excused(here);
   const expected = expectedMembers(here);
-  const away = expected.filter(
-    (name) =>
-      (name === node.name || !exempt.has(name)) && !isHealthyVoter(observation, name, plan.settings.freshMs),
-  );
+  const away = expected.filter((name) => (name === node.name || !exempt.has(name)) && !isBack(here, name));
   const healthy = expected.length - away.length;
   if (away.length === 0) return holds(on, `${String(healthy)} of ${String(expected.length)} healthy`);
   const crashed = serviceCrash(here);
@@ -50,6 +47,16 @@ export function toleranceRestored(here: NodeSite): Verdict {
   if (unfit !== undefined) return no(on, `${unfit.node}: ${unfit.because}`, { ...unfit });
   if (isElecting(observation, plan.settings.freshMs)) return notYet(on, electing, { away });
   return notYet(on, `${away.join(', ')} not healthy yet`, { away });
+}
+
+/** An alarm can make every member unhealthy, and no restart clears it. Then it is enough that a member votes and has a leader. */
+function isBack({ observation, plan }: NodeSite, node: string): boolean {
+  const { freshMs } = plan.settings;
+  if (isHealthyVoter(observation, node, freshMs)) return true;
+  if (plan.restart !== 'members' || !observation.service.unsafe.some(({ by }) => by !== 'image'))
+    return false;
+  const answer = answerOf(observation, node, freshMs);
+  return answer !== null && answer.leader !== null && answer.voters.includes(node);
 }
 
 /** The replaced member itself reports the planned version; one that went back to its old root, the version that it had. */

@@ -22,13 +22,14 @@ export const wholeAgain: readonly Gate<NodeSite>[] = [
   sentinelReadable,
 ];
 
-/** Mounts the volume. Only a volume that was never initialised, on a node that joins, may be formatted. */
+/** Mounts the volume. Only a volume that was never initialised, on a node that joins or is rebuilt, may be formatted. */
 export const mountVolume: Step<NodeSite> = {
   name: 'mount-volume',
   before: [fenced, volumeHome],
   act: (here) => {
     if (here.replacement === null) return null;
-    const blank = here.move.change === 'join' && volumeOf(here)?.history === 'blank';
+    const isNew = here.move.change === 'join' || here.move.rebuild === true;
+    const blank = isNew && volumeOf(here)?.history === 'blank';
     return {
       kind: 'mount-volume',
       volume: here.node.volume,
@@ -55,7 +56,7 @@ export const startService: Step<NodeSite> = {
           kind: 'start-service',
           instance: replacement,
           node: node.name,
-          mode: plan.forms === 'yes' ? 'form' : 'rejoin',
+          mode: plan.forms === 'yes' && plan.restart !== 'members' ? 'form' : 'rejoin',
         },
   after: [serviceRuns],
   acts: 'on-this-look',

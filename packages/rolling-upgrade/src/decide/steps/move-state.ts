@@ -1,6 +1,8 @@
+import { isDown } from '../../model/down.js';
 import { byInstance } from '../../model/index-of.js';
 import type { Effect } from '../../journal/effect.js';
 import { hasPassed } from '../../journal/progress.js';
+import { holds } from '../../journal/verdict.js';
 import { fenced, unfenced } from '../gates/fenced.js';
 import { othersWhole } from '../gates/others-whole.js';
 import { quorumWithoutNode } from '../gates/quorum-without-node.js';
@@ -31,10 +33,18 @@ export const beforeTakeDown: readonly Gate<NodeSite>[] = [
   credentialsLast,
 ];
 
+/** The same gates, which a repair skips while the member is still down. The volume must survive in any case. */
+const unlessDown: readonly Gate<NodeSite>[] = beforeTakeDown.map((gate) => (here) => {
+  const isStillDown = here.move.down === true && isDown(here.observation, here.node.name, here.replacement);
+  return isStillDown && gate !== volumeSurvives
+    ? holds('member-down', 'the member is down already')
+    : gate(here);
+});
+
 /** Swap: stops the service and unmounts; an old instance that does not answer is stopped as a whole. */
 export const takeDownService: Step<NodeSite> = {
   name: 'take-down',
-  before: [...beforeTakeDown, replacementReady],
+  before: [...unlessDown, replacementReady],
   act: (here) => stopLoose(here, 'service'),
   after: [fenced],
   acts: 'on-a-fresh-look',
@@ -45,7 +55,7 @@ export const takeDownService: Step<NodeSite> = {
 /** Replace: stops the old instance. */
 export const takeDownInstance: Step<NodeSite> = {
   name: 'take-down',
-  before: beforeTakeDown,
+  before: unlessDown,
   act: (here) => stopLoose(here, 'instance'),
   after: [fenced],
   acts: 'on-a-fresh-look',

@@ -1,0 +1,40 @@
+import type { Rebuild, RebuildContext } from '@moult/service';
+import { z } from 'zod';
+import { firstToAnswer, loginOf } from '../access/reach.js';
+import { askFor, type Caller } from '../client/ask.js';
+import { memberList } from '../client/members.js';
+
+/** A membership change waits for the quorum, and may need a login first (ms). */
+const deadlineMs = 8_000;
+
+/** Replaces a member as etcd's guide to runtime reconfiguration does: remove the old one, then add a new one at the same address. */
+export const etcdRebuild: Rebuild = {
+  // With strict-reconfig-check, etcd adds no member while another is disconnected.
+  needs: 'all',
+  remove: async (context) => {
+    const caller = await callerOf(context);
+    const members = await memberList(caller, {});
+    // One that has never started is the new member of an earlier attempt.
+    const old = members.find(({ name, peerUrls }) => name !== null && peerUrls.includes(peerUrl(context)));
+    if (old === undefined) return;
+    await askFor(caller, { path: '/v3/cluster/member/remove', body: { ID: old.id } }, z.object({}));
+  },
+  clear: ['etcd'],
+  // The images join an existing cluster if they find a log file at any depth. etcd ignores this one, and replaces the directory with its log.
+  create: ['founded', 'etcd/member/wal/rebuild/join.wal'],
+  add: async (context) => {
+    const caller = await callerOf(context);
+    const url = peerUrl(context);
+    const listed = (await memberList(caller, {})).find(({ peerUrls }) => peerUrls.includes(url));
+    if (listed?.name === null) return;
+    await askFor(caller, { path: '/v3/cluster/member/add', body: { peerURLs: [url] } }, z.object({}));
+  },
+};
+
+function peerUrl({ node }: RebuildContext): string {
+  return `https://${node.serviceAddress}:2380`;
+}
+
+async function callerOf({ connection }: RebuildContext): Promise<Caller> {
+  return { transport: await firstToAnswer(connection), login: loginOf(connection), deadlineMs };
+}

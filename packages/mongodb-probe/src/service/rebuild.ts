@@ -1,0 +1,43 @@
+import type { Rebuild, RebuildContext } from '@moult/service';
+import { z } from 'zod';
+import { port } from '../client/connect.js';
+import { acknowledged } from '../client/member.js';
+import { primaryOf } from '../client/primary.js';
+import { nodeTag } from '../client/replica-set.js';
+
+/** A reconfiguration waits until a majority has it (ms). */
+const limits = { deadlineMs: 8_000 };
+
+const member = z.looseObject({ _id: z.number(), host: z.string() });
+const configReply = z.object({ config: z.looseObject({ version: z.number(), members: z.array(member) }) });
+
+type Member = z.infer<typeof member>;
+
+/**
+ * Removes the member and adds it again. An added member has no vote until its initial sync is complete, whereas an emptied one would vote at
+ * once, without the writes that it had acknowledged.
+ */
+export const rebuild: Rebuild = {
+  needs: 'quorum',
+  remove: (context) => reconfigure(context, (members, host) => members.filter((one) => one.host !== host)),
+  clear: ['mongodb'],
+  create: ['founded', 'resync'],
+  add: (context) =>
+    reconfigure(context, (members, host) => {
+      if (members.some((one) => one.host === host)) return members;
+      const _id = Math.max(...members.map((one) => one._id)) + 1;
+      return [...members, { _id, host, tags: { [nodeTag]: context.node.name } }];
+    }),
+};
+
+async function reconfigure(
+  { connection, node }: RebuildContext,
+  change: (members: readonly Member[], host: string) => readonly Member[],
+): Promise<void> {
+  const primary = await primaryOf(connection, 'admin');
+  const { config } = await primary.run({ send: { replSetGetConfig: 1 }, reply: configReply }, limits);
+  const members = change(config.members, `${node.serviceAddress}:${String(port)}`);
+  if (members.length === config.members.length) return;
+  const next = { ...config, version: config.version + 1, members };
+  await primary.run({ send: { replSetReconfig: next }, reply: acknowledged }, limits);
+}

@@ -1,0 +1,112 @@
+import type { ClusterDescription } from '@moult/cluster-stack';
+import type { Observation, Selection } from '@moult/rolling-upgrade';
+import { CommandFailed, type ExitCode, requireCapability } from '@moult/service';
+import type { Confirm } from '../../rollout/confirm-write-loss.js';
+import type { PlannedRollout, RolloutRequest } from '../../rollout/managed-cluster.js';
+import { decideAction } from '../../rollout/next-action.js';
+import { planRollout } from '../../rollout/plan-rollout.js';
+import { resumeRun, startRun } from '../../rollout/run-rollout.js';
+import { readProvisioned } from '../rollout/provisioned-cluster.js';
+import { reapplyStack, repairTarget } from '../rollout/repair-target.js';
+import { observeStack } from '../rollout/stack-target.js';
+import type { ClusterSession } from '../session/cluster-session.js';
+import { isLockedOut } from '../stack/choose-spec.js';
+import { restoreSecrets } from '../stack/ensure-secrets.js';
+import { holdServiceAddresses } from '../stack/hold-addresses.js';
+
+/**
+ * Gives the named nodes a new instance, and changes no other node. One that has lost its data is rebuilt from the others, after
+ * confirmation. It resumes an interrupted repair.
+ */
+export async function replace(
+  session: ClusterSession,
+  asked: Selection,
+  confirm: Confirm,
+): Promise<ExitCode> {
+  await session.login();
+  const cluster = await readProvisioned(session);
+  const action = decideAction('replace', cluster);
+  if (cluster.stack === null) throw new Error('the stack is not in the state any more');
+  const only = { ...asked, nodes: knownNodes(asked.nodes, cluster.stack) };
+  const moves = cluster.last.progress.plan?.moves ?? [];
+  if (action.kind === 'resume') {
+    if (only.nodes.every((name) => moves.some(({ node }) => node === name)))
+      return resumeRun(cluster, action.record);
+    const because = `A repair of ${moves.map(({ node }) => node).join(', ')} is under way.`;
+    throw CommandFailed.of('under-way', 4, because, session.typed.other('status'));
+  }
+  const request: RolloutRequest = { intent: 'heal', last: cluster.last, only };
+  const isLocked = await isLockedOut(session, cluster.stack);
+  const stack = isLocked ? await reapplyStack(session, cluster.stack, only) : cluster.stack;
+  await restoreSecrets(session, stack);
+  const seen = await observeStack(session, stack);
+  const blank = blankVolumes(stack, seen, only);
+  const expected = { ...seen, cloud: { ...seen.cloud, volumes: [...seen.cloud.volumes, ...blank] } };
+  const checked = await repairTarget(session, stack, { ...request, only, observed: expected });
+  const first = await planRollout(checked, request);
+  await confirmRebuild(session, first, confirm);
+  // Terraform creates a blank volume in place of a missing one.
+  const ready = blank.length === 0 ? stack : await reapplyStack(session, stack, only);
+  await holdServiceAddresses(session.clients.ec2Reads, ready, session.typed);
+  const target =
+    blank.length === 0
+      ? checked
+      : await repairTarget(session, ready, {
+          ...request,
+          only,
+          observed: await observeStack(session, ready),
+        });
+  const planned = target === checked ? first : await planRollout(target, request);
+  if (planned.kind !== 'planned') throw new Error('the named nodes were not planned');
+  if (rebuiltBy(planned).some((node) => !rebuiltBy(first).includes(node)))
+    await confirmRebuild(session, planned, confirm);
+  return startRun(cluster, { target, planned, last: cluster.last });
+}
+
+/** The cluster's own spelling of the names, without duplicates. */
+function knownNodes(asked: readonly string[], { nodes }: ClusterDescription): readonly string[] {
+  const names = nodes.map(({ name }) => name);
+  const unknown = asked.filter((one) => !names.some((name) => name.toLowerCase() === one.toLowerCase()));
+  if (unknown.length === 0 && asked.length > 0)
+    return names.filter((name) => asked.some((one) => name.toLowerCase() === one.toLowerCase()));
+  const because = `The cluster has no node ${JSON.stringify(unknown[0] ?? '')}. Its nodes are ${names.join(', ')}.`;
+  throw CommandFailed.of('invalid-input', 1, because);
+}
+
+/** The volumes that Terraform will create for the named nodes, under the ids of the missing ones. */
+function blankVolumes(
+  { nodes }: ClusterDescription,
+  { cloud }: Observation,
+  only: Selection,
+): Observation['cloud']['volumes'] {
+  return nodes
+    .filter(
+      ({ name, volumeId }) => only.nodes.includes(name) && !cloud.volumes.some(({ id }) => id === volumeId),
+    )
+    .map(({ volumeId: id, zone }) => ({ id, zone, attachment: { kind: 'free' }, history: 'blank' }));
+}
+
+function rebuiltBy(planned: PlannedRollout): readonly string[] {
+  const moves = planned.kind === 'planned' ? planned.plan.moves : [];
+  return moves.flatMap(({ node, rebuild }) => (rebuild === true ? [node] : []));
+}
+
+/** Safety rule: a member's data is discarded only if the service can rebuild it, and after confirmation. */
+export async function confirmRebuild(
+  { release: { service }, typed }: Pick<ClusterSession, 'release' | 'typed'>,
+  planned: PlannedRollout,
+  confirm: Confirm,
+): Promise<void> {
+  const nodes = rebuiltBy(planned);
+  if (planned.kind !== 'planned' || nodes.length === 0) return;
+  const { needs } = requireCapability(service, 'rebuild');
+  const { excused = [], moves } = planned.plan;
+  const out = moves.flatMap(({ node, place }) => (place === 'unhealthy' && node !== nodes[0] ? [node] : []));
+  if (needs === 'all' && excused.length + out.length > 0) {
+    const because = `${service.name} accepts a new member only while all others are healthy, and ${[...excused, ...out].join(', ')} is not. Repair it first. If it has lost its data too, make a backup and restore it.`;
+    throw CommandFailed.of('other-node-out', 4, because, typed.other('status'));
+  }
+  const question = `Discard the data of ${nodes.join(', ')}, and copy it from the other members? A snapshot of the volume is kept.`;
+  if (!(await confirm(question)))
+    throw CommandFailed.of('declined', 1, 'This was not confirmed: no node was changed.');
+}

@@ -1,0 +1,44 @@
+import type { SshGuests } from '@moult/aws';
+import { done, errorMessage, type Outcome, type Plan, type Ports } from '@moult/rolling-upgrade';
+import type { ClusterConnection, ClusterLayout, Rebuild } from '@moult/service';
+
+/** What a rebuild works with. */
+interface RebuildParts {
+  readonly rebuild: Rebuild;
+  readonly layout: ClusterLayout;
+  readonly connection: ClusterConnection;
+  readonly guests: Pick<SshGuests, 'readFiles' | 'resetData'>;
+  readonly instanceOf: (node: string) => Promise<string>;
+}
+
+/** The engine's port that rebuilds a member of this plan. */
+export function memberRebuilder(
+  { rebuild, layout, connection: all, guests, instanceOf }: RebuildParts,
+  { excused = [], moves }: Pick<Plan, 'excused' | 'moves'>,
+): NonNullable<Ports['rebuildMember']> {
+  const nodes = all.nodes.filter(
+    (name) => !excused.includes(name) && !moves.some(({ node }) => node === name),
+  );
+  const connection = { ...all, nodes };
+  const attempt: NonNullable<Ports['rebuildMember']> = async (effect, call) => {
+    const node = layout.nodes.find(({ name }) => name === effect.node);
+    const [donor] = nodes;
+    if (node === undefined || donor === undefined)
+      return { kind: 'refused', because: `no other member can rebuild ${effect.node}` };
+    const { clear, create, copy = [] } = rebuild;
+    const copied = await guests.readFiles(await instanceOf(donor), copy, call);
+    if (copied.kind !== 'done') return copied;
+    if (all.now() >= call.notAfter) return { kind: 'again', because: 'the lease has expired' };
+    // Safety rule: the old member is removed before its data is, so that no empty member can vote under its identity.
+    await rebuild.remove({ connection, node });
+    const reset = await guests.resetData(effect.instance, { clear, create, copied: copied.result }, call);
+    if (reset.kind !== 'done') return reset;
+    await rebuild.add?.({ connection, node });
+    return done();
+  };
+  return (effect, call) =>
+    attempt(effect, call).catch((error: unknown): Outcome => ({
+      kind: 'again',
+      because: errorMessage(error),
+    }));
+}

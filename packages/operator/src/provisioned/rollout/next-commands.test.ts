@@ -1,0 +1,86 @@
+import { type Observation, type Planned } from '@moult/rolling-upgrade';
+import {
+  type Breakage,
+  breakages,
+  breakNode,
+  prng,
+  recreateVolumes,
+  Scenario,
+} from '@moult/rolling-upgrade/simulator';
+import { expect, test } from 'vitest';
+import { commandHints } from '../../render/command-hints.js';
+import { adviseRefusal } from './advise-refusal.js';
+import { repairAdvice } from './repair-advice.js';
+
+const typed = commandHints('infra-v1', 'status', 'bin');
+const losses: readonly Breakage[] = ['volume-deleted', 'directory-emptied', 'volume-from-snapshot'];
+const last = { pointer: { record: null }, progress: { phase: { kind: 'running' } } };
+
+function advice({ world }: Scenario, seen: Observation) {
+  const nodes = world.nodes.map(({ name, zone, volume, address }) => ({
+    name,
+    zone,
+    volumeId: volume,
+    serviceAddress: address,
+  }));
+  return repairAdvice({ typed }, { nodes, region: 'r' } as never, seen);
+}
+
+/** The `next:` of a refused plan. */
+async function nextOfRefusal(scenario: Scenario, planned: Planned, intent: string) {
+  if (planned.kind !== 'refused') return null;
+  const seen = await scenario.observe();
+  const refused = { refusals: planned.refusals, seen, repair: advice(scenario, seen) };
+  const from = { release: { name: 'infra-v1' }, typed, current: 'infra-v1' };
+  return adviseRefusal(from as never, { intent, last } as never, refused).next;
+}
+
+/** Runs a printed command, and expects it to succeed. */
+async function type(scenario: Scenario, line: string): Promise<void> {
+  const words = line.split(' ');
+  if (line.startsWith('aws ec2 stop-instances')) {
+    for (const instance of words.slice(words.indexOf('--instance-ids') + 1))
+      scenario.world.cloud.stop({ kind: 'stop-instance', instance });
+    return;
+  }
+  expect(words[2], line).toBe('replace');
+  const nodes = words.slice(3);
+  recreateVolumes(scenario, nodes);
+  const planned = await scenario.plan('heal', scenario.release('1'), { nodes, rebuild: false });
+  if (planned.kind !== 'planned') throw new Error(`${line}: ${JSON.stringify(planned)}`);
+  expect(await scenario.runToEnd(planned.plan), line).toMatchObject({ kind: 'finished', outcome: 'done' });
+}
+
+async function follow(faults: readonly Breakage[], seed: number): Promise<void> {
+  const scenario = new Scenario({ seed, nodes: faults.length });
+  for (const [at, how] of faults.entries()) breakNode(scenario, `kv-${String(at + 1)}`, how);
+  const hasQuorumOfData = faults.filter((how) => losses.includes(how)).length < faults.length / 2;
+  for (let typedSoFar = 0; typedSoFar <= faults.length + 1; typedSoFar += 1) {
+    const upgrade = await scenario.plan('upgrade', scenario.release('2'));
+    const { out, next = '' } = advice(scenario, await scenario.observe());
+    if (out.length === 0) return expect(upgrade.kind).toBe('planned');
+    // A refusal names the same command as status.
+    expect(await nextOfRefusal(scenario, upgrade, 'upgrade')).toBeOneOf([null, next]);
+    const repair = await scenario.plan('heal', scenario.release('1'));
+    expect(await nextOfRefusal(scenario, repair, 'heal')).toBeOneOf([null, next]);
+    if (!hasQuorumOfData) return expect(next).toBe(typed.other('restore'));
+    await type(scenario, next);
+  }
+  throw new Error('the printed commands go round in circles');
+}
+
+/** Every combination, whatever the order of the nodes. */
+const ofThree = breakages.flatMap((one, first) =>
+  breakages
+    .slice(first)
+    .flatMap((two, second) => breakages.slice(first + second).map((three) => [one, two, three])),
+);
+const random = prng(50);
+const pick = (): Breakage =>
+  random() < 0.4 ? 'none' : (breakages[Math.floor(random() * breakages.length)] ?? 'none');
+const ofFive = Array.from({ length: 40 }, () => Array.from({ length: 5 }, pick));
+
+test.each([...ofThree, ...ofFive].map((faults, seed) => ({ faults, seed, name: faults.join(', ') })))(
+  'the printed commands lead to a healthy cluster, or to restore if the data of a quorum is lost: $name',
+  ({ faults, seed }) => follow(faults, seed),
+);

@@ -1,0 +1,36 @@
+import type { VolumeUse } from '@moult/aws';
+
+/** An instance of the cluster. */
+export interface RunningImage {
+  readonly node: string | undefined;
+  readonly release: string;
+  readonly imageId: string;
+  readonly templateVersion: number;
+}
+
+/** What a repair may choose from. */
+interface Candidates {
+  /** What the volumes of the nodes that keep their data were last given to. */
+  readonly uses: readonly VolumeUse[];
+  /** The nodes that keep their data. */
+  readonly keeping: readonly string[];
+  readonly running: readonly RunningImage[];
+  /** What Terraform was last applied for. */
+  readonly applied: Pick<RunningImage, 'imageId' | 'release'>;
+}
+
+/**
+ * The image for a repair: the one that the nodes ran last, and of several the newest version, so that it is never older than their data.
+ * Without such a record it is the one that most instances run. Pure.
+ */
+export function repairImage({ uses, keeping, running, applied }: Candidates): Candidates['applied'] {
+  const [newest] = uses.toSorted((one, other) =>
+    other.serviceVersion.localeCompare(one.serviceVersion, 'en', { numeric: true }),
+  );
+  const count = ({ imageId }: RunningImage): number =>
+    running.filter((one) => one.imageId === imageId).length;
+  const own = running.filter(({ node = '' }) => keeping.includes(node));
+  const [commonest] = (own.length > 0 ? own : running).toSorted((one, other) => count(other) - count(one));
+  const { release, imageId } = newest ?? commonest ?? applied;
+  return { release, imageId };
+}

@@ -1,0 +1,97 @@
+import { clusterInstances, tagKeys, tagOf, volumeUses } from '@moult/aws';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import { defaultSettings, diagnose, type Observation, type Selection } from '@moult/rolling-upgrade';
+import { CommandFailed } from '@moult/service';
+import type { RunSeen } from '../../rollout/current-run.js';
+import type { Target } from '../../rollout/managed-cluster.js';
+import { nodesOf } from '../engine/release-of.js';
+import { chooseImage, type ChosenImage } from '../session/choose-image.js';
+import { clusterId, type ClusterSession } from '../session/cluster-session.js';
+import { applyStack } from './apply-stack.js';
+import { repairImage, type RunningImage } from './repair-image.js';
+import { sessionOfPrevious } from './rollback-session.js';
+import { stackTarget } from './stack-target.js';
+
+/** The nodes to repair, and what is known about the cluster. */
+interface Repair {
+  readonly only: Selection;
+  readonly last: RunSeen;
+  readonly observed: Observation;
+}
+
+/** The target of a repair. Its image does not depend on the newest build or on Terraform's template. */
+export async function repairTarget(
+  typed: ClusterSession,
+  stack: ClusterDescription,
+  { only, last, observed }: Repair,
+): Promise<Target> {
+  const { lost } = diagnose({ nodes: nodesOf(stack), settings: defaultSettings }, observed);
+  const keeping = only.rebuild ? [] : only.nodes.filter((node) => !lost.includes(node));
+  const volumes = stack.nodes.flatMap(({ name, volumeId }) => (keeping.includes(name) ? [volumeId] : []));
+  const running = await runningImages(typed, stack);
+  const recorded =
+    volumes.length === 0 ? [] : [...(await volumeUses(typed.clients.ec2Reads, volumes)).values()];
+  const uses = recorded.filter((use) => use !== null);
+  const { release, imageId } = repairImage({ uses, keeping, running, applied: stack });
+  const session = sessionOf(typed, release, only);
+  const image = await usableImage(session, imageId);
+  // Terraform may be ahead of the nodes, and then its template is not theirs.
+  const isApplied = stack.release === release && stack.imageId === imageId;
+  const peer = running.find(
+    (one) => one.imageId === imageId && one.release === release && one.templateVersion > 0,
+  );
+  const version = isApplied || peer === undefined ? stack.launchTemplate.version : peer.templateVersion;
+  const description = {
+    ...stack,
+    release,
+    imageId: image.image.id,
+    launchTemplate: { ...stack.launchTemplate, version },
+  };
+  const from = last.pointer.record?.from;
+  const origin = { ...(from === undefined ? {} : { from }), keepsImage: true } as const;
+  const strategy = session.config.strategy ?? stack.choices?.strategy ?? 'swap';
+  return stackTarget(session, { description, before: stack, image, strategy, origin, observed });
+}
+
+/** Applies the stack with its own release and image, to open SSH or to replace a missing volume. */
+export async function reapplyStack(
+  typed: ClusterSession,
+  stack: ClusterDescription,
+  only: Selection,
+): Promise<ClusterDescription> {
+  const session = sessionOf(typed, stack.release, only);
+  return (await applyStack({ ...session, image: await usableImage(session, stack.imageId) })).description;
+}
+
+async function runningImages(
+  session: ClusterSession,
+  stack: ClusterDescription,
+): Promise<readonly RunningImage[]> {
+  const instances = await clusterInstances(session.clients.ec2Reads, clusterId(session));
+  return instances.map(({ node, image: imageId, tags, templateVersion }) => {
+    const release = tagOf(tags, tagKeys.release) ?? stack.release;
+    return { node, release, imageId, templateVersion };
+  });
+}
+
+/** A command holds its own release and the previous one. */
+function sessionOf(session: ClusterSession, release: string, { nodes, rebuild }: Selection): ClusterSession {
+  const { name, previous } = session.release;
+  if (name === release) return session;
+  if (previous?.name === release) return sessionOfPrevious(session, previous);
+  const next = session.typed.by(release, 'replace', [...nodes, ...(rebuild ? ['--rebuild'] : [])].join(' '));
+  throw CommandFailed.of('other-release', 4, `This repair needs ${release}.`, next);
+}
+
+/** If the image was removed or revoked, the release's newest one serves. The planner refuses it if it is older than the data. */
+async function usableImage(
+  { clients, release, typed, say }: ClusterSession,
+  id: string,
+): Promise<ChosenImage> {
+  return chooseImage(clients.ec2Reads, release, id, typed).catch(async (error: unknown) => {
+    if (!(error instanceof CommandFailed) || !error.reasons.includes('image-not-found')) throw error;
+    const newest = await chooseImage(clients.ec2Reads, release, null, typed);
+    say(`the image ${id} is no longer usable, so ${newest.image.id} takes its place`);
+    return newest;
+  });
+}

@@ -1,0 +1,51 @@
+import type { RunRecord } from '@moult/aws';
+import type { ExitCode, Reason } from '@moult/service';
+import type { CommandHints } from '../render/command-hints.js';
+import type { Situation } from './situation.js';
+
+/** A refusal, and the command that helps. */
+export interface RefusedAction {
+  readonly kind: 'refused';
+  readonly reason: Reason;
+  readonly exitCode: ExitCode;
+  readonly because: string;
+  readonly next?: string;
+}
+
+/** A run as the subject of a sentence. */
+export function describeRun({ intent, release, since }: RunRecord): string {
+  return `${intent} to ${release}, begun ${since},`;
+}
+
+/** The refusal of every command while Terraform's state lacks the stack. */
+export function lost(
+  { instances, record }: Extract<Situation, { readonly kind: 'stack-lost' }>,
+  {
+    environment,
+    state,
+    typed,
+  }: { readonly environment: string; readonly state: string; readonly typed: CommandHints },
+): RefusedAction {
+  if (instances.length > 0) {
+    return refused(
+      'stack-lost',
+      `${instances.join(', ')} of ${environment} run, and Terraform's state does not know their stack: bring back an earlier version of ${state}.`,
+    );
+  }
+  const described = record === null ? 'A run' : describeRun(record);
+  return refused(
+    'stack-lost',
+    `${described} has not finished, and its stack was destroyed or its state is missing.`,
+    typed.other('destroy'),
+  );
+}
+
+/** Builds a refusal. */
+export function refused(
+  reason: Reason,
+  because: string,
+  next?: string,
+  exitCode: ExitCode = 4,
+): RefusedAction {
+  return { kind: 'refused', reason, exitCode, because, ...(next === undefined ? {} : { next }) };
+}

@@ -1,0 +1,55 @@
+import { byId, byInstance, byNode } from '../model/index-of.js';
+import type { Observation, VolumeSeen } from '../model/observation.js';
+import type { NodeSpec } from '../model/release.js';
+
+/** How a node has lost the data of its member. */
+export type DataLoss = 'volume-missing' | 'volume-blank' | 'volume-restored' | 'directory-empty';
+
+/** Whether all volumes belong to a first creation that has not finished. A volume that has replaced a lost one never does. */
+export function isFounding(nodes: readonly NodeSpec[], { cloud }: Observation): boolean {
+  return nodes.every(({ volume }) => byId(cloud.volumes).get(volume)?.founding === true);
+}
+
+/** How a node has lost its data. Null if it has not, or if only a started member could tell. */
+export function dataLossOf(
+  node: NodeSpec,
+  nodes: readonly NodeSpec[],
+  observation: Observation,
+): DataLoss | null {
+  const volume = byId(observation.cloud.volumes).get(node.volume);
+  if (volume === undefined) return 'volume-missing';
+  if (byNode(observation.service.members).get(node.name)?.answer.kind === 'answered') return null;
+  if (isFounding(nodes, observation)) return null;
+  if (volume.history === 'blank') return wasMember(node.name, observation) ? 'volume-blank' : null;
+  if (isStale(volume, observation.cloud.volumes)) return 'volume-restored';
+  return isEmpty(volume, observation) ? 'directory-empty' : null;
+}
+
+/** A blank volume is that of a new member only if running members say that they do not know the node, or if no volume has data. */
+function wasMember(node: string, { cloud, service }: Observation): boolean {
+  const lists = service.members.flatMap(({ answer }) => (answer.kind === 'answered' ? [answer.voters] : []));
+  if (lists.length > 0) return lists.some((voters) => voters.includes(node));
+  return cloud.volumes.some(({ history }) => history === 'initialised');
+}
+
+/** Safety rule: a volume from a snapshot has forgotten what its member acknowledged since. If all volumes are such, the whole cluster was restored. */
+function isStale({ restored }: VolumeSeen, all: readonly VolumeSeen[]): boolean {
+  return restored === true && all.some((one) => one.restored !== true && one.history === 'initialised');
+}
+
+function isEmpty({ attachment }: VolumeSeen, { guests }: Observation): boolean {
+  const guest = attachment.kind === 'free' ? undefined : byInstance(guests).get(attachment.instance)?.answer;
+  return guest?.kind === 'answered' && guest.volume.kind === 'mounted' && guest.volume.empty === true;
+}
+
+const causes: Readonly<Record<DataLoss, string>> = {
+  'volume-missing': 'its data volume no longer exists',
+  'volume-blank': 'its data volume is blank',
+  'volume-restored': 'its data volume was made from a snapshot, and lacks what the member acknowledged since',
+  'directory-empty': 'its data directory is empty',
+};
+
+/** The cause as a clause about the node. */
+export function describeDataLoss(loss: DataLoss): string {
+  return causes[loss];
+}

@@ -1,0 +1,123 @@
+import type { Observation } from '../model/observation.js';
+import { quorumOf } from '../model/quorum.js';
+import type { Release } from '../model/release.js';
+import { describeDataLoss, isFounding } from './data-loss.js';
+import type { Fate } from './order.js';
+import type { Intent, Plan } from './plan.js';
+import type { Refusal } from './refusal.js';
+import type { NodeState } from './situation.js';
+
+/** Limits a plan to named nodes. They get a new instance whatever they run, and no other node does. */
+export interface Selection {
+  readonly nodes: readonly string[];
+  /** Whether their members are rebuilt from the others although their data seems to be there. */
+  readonly rebuild: boolean;
+}
+
+/** The input of the repair rules. */
+export interface RepairRequest {
+  readonly intent: Intent;
+  readonly release: Release;
+  readonly observation: Observation;
+  readonly states: readonly NodeState[];
+  readonly only?: Selection;
+}
+
+/** Whether the plan may give this node a new instance. */
+export function isSelected({ only }: Pick<RepairRequest, 'only'>, { spec }: NodeState): boolean {
+  return only?.nodes.includes(spec.name) ?? true;
+}
+
+/** Whether the plan discards this node's data, so that it joins as a new member. */
+export function isRebuilt(request: Pick<RepairRequest, 'only'>, state: NodeState): boolean {
+  const { only } = request;
+  if (only === undefined || !isSelected(request, state)) return false;
+  return only.rebuild || state.lost !== null || state.history === 'blank';
+}
+
+/** What a plan for named nodes does with one node. */
+export function selectedFate(request: RepairRequest, state: NodeState): Fate {
+  const { spec, health, role, instance, lost, isDown } = state;
+  if (!isSelected(request, state)) return { kind: 'skip', node: spec.name, because: 'it was not named' };
+  const place = health !== 'healthy' ? 'unhealthy' : role === 'leader' ? 'leader' : 'follower';
+  const cause = lost === null ? 'it was named' : describeDataLoss(lost);
+  const rebuild = isRebuilt(request, state);
+  return {
+    kind: 'move',
+    move: {
+      node: spec.name,
+      place,
+      because: rebuild ? `${cause}: it joins as a new member, and copies the data from the others` : cause,
+      from: instance?.id ?? null,
+      change: 'return',
+      ...(isDown ? { down: true } : {}),
+      ...(rebuild ? { rebuild: true } : {}),
+    },
+  };
+}
+
+/** A plan that replaces only instances whose members are down. It takes nothing down, so the rules against that do not apply. */
+export interface Restart {
+  readonly kind: NonNullable<Plan['restart']>;
+  readonly fates: readonly Fate[];
+  /** The nodes that it leaves alone, and that will not recover by themselves. */
+  readonly excused: readonly string[];
+}
+
+/** The refusals that protect running members, or that concern nodes which a restart leaves alone. */
+const liftedByRestart: ReadonlySet<Refusal['kind']> = new Set<Refusal['kind']>([
+  'unhealthy-beyond-tolerance',
+  'zone-lost',
+  'disk-full',
+  'unsafe-setting',
+  'not-let-in',
+  'volume-missing',
+  'data-lost',
+  'data-without-cluster',
+]);
+
+/** The refusals that remain for a restart. */
+export function despiteRestart(refusals: readonly Refusal[]): readonly Refusal[] {
+  return refusals.filter(({ kind }) => !liftedByRestart.has(kind));
+}
+
+/** The restart that takes the place of an ordinary repair with these refusals. Null if none is needed, or none would restore the quorum. */
+export function restartOf(request: RepairRequest, refusals: readonly Refusal[]): Restart | null {
+  const { intent, release, observation, states } = request;
+  if ((intent !== 'create' && intent !== 'heal') || release.strategy === 'replace-root-volume') return null;
+  const founding = isFounding(release.nodes, observation) && states.some(({ health }) => health !== 'absent');
+  if (!founding && despiteRestart(refusals).length === refusals.length) return null;
+  const moved = states.filter((state) => isSelected(request, state) && canRestart(request, state, founding));
+  if (moved.length === 0 || moved.length < (request.only?.nodes.length ?? 0)) return null;
+  const excused = states.filter((state) => !moved.includes(state) && staysOut(state));
+  if (states.length - excused.length < quorumOf(states.length)) return null;
+  return {
+    kind: founding ? 'creation' : 'members',
+    fates: states.map((state) => (moved.includes(state) ? restartFate(state) : leftAlone(state))),
+    excused: excused.map(({ spec }) => spec.name),
+  };
+}
+
+function canRestart({ only }: RepairRequest, state: NodeState, founding: boolean): boolean {
+  if (!state.isDown || state.lost !== null || only?.rebuild === true) return false;
+  return founding || state.history === 'initialised';
+}
+
+/** A member that runs but lacks a quorum recovers with the others. One that is down or unreachable does not. */
+function staysOut({ isDown, isUnreachable, lost }: NodeState): boolean {
+  return isDown || isUnreachable || lost !== null;
+}
+
+function restartFate({ spec, instance, history }: NodeState): Fate {
+  const change = history === 'blank' ? 'join' : 'return';
+  const because = 'its member is down, so replacing it takes nothing down';
+  return {
+    kind: 'move',
+    move: { node: spec.name, place: 'absent', because, from: instance?.id ?? null, change, down: true },
+  };
+}
+
+function leftAlone({ spec, lost }: NodeState): Fate {
+  const because = lost === null ? 'this plan replaces only nodes that are down' : describeDataLoss(lost);
+  return { kind: 'skip', node: spec.name, because };
+}

@@ -1,0 +1,132 @@
+import { readFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { DeleteVolumeCommand, TerminateInstancesCommand } from '@aws-sdk/client-ec2';
+import { asService, builtInServices } from '@moult/cli';
+import { bakerySubnet, expectReason, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
+import type { ServiceDefinition } from '@moult/service';
+import { expect, test } from 'vitest';
+import { TeamFolder } from './team-folder.js';
+
+const guide = await readFile(
+  resolve(import.meta.dirname, '../../../docs/guides/replace-a-failed-machine.md'),
+  'utf8',
+);
+
+/** A command of the guide, for this environment and these nodes. */
+function fromGuide(pattern: string, ...nodes: string[]): string {
+  expect(guide).toContain(`npx moult ${pattern}`);
+  return pattern.replace('prod', 'dev').replace(/etcd-\d( etcd-\d)*/, nodes.join(' '));
+}
+
+/** A cluster with authentication, and every value that it has acknowledged. */
+class Cluster {
+  readonly #values = new Map<string, string>();
+
+  constructor(
+    readonly service: ServiceDefinition,
+    readonly lab: Laboratory,
+    readonly team: TeamFolder,
+  ) {}
+
+  node(number: number): string {
+    return `${this.service.name}-${String(number)}`;
+  }
+
+  async write(name: string): Promise<void> {
+    await using opened = await this.lab.openForObservation();
+    const values = new Map(Array.from({ length: 10 }, (_, at) => [`${name}/${String(at)}`, name]));
+    await asService(this.service).members(opened.reach).write(values);
+    for (const [key, value] of values) this.#values.set(key, value);
+  }
+
+  /** Every member has every value in its own copy, and nothing is left to do. */
+  async expectWhole(): Promise<void> {
+    await using opened = await this.lab.openForObservation();
+    expect(await asService(this.service).members(opened.reach).missing(this.#values)).toEqual([]);
+    expect(await this.team.moult(fromGuide('status prod'))).not.toContain('next:');
+  }
+
+  async terminate(...nodes: string[]): Promise<void> {
+    const InstanceIds = await Promise.all(nodes.map((node) => this.lab.instanceOf(node)));
+    await this.lab.clients.ec2.send(new TerminateInstancesCommand({ InstanceIds }));
+    await expect.poll(() => this.lab.instances(), { timeout: 60_000 }).toHaveLength(3 - nodes.length);
+  }
+
+  async expectNext(...nodes: string[]): Promise<void> {
+    const next = /^next: (.+)$/m.exec(await this.team.moult(fromGuide('status prod')))?.[1];
+    expect(next).toMatch(new RegExp(`moult replace dev .*${nodes.join(' ')}$`));
+  }
+}
+
+async function twoMachines(cluster: Cluster): Promise<void> {
+  const nodes = [cluster.node(2), cluster.node(3)];
+  const survivor = await cluster.lab.instanceOf(cluster.node(1));
+  await cluster.terminate(...nodes);
+  await cluster.expectNext(...nodes);
+  await cluster.team.moult(fromGuide('replace prod etcd-2 etcd-3', ...nodes));
+  expect(await cluster.lab.instanceOf(cluster.node(1))).toBe(survivor);
+}
+
+async function deletedVolume(cluster: Cluster): Promise<void> {
+  const { lab, team } = cluster;
+  const node = cluster.node(2);
+  const VolumeId = (await lab.volumes())[node];
+  await cluster.terminate(node);
+  // The volume is in use until the instance has ended.
+  await expect
+    .poll(() => lab.clients.ec2.send(new DeleteVolumeCommand({ VolumeId })), { timeout: 60_000 })
+    .toBeDefined();
+  await cluster.expectNext(node);
+  expectReason({ said: await team.moult(`replace dev ${node}`, 1) }, 'confirmation-required');
+  expect(await lab.volumes()).not.toHaveProperty(node);
+  await team.moult(`${fromGuide('replace prod etcd-2', node)} --yes`);
+}
+
+async function emptiedDirectory(cluster: Cluster): Promise<void> {
+  const { lab, team, service } = cluster;
+  const node = cluster.node(3);
+  const empty = `systemctl stop ${service.name}\nfind /var/lib/moult/data/${service.name} -mindepth 1 -delete`;
+  await lab.root(node, empty);
+  expectReason({ said: await team.moult(fromGuide('repair prod'), 4) }, 'data-lost');
+  await cluster.expectNext(node);
+  await team.moult(`${fromGuide('replace prod etcd-2', node)} --yes`);
+}
+
+async function define(team: TeamFolder, { name }: ServiceDefinition): Promise<void> {
+  await team.moult(`init ${name} --name ${name}`);
+  const text = await readFile(resolve(team.path, 'moult.config.ts'), 'utf8');
+  const definition = {
+    name,
+    service: { name, version: /version: '([^']+)'/.exec(text)?.[1] },
+    volume: { sizeGiB: name === 'postgres' ? 2 : 1 },
+    network: { cidr: `10.${String(await takeBlock(64, 26))}.0.0/16` },
+    rollout: { bakeMs: 10_000, canaryBakeMs: 10_000, pollMs: 500 },
+    environments: { dev: {} },
+  };
+  const source = `import { defineCluster } from '@moult/moult';\nexport default defineCluster(${JSON.stringify(definition)});\n`;
+  await team.write('moult.config.ts', source);
+}
+
+test.each(builtInServices.map((one) => [one.name, one] as const))(
+  '%s loses two machines, a volume and a data directory, and no acknowledged write',
+  async (_, { load }) => {
+    const service = await load();
+    await using team = await TeamFolder.withCheckout();
+    await using lab = await Laboratory.open(asService(service), 3, [], { imageStore });
+    const terraform = Object.entries(process.env).filter(([name]) => /^MOULT_(TERRAFORM|TF_)/.test(name));
+    const found = Object.fromEntries(terraform.map(([name, value = '']) => [name, value]));
+    team.variables = { ...lab.env('dev'), ...found, MOULT_HOME: '' };
+    await define(team, service);
+    await team.moult(`build --subnet ${await bakerySubnet(lab.clients.ec2)}`);
+    await team.moult('apply dev --yes');
+    const cluster = new Cluster(service, lab, team);
+    for (const fault of [twoMachines, deletedVolume, emptiedDirectory]) {
+      await cluster.write(fault.name);
+      await fault(cluster);
+      await cluster.expectWhole();
+      process.stdout.write(`${service.name}: ${fault.name} is repaired\n`);
+    }
+    await team.moult('plan dev');
+  },
+  1_800_000,
+);

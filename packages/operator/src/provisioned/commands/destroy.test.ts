@@ -1,6 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { removeObject } from '@moult/aws';
 import { expect, test } from 'vitest';
+import { stateLocation } from '../session/cluster-session.js';
 import type { SavedPlan } from '../terraform/terraform.js';
 import { type AwsAnswers, awsClients } from '../../testing/aws-clients.js';
 import { saveLocalSnapshots } from '../../testing/local-snapshots.js';
@@ -95,6 +97,7 @@ test.each([
       (name) => [`Describe${name}Command`, {}] as const,
     );
     const { session, said } = onAws(holding([], Object.fromEntries(empty)));
+    await removeObject(session.clients.s3, stateLocation(session));
     saveLocalSnapshots(session.folder, ['a1-consul-1.snap'], new Date(0));
     const interrupts = { ...session.interrupts, until: (_: string, work: () => unknown) => work() };
     await destroy({ ...session, interrupts } as typeof session, {

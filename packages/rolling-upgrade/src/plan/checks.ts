@@ -136,7 +136,9 @@ function beyondTolerance({ states, observation }: Request): readonly Refusal[] {
   return [{ kind: 'unhealthy-beyond-tolerance', unhealthy, tolerance, because }];
 }
 
-function zoneLost({ states }: Request): readonly Refusal[] {
+function zoneLost({ states, only }: Request): readonly Refusal[] {
+  // Whoever names the nodes has decided that their zone can take new instances.
+  if (only !== undefined) return [];
   const zones = groupBy(
     states.filter((state) => state.health === 'unhealthy'),
     (state) => state.spec.zone,

@@ -21,7 +21,7 @@ export function dataLossOf(
   if (byNode(observation.service.members).get(node.name)?.answer.kind === 'answered') return null;
   if (isFounding(nodes, observation)) return null;
   if (volume.history === 'blank') return wasMember(node.name, observation) ? 'volume-blank' : null;
-  if (isStale(volume, observation.cloud.volumes)) return 'volume-restored';
+  if (isStale(volume, nodes, observation)) return 'volume-restored';
   return isEmpty(volume, observation) ? 'directory-empty' : null;
 }
 
@@ -33,8 +33,8 @@ function wasMember(node: string, { cloud, service }: Observation): boolean {
 }
 
 /** Safety rule: a volume from a snapshot has forgotten what its member acknowledged since. If all volumes are such, the whole cluster was restored. */
-function isStale({ restored }: VolumeSeen, all: readonly VolumeSeen[]): boolean {
-  return restored === true && all.some((one) => one.restored !== true && one.history === 'initialised');
+function isStale({ restored }: VolumeSeen, nodes: readonly NodeSpec[], { cloud }: Observation): boolean {
+  return restored === true && nodes.some(({ volume }) => byId(cloud.volumes).get(volume)?.restored !== true);
 }
 
 function isEmpty({ attachment }: VolumeSeen, { guests }: Observation): boolean {

@@ -263,9 +263,9 @@ describe('a plan is refused', () => {
       'Members kv-1, kv-2, kv-3 answer already: create is for an empty place.',
     ]);
     const change = (seen: Writable<Observation>): void =>
-      seen.cloud.volumes.slice(0, 2).forEach((one) => (one.history = 'initialised'));
+      seen.cloud.volumes.slice(0, 1).forEach((one) => (one.history = 'initialised'));
     expect(await refusals({ intent: 'create', running: 'nothing', to: '1', change })).toContain(
-      'No member answers, although the volumes of kv-1, kv-2 hold data: check that the machines are reachable and the service runs.',
+      'No member answers, although the volumes of kv-1 hold data: check that the machines are reachable and the service runs.',
     );
   });
 });

@@ -18,7 +18,8 @@ import { statusScript } from './status.js';
 let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'status-script-'));
-  mkdirSync(join(folder, 'data'));
+  mkdirSync(join(folder, 'data/demo'), { recursive: true });
+  writeFileSync(join(folder, 'data/demo/raft.db'), '');
   mkdirSync(join(folder, 'eth0'));
   writeFileSync(join(folder, 'eth0/address'), '02:00:00:00:00:05\n');
 });
@@ -107,6 +108,13 @@ test('the volume is told by its identity, whose first line for a thing counts', 
   expect(status('').volume).toEqual({ kind: 'mounted', environment: 'prod', cluster: 'kv', node: 'kv-1' });
 });
 
+test('a data directory without a file is reported, unless the service runs', () => {
+  writeFileSync(join(folder, 'data/identity'), 'environment=prod\ncluster=kv\nnode=kv-1\n');
+  rmSync(join(folder, 'data/demo/raft.db'));
+  expect(status('').volume).toMatchObject({ empty: true });
+  expect(status('', undefined, well.replace('inactive', 'active')).volume).not.toHaveProperty('empty');
+});
+
 const released = join(import.meta.dirname, '../../../../../tools/testdata/released');
 
 test.each(readdirSync(released))('the identity that an image of %s wrote is read', (commit) => {
@@ -148,8 +156,6 @@ test('a boot test that failed is told for half a minute, and run again for whoev
 });
 
 test('data that the service’s user may not read is told, because its number is another one here', () => {
-  mkdirSync(join(folder, 'data/demo'));
-  writeFileSync(join(folder, 'data/demo/raft.db'), '');
   writeFileSync(join(folder, 'data/identity'), 'environment=prod\ncluster=kv\nnode=kv-1\n');
   const mounted = { kind: 'mounted', environment: 'prod', cluster: 'kv', node: 'kv-1' };
   expect(status('', undefined, `${well}User=daemon\n`).volume).toEqual({

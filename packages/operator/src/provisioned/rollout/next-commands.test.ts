@@ -54,7 +54,9 @@ async function type(scenario: Scenario, line: string): Promise<void> {
 async function follow(faults: readonly Breakage[], seed: number): Promise<void> {
   const scenario = new Scenario({ seed, nodes: faults.length });
   for (const [at, how] of faults.entries()) breakNode(scenario, `kv-${String(at + 1)}`, how);
-  const hasQuorumOfData = faults.filter((how) => losses.includes(how)).length < faults.length / 2;
+  const isRestoredWhole = faults.every((how) => how === 'volume-from-snapshot');
+  const hasQuorumOfData =
+    isRestoredWhole || faults.filter((how) => losses.includes(how)).length < faults.length / 2;
   for (let typedSoFar = 0; typedSoFar <= faults.length + 1; typedSoFar += 1) {
     const upgrade = await scenario.plan('upgrade', scenario.release('2'));
     const { out, next = '' } = advice(scenario, await scenario.observe());

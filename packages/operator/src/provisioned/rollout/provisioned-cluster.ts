@@ -2,7 +2,13 @@ import { clusterInstances, type RunRecord, tagKeys, tagOf } from '@moult/aws';
 import type { ClusterDescription } from '@moult/cluster-stack';
 import { requireCapability } from '@moult/service';
 import { currentRun, isRunnerGone } from '../../rollout/current-run.js';
-import type { Deployment, Described, ManagedCluster, RolloutRequest, Target } from '../../rollout/managed-cluster.js';
+import type {
+  Deployment,
+  Described,
+  ManagedCluster,
+  RolloutRequest,
+  Target,
+} from '../../rollout/managed-cluster.js';
 import { type Situation, situationOf } from '../../rollout/situation.js';
 import { applyStack, applyStackWithSecrets } from './apply-stack.js';
 import { sayCredentialsEnd } from './credentials-end.js';
@@ -97,7 +103,7 @@ export async function readProvisioned(
     resume: (record) => resume(session, { record, known }, options),
     describe: async () => {
       const summary = stack === null ? null : await sayCluster(session, stack);
-      if (summary !== null) return { cluster: summary, repair: summary.repair };
+      if (summary !== null) return { cluster: summary, repair: summary.repair ?? { out: [], problems: [] } };
       await sayCredentialsEnd(session);
       return { cluster: null };
     },

@@ -3,14 +3,14 @@ import { holds, notYet, type Verdict } from '../../journal/verdict.js';
 import { fenced } from '../gates/fenced.js';
 import { quorumWithoutNode } from '../gates/quorum-without-node.js';
 import { identityMatches } from '../gates/replacement.js';
-import { snapshotTaken, volumeHome } from '../gates/volume.js';
+import { volumeHome } from '../gates/volume.js';
 import type { NodeSite, Step } from '../site.js';
 import { moveAddress } from './move-state.js';
 
 /** Removes the old member from the cluster, discards its data, and registers a new member. */
 const rebuildMember: Step<NodeSite> = {
   name: 'rebuild-member',
-  before: [fenced, volumeHome, identityMatches, snapshotTaken, quorumWithoutNode],
+  before: [fenced, volumeHome, identityMatches, quorumWithoutNode],
   act: ({ node, replacement }) =>
     replacement === null ? null : { kind: 'rebuild-member', instance: replacement, node: node.name },
   after: [memberRebuilt],

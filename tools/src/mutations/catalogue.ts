@@ -14,6 +14,7 @@ import { volumeInvariants } from './data/volumes.js';
 import { dataRules } from './engine/data-rules.js';
 import { moveRules } from './engine/move-rules.js';
 import { planRules } from './engine/plan-rules.js';
+import { repairRules } from './engine/repair-rules.js';
 import { rootRules } from './engine/root-rules.js';
 import { runRules } from './engine/run-rules.js';
 import { takeDownRules } from './engine/take-down-rules.js';
@@ -31,6 +32,7 @@ export const engineRules: readonly Mutation[] = [
   ...dataRules,
   ...runRules,
   ...wayBackRules,
+  ...repairRules,
 ];
 
 /** The data invariants of docs/design/invariants.md. */

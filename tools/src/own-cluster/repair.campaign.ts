@@ -109,8 +109,8 @@ async function define(team: TeamFolder, { name }: ServiceDefinition): Promise<vo
 
 test.each(builtInServices.map((one) => [one.name, one] as const))(
   '%s loses two machines, a volume and a data directory, and no acknowledged write',
-  async (_, { load }) => {
-    const service = await load();
+  async (_, builtIn) => {
+    const service = await builtIn.load();
     await using team = await TeamFolder.withCheckout();
     await using lab = await Laboratory.open(asService(service), 3, [], { imageStore });
     const terraform = Object.entries(process.env).filter(([name]) => /^MOULT_(TERRAFORM|TF_)/.test(name));

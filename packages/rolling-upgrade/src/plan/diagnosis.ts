@@ -1,7 +1,7 @@
 import type { Observation } from '../model/observation.js';
 import { quorumOf } from '../model/quorum.js';
 import type { Release } from '../model/release.js';
-import { describeDataLoss } from './data-loss.js';
+import { describeDataLoss, isFounding } from './data-loss.js';
 import { type NodeState, nodeStates } from './situation.js';
 
 /** The next step towards a healthy cluster. */
@@ -29,7 +29,8 @@ export interface Diagnosis {
 export function diagnose(release: Pick<Release, 'nodes' | 'settings'>, observation: Observation): Diagnosis {
   const states = nodeStates(release, observation);
   const out = states.filter(({ health }) => health !== 'healthy');
-  const next = nextRepair(states, out);
+  // An unfinished creation is completed by creating again.
+  const next = isFounding(release.nodes, observation) ? null : nextRepair(states, out);
   const verdict = next === null || next.kind === 'replace' ? [] : [obstacles[next.kind]];
   const lost = namesOf(out.filter((state) => state.lost !== null));
   return { out: namesOf(out), lost, problems: [...out.flatMap(problemOf), ...verdict], next };

@@ -83,8 +83,8 @@ export function despiteRestart(refusals: readonly Refusal[]): readonly Refusal[]
 
 /** The restart that takes the place of an ordinary repair with these refusals. Null if none is needed, or none would restore the quorum. */
 export function restartOf(request: RepairRequest, refusals: readonly Refusal[]): Restart | null {
-  const { intent, release, observation, states } = request;
-  if ((intent !== 'create' && intent !== 'heal') || release.strategy === 'replace-root-volume') return null;
+  const { release, observation, states } = request;
+  if (!mayRestart(request)) return null;
   const founding = isFounding(release.nodes, observation) && states.some(({ health }) => health !== 'absent');
   if (!founding && despiteRestart(refusals).length === refusals.length) return null;
   const moved = states.filter((state) => isSelected(request, state) && canRestart(request, state, founding));
@@ -96,6 +96,10 @@ export function restartOf(request: RepairRequest, refusals: readonly Refusal[]):
     fates: states.map((state) => (moved.includes(state) ? restartFate(state) : leftAlone(state))),
     excused: excused.map(({ spec }) => spec.name),
   };
+}
+
+function mayRestart({ intent, release }: RepairRequest): boolean {
+  return (intent === 'create' || intent === 'heal') && release.strategy !== 'replace-root-volume';
 }
 
 function canRestart({ only }: RepairRequest, state: NodeState, founding: boolean): boolean {

@@ -102,7 +102,7 @@ export const moveRules: readonly Mutation[] = [
   {
     rule: 'a volume of a node that comes back is never formatted',
     file: after,
-    find: "here.move.change === 'join' && ",
+    find: 'isNew && ',
     put: '',
     test: [tests, 'is never formatted'],
   },
@@ -130,7 +130,7 @@ export const moveRules: readonly Mutation[] = [
   {
     rule: 'only a plan that forms a cluster may bootstrap one',
     file: after,
-    find: "plan.forms === 'yes' ? 'form' : 'rejoin'",
+    find: "plan.forms === 'yes' && plan.restart !== 'members' ? 'form' : 'rejoin'",
     put: "'form'",
     test: [tests, 'never bootstraps'],
   },

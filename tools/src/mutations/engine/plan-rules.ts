@@ -23,13 +23,21 @@ export const planRules: readonly Mutation[] = [
     'a zone that seems lost is refused',
     'when two nodes of one zone',
   ),
-  ...refusal('diskFull', 'a data volume without room is refused', 'when the data of a member has no room'),
+  ...refusal(
+    'unlessOnlyRebuilding(diskFull)',
+    'a data volume without room is refused',
+    'when the data of a member has no room',
+  ),
   ...refusal(
     'notLetIn',
     'a member that does not let us ask is not replaced as a sick one',
     'when a member does not let us ask',
   ),
-  ...refusal('unsafeSettings', 'unsafe settings are refused', 'when a setting is unsafe'),
+  ...refusal(
+    'unlessOnlyRebuilding(unsafeSettings)',
+    'unsafe settings are refused',
+    'when a setting is unsafe',
+  ),
   ...refusal('versionPath', 'an unsupported version path is refused', 'when the version path'),
   ...refusal('wayBack', 'a rollback the data does not allow is refused', 'when the data cannot go back'),
   ...refusal('removedMembers', 'removing members is refused', 'when members would have to leave'),

@@ -92,8 +92,8 @@ export const takeDownRules: readonly Mutation[] = [
   {
     rule: 'the replacement is ready before the old one goes (swap)',
     file,
-    find: '[...beforeTakeDown, replacementReady]',
-    put: '[...beforeTakeDown]',
+    find: '[...unlessDown, replacementReady]',
+    put: '[...unlessDown]',
     test: [tests, 'the replacement must still be ready'],
   },
   {

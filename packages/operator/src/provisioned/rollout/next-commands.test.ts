@@ -60,12 +60,18 @@ async function follow(faults: readonly Breakage[], seed: number): Promise<void> 
   for (let typedSoFar = 0; typedSoFar <= faults.length + 1; typedSoFar += 1) {
     const upgrade = await scenario.plan('upgrade', scenario.release('2'));
     const { out, next = '' } = advice(scenario, await scenario.observe());
-    if (out.length === 0) return expect(upgrade.kind).toBe('planned');
+    if (out.length === 0) {
+      expect(upgrade.kind).toBe('planned');
+      return;
+    }
     // A refusal names the same command as status.
     expect(await nextOfRefusal(scenario, upgrade, 'upgrade')).toBeOneOf([null, next]);
     const repair = await scenario.plan('heal', scenario.release('1'));
     expect(await nextOfRefusal(scenario, repair, 'heal')).toBeOneOf([null, next]);
-    if (!hasQuorumOfData) return expect(next).toBe(typed.other('restore'));
+    if (!hasQuorumOfData) {
+      expect(next).toBe(typed.other('restore'));
+      return;
+    }
     await type(scenario, next);
   }
   throw new Error('the printed commands go round in circles');

@@ -1,0 +1,84 @@
+import type { Mutation } from '../mutation.js';
+
+const tests = 'plan/repair.test.ts';
+
+/** The rules of repairs and rebuilds. */
+export const repairRules: readonly Mutation[] = [
+  {
+    rule: 'a restart never founds a cluster beside its members',
+    file: 'decide/steps/after.ts',
+    find: "&& plan.restart !== 'members'",
+    put: '',
+    test: [tests, 'which never found a cluster'],
+  },
+  {
+    rule: 'an unreachable instance does not count as down',
+    file: 'model/down.ts',
+    find: "return guest?.kind === 'answered' && (",
+    put: "return guest?.kind !== 'answered' || (",
+    test: [tests, 'is not what replaces unreachable instances'],
+  },
+  {
+    rule: 'a restart is never an upgrade',
+    file: 'plan/repair.ts',
+    find: "(intent === 'create' || intent === 'heal') && ",
+    put: '',
+    test: [tests, 'is never an upgrade'],
+  },
+  {
+    rule: 'a member that has come back is protected again',
+    file: 'decide/steps/move-state.ts',
+    find: '&& isDown(here.observation, here.node.name, here.replacement)',
+    put: '',
+    test: [tests, 'has come back since the plan'],
+  },
+  {
+    rule: 'a repair starts no version that cannot read the data',
+    file: 'plan/checks.ts',
+    find: ' olderThanData,',
+    put: '',
+    test: [tests, 'never starts a version that cannot read'],
+  },
+  {
+    rule: 'no healthy node is replaced while another is out',
+    file: 'plan/checks.ts',
+    find: ' otherNodeOut,',
+    put: '',
+    test: [tests, 'takes no healthy node down'],
+  },
+  {
+    rule: 'a member without its data is only rebuilt',
+    file: 'plan/checks.ts',
+    find: ' dataLost,',
+    put: '',
+    test: [tests, 'only a rebuild brings it back'],
+  },
+  {
+    rule: 'the address moves only after the old data is gone',
+    file: 'decide/steps/rebuild.ts',
+    find: '[rebuildMember, moveAddress]',
+    put: '[rebuildMember, step]',
+    test: [tests, 'only a rebuild brings it back'],
+  },
+  {
+    rule: 'a rebuild is planned only with a quorum of the others',
+    file: 'plan/checks.ts',
+    find: ' rebuildWithoutQuorum,',
+    put: '',
+    test: [tests, 'is not rebuilt without a quorum'],
+  },
+  {
+    rule: 'the quorum is checked again before data is discarded',
+    file: 'decide/steps/rebuild.ts',
+    find: ', quorumWithoutNode]',
+    put: ']',
+    test: [tests, 'keeps its data if the quorum is lost'],
+  },
+  {
+    rule: 'a volume from a snapshot does not rejoin',
+    file: 'plan/data-loss.ts',
+    find: 'return restored === true && ',
+    put: 'return false && ',
+    test: [tests, 'stays out when a destroyed cluster'],
+  },
+];

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 
 const script = join(import.meta.dirname, '../shared-1/files/lib/etcd-configure');
@@ -14,8 +14,8 @@ required() { case $1 in node) echo kv-1 ;; members) echo kv-1=10.0.1.16 ;; volum
 take_secrets() { :; }
 `;
 
-/** The configuration that a member with this etcd would start with. */
-function configured(version: string): unknown {
+/** The configuration that a member with this etcd would start with. `volume` lists the files on its data volume. */
+function configured(version: string, volume: readonly string[] = []): unknown {
   const folder = mkdtempSync(join(tmpdir(), 'configure-'));
   try {
     for (const name of ['bin', 'data', 'run']) mkdirSync(join(folder, name));
@@ -27,6 +27,11 @@ function configured(version: string): unknown {
       'etcd-version': `${version}\n`,
     };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+    for (const file of volume) {
+      mkdirSync(dirname(join(folder, 'data', file)), { recursive: true });
+      writeFileSync(join(folder, 'data', file), '');
+    }
+    writeFileSync(join(folder, 'etcd-founded'), '#!/bin/sh\n', { mode: 0o755 });
     for (const name of ['install', 'chgrp', 'mountpoint'])
       writeFileSync(join(folder, 'bin', name), '#!/bin/sh\n', { mode: 0o755 });
     const text = readFileSync(script, 'utf8')
@@ -51,4 +56,21 @@ test.each(['3.6.12', '3.7.1'])('etcd %s does so too, where the check has another
   const configuration = configured(version);
   expect(configuration).toMatchObject({ name: 'kv-1', 'feature-gates': 'InitialCorruptCheck=true' });
   expect(configuration).not.toHaveProperty('experimental-initial-corrupt-check');
+});
+
+const log = 'etcd/member/wal/0.wal';
+
+test.each([
+  ['at its first start', []],
+  ['at later starts', [log, 'auto-compact']],
+])('a member of a new cluster compacts %s', (_, volume) => {
+  expect(configured('3.5.16', volume)).toMatchObject({
+    'auto-compaction-mode': 'periodic',
+    'auto-compaction-retention': '1h',
+  });
+});
+
+// Safety rule: clients of an existing cluster may read old revisions.
+test('a new image does not compact the history of an existing cluster', () => {
+  expect(configured('3.5.16', [log])).not.toHaveProperty('auto-compaction-retention');
 });

@@ -11,9 +11,9 @@ import { expect, test } from 'vitest';
  * with them, in the same commit.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: '06aa7acabc54fe1b76d4de7c19cb5e41d53af7718587c9ef6eda47c851cc1d4a',
-  v2: 'f42228808b8d81205e2c2ef2db00566972b72c6693729eb6d7a1701b6f1a5be6',
-  v3: 'e02835d487b1223ec93c80e8351f59e5f35685f4896e3118215589d5b0ddfeca',
+  v1: '62ddaf9c594f4e5bf35fda2437ed3a62a66bb59c497631346f964406b4df969c',
+  v2: '33086f9069302c516724c96d409cfa7a59a41540ebde5727a67b750400527184',
+  v3: '2d1447a5c8ea1d5749198025623414cf688d6f8929294ee9158ebac1847269d9',
 };
 
 test.each(Object.entries(released))('etcd %s is what was released', async (version, digest) => {

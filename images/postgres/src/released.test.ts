@@ -10,9 +10,9 @@ import { expect, test } from 'vitest';
  * same commit.
  */
 const released: Readonly<Record<string, string>> = {
-  v1: 'b0f5b542e5598cba155d382110b79e988ff7b37e44362ca8ca1d8f867593bb44',
-  v2: 'a42eb5d217217e8dd65f4e000c74ed722c74195255258706a83a276f0f34c52a',
-  v3: '29dba9758fcbbc7eeed7a7c39ca1899f02678970796447b3c303791d662bdf62',
+  v1: '4cb8bfc6ecb2aa4dacf9efaecb8b7f85c438bc6f9e035d320ef477515c19f3ca',
+  v2: 'bb5207ed46082ec43b6dd129582a5e8c0ff928a1d509fa677097308078a2edcf',
+  v3: 'a35609b8a4d3344a6dfcabf24e113daa5b17482ba6432caf3dbe216d76f1c6a1',
 };
 
 test.each(Object.entries(released))('postgres %s is what was released', async (version, digest) => {

@@ -97,7 +97,11 @@ export { operatorPolicy, type PolicyScope } from './permissions/operator-policy.
 export type { PolicyDocument } from './permissions/policy-document.js';
 export { gossipKeyName, newGossipKey } from './ssm/gossip-key.js';
 export { type OutputsOf, publishOutputs } from './ssm/outputs.js';
-export { type ParameterFolders, parameterFolders } from './ssm/parameter-folders.js';
+export { backupKeyFolder, type ParameterFolders, parameterFolders } from './ssm/parameter-folders.js';
+export { type BackupContent, type BackupManifest, BackupStore } from './backup/backup-store.js';
+export { keepImageUntil } from './backup/keep-image.js';
+export { loadSnapshot } from './backup/load-snapshot.js';
+export { type RestoreEntry, type RestoreStage, S3RestoreJournal } from './backup/restore-journal.js';
 export { ClusterSecrets } from './ssm/secrets.js';
 export { findImage, type ImageFound } from './ec2/find-image.js';
 export { type CurrentRun, type RunRecord, S3CurrentRun } from './s3/current-run.js';

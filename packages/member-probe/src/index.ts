@@ -47,6 +47,7 @@ export {
   quorumReasons,
   type Words,
 } from './health/reason.js';
+export { snapshotInMemory } from './snapshot/in-memory.js';
 export { saveSnapshot, type SnapshotRules } from './snapshot/save.js';
 export { snapshotFolder, type SnapshotStore, type StoredFile } from './snapshot/store.js';
 export { driverFrom } from './driver/driver-from.js';

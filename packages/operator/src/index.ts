@@ -48,6 +48,8 @@ export { outputs } from './provisioned/commands/outputs.js';
 export { policy, type PolicyRequest } from './provisioned/commands/policy.js';
 export { preflight } from './provisioned/commands/preflight.js';
 export { type RemovalTarget, removeEnvironment } from './provisioned/commands/remove-environment.js';
+export { backup } from './backup/backup.js';
+export { abandonRestore, restore } from './backup/restore.js';
 export { renewCertificates } from './provisioned/commands/renew-certificates.js';
 export { setup, type SetupParts } from './provisioned/commands/setup.js';
 export { sweep, sweepAll, type SweptEnvironment } from './provisioned/commands/sweep.js';

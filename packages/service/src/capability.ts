@@ -14,6 +14,7 @@ const purposes: Readonly<Record<Capability, string>> = {
   finalization: 'finalize its upgrades',
   rebuild: 'rebuild a member that has lost its data',
   access: 'issue access to applications',
+  backup: 'back up or restore its clusters',
   client: 'connect its command line',
   keyValue: 'write test values',
   workload: 'rehearse its upgrades',

@@ -1,6 +1,7 @@
 import type { ServiceDriver, ServiceRules, ServiceSeen } from '@moult/rolling-upgrade';
 import type { ApplicationAccess } from './access.js';
 import type { AdoptionSupport } from './adoption.js';
+import type { BackupSupport } from './backup.js';
 import type { ClientSupport, KeyValueClient } from './client.js';
 import type { ClusterConnection } from './connection.js';
 import type { Finalization } from './finalization.js';
@@ -44,6 +45,8 @@ export interface ServiceDefinition {
   readonly rebuild?: Rebuild;
   /** For `access`: issues credentials to applications. */
   readonly access?: ApplicationAccess;
+  /** For `backup` and `restore`. */
+  readonly backup?: BackupSupport;
   /** For `connect`: configures the service's own command line. */
   readonly client?: ClientSupport;
   /** For the write probe during a run and the smoke test after `create`, which are skipped without it. */

@@ -47,7 +47,7 @@ export const tagKeys = {
   block: 'moult:block',
   /** On a data volume of a cluster in a VPC of others: the subnet of its node. Its address is there too. */
   subnet: 'moult:subnet',
-  /** ISO 8601; before it a snapshot is not to be pruned. */
+  /** ISO 8601; before it a snapshot or an image is not to be pruned. */
   keepUntil: 'moult:keep-until',
 } as const;
 

@@ -45,7 +45,7 @@ export const neededActions: readonly NeededAction[] = [
   { action: 'ec2:CreateSnapshot', commands: ['CreateSnapshotCommand'], on: 'made inside its own' },
   { action: 'ec2:CreateTags', commands: ['CreateTagsCommand'], on: 'owned by tag' },
   { action: 'ec2:DeleteTags', commands: ['DeleteTagsCommand'], on: 'owned by tag' },
-  { action: 'ec2:DescribeImages', commands: ['paginateDescribeImages'], on: 'any' },
+  { action: 'ec2:DescribeImages', commands: ['DescribeImagesCommand', 'paginateDescribeImages'], on: 'any' },
   {
     action: 'ec2:DescribeInstanceAttribute',
     commands: ['DescribeInstanceAttributeCommand'],

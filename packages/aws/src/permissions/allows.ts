@@ -27,13 +27,16 @@ function covers({ Action, Resource, Condition = {} }: Statement, asked: Asked): 
   );
 }
 
-/** A key that the request does not have equals nothing. */
+/** A key that the request does not have equals nothing. Commas separate the values of a multivalued key. */
 function holds(
-  { StringEquals = {}, Null = {} }: Conditions,
+  { StringEquals = {}, 'ForAllValues:StringEquals': allAmong = {}, Null = {} }: Conditions,
   context: Readonly<Record<string, string>>,
 ): boolean {
   return (
     Object.entries(StringEquals).every(([key, value]) => context[key] === value) &&
+    Object.entries(allAmong).every(([key, values]) =>
+      (context[key]?.split(',') ?? []).every((value) => values.includes(value)),
+    ) &&
     Object.entries(Null).every(([key, absent]) => String(context[key] === undefined) === absent)
   );
 }

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { backupKeyFolder } from '../ssm/parameter-folders.js';
 import { allows } from './allows.js';
 import { neededActions } from './actions.js';
 import { environmentActions } from './environment-actions.js';
@@ -40,6 +41,17 @@ function may(action: string, type: string, context: Context = {}): boolean {
   const account = type === 'image' || type === 'snapshot' ? '' : scope.account;
   return mayOn(`ec2:${action}`, `arn:aws:ec2:eu-central-1:${account}:${type}/x-1`, context);
 }
+
+test('a backup may protect an image from pruning, and may not change its status', () => {
+  expect(may('CreateTags', 'image', { 'aws:TagKeys': 'moult:keep-until' })).toBe(true);
+  expect(may('CreateTags', 'image', { 'aws:TagKeys': 'moult:keep-until,moult:status' })).toBe(false);
+});
+
+test('the policy covers backups and their keys', () => {
+  const key = `parameter/moult/prod/${backupKeyFolder('consul')}/key-1`;
+  expect(mayOn('ssm:PutParameter', `arn:aws:ssm:eu-central-1:${scope.account}:${key}`)).toBe(true);
+  expect(mayOn('s3:PutObject', 'arn:aws:s3:::moult-state/moult/prod/consul/backups/1/data-0')).toBe(true);
+});
 
 describe('what is there already', () => {
   // Safety rule: taking the condition off the statement `Own` makes all of these fail.

@@ -91,6 +91,10 @@ function thingStatements(scope: PolicyScope): readonly Statement[] {
     allow('Tag', ['ec2:CreateTags'], [thing({ ...scope, account: '*' }, '*')], {
       Null: { 'ec2:CreateAction': 'false' },
     }),
+    // A backup protects its image from pruning.
+    allow('Keep', ['ec2:CreateTags'], [thing(scope, 'image')], {
+      'ForAllValues:StringEquals': { 'aws:TagKeys': [tagKeys.keepUntil] },
+    }),
     ...makersFor(scope).map(({ Sid, actions, things }) =>
       allow(
         Sid,

@@ -20,6 +20,8 @@ export interface Statement {
 /** By operator and key; all of them must hold. */
 export interface Conditions {
   readonly StringEquals?: Readonly<Record<string, string>>;
+  /** Every value of the key must be among these. */
+  readonly 'ForAllValues:StringEquals'?: Readonly<Record<string, readonly string[]>>;
   /** The key must equal one of the ARNs. */
   readonly ArnEquals?: Readonly<Record<string, readonly string[]>>;
   /** `true`: the request has no such key; `false`: it has one. */

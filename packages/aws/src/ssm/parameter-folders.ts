@@ -12,3 +12,11 @@ export interface ParameterFolders {
 export function parameterFolders(cluster: string): ParameterFolders {
   return { nodes: cluster, operators: `${cluster}-access`, outputs: `${cluster}-outputs` };
 }
+
+/**
+ * The folder of the keys of a cluster's backups, which outlives the other three. The operator policy covers it as a prefix match of the
+ * operators' folder, and no cluster can have its name. Pure.
+ */
+export function backupKeyFolder(cluster: string): string {
+  return `${parameterFolders(cluster).operators}-backups`;
+}

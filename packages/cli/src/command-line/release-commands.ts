@@ -94,6 +94,29 @@ const access: ReleaseCommand = {
   ],
 };
 
+const backups: readonly ReleaseCommand[] = [
+  {
+    name: 'backup',
+    says: 'store an encrypted backup in the state bucket, list the backups, or delete one',
+    operands: { are: '[what...]', says: 'nothing, list or delete ID' },
+    options: [
+      new Option('--keep-days <number>', 'days until the backup expires; default: 30'),
+      new Option('--yes', 'do not ask for confirmation'),
+      jsonOption('print the result as JSON'),
+    ],
+  },
+  {
+    name: 'restore',
+    says: "replace all of the cluster's data by a backup, or resume a restore",
+    operands: { are: '[backup]', says: 'ID of the backup; default: the newest' },
+    options: [
+      new Option('--from <environment>', 'the environment that has the backup; default: this one'),
+      new Option('--abandon', 'end an unfinished restore where it is'),
+      new Option('--yes', 'do not ask for confirmation'),
+    ],
+  },
+];
+
 /** The `connect` command: a tunnel to the members for clients on the operator's machine. */
 export const connectCommand: ReleaseCommand & { readonly name: 'connect' } = {
   name: 'connect',
@@ -163,6 +186,7 @@ export const releaseCommands: readonly ReleaseCommand[] = [
   },
   ...rolls,
   access,
+  ...backups,
   connectCommand,
   {
     name: 'outputs',

@@ -1,8 +1,10 @@
 import { commandEnvironment } from '@moult/aws';
 import {
+  abandonRestore,
   access,
   type AccessOptions,
   accessRequest,
+  backup,
   controlRun,
   connect,
   create,
@@ -15,6 +17,7 @@ import {
   preflight,
   renewCertificates,
   replace,
+  restore,
   rollback,
   status,
   sweepAll,
@@ -113,6 +116,22 @@ const connecting: Work = ({ operands = [], ...invocation }) =>
     }),
   );
 
+/** The confirmation prompt of a command that is repeated with `--yes`. */
+const promptOf = ({ typed, interrupts }: ClusterSession, yes: Flag): ReturnType<typeof confirmer> =>
+  confirmer({ yes: yes === true, next: `${typed.again} --yes` }, terminalOf(interrupts.first));
+
+const backingUp: Work = ({ operands = [], ...invocation }) =>
+  onSession((session, { keepDays, yes, ...typed }: Json & { keepDays?: string; yes: Flag }) =>
+    backup(session, { operands, keepDays, confirm: promptOf(session, yes), answer: readerOf(typed) }),
+  )(invocation);
+
+const restoring: Work = ({ operands: [id] = [], ...invocation }) =>
+  onSession((session, { from, abandon, yes }: { from?: string; abandon: Flag; yes: Flag }) =>
+    abandon === true
+      ? abandonRestore(session)
+      : restore(session, { id, from, confirm: promptOf(session, yes) }),
+  )(invocation);
+
 /** The implementation of each command. */
 const works: Readonly<Record<ReleaseCommandName, Work>> = {
   preflight: onSessionOptions({}, (parts, typed: Json) => preflight(parts, readerOf(typed))),
@@ -167,6 +186,8 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
       return access(session, request, { confirm, answer: json === true ? printJson : undefined });
     });
   },
+  backup: backingUp,
+  restore: lasting(restoring),
   connect: connecting,
   outputs: onSession((session, typed: Json) => outputs(session, readerOf(typed))),
   status: onSession((session, typed: Json) => status(session, readerOf(typed))),

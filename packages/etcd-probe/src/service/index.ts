@@ -3,6 +3,7 @@ import { memberOf } from '../access/reach.js';
 import { etcdSecretNames } from '../secrets/new-etcd-secrets.js';
 import { etcdAdoption } from './adoption.js';
 import { accessToEtcd } from './application-access.js';
+import { etcdBackup } from './backup.js';
 import { etcdService } from './etcd-service.js';
 import { etcdRebuild } from './rebuild.js';
 
@@ -82,6 +83,7 @@ export const etcd: ServiceDefinition = {
   },
   rebuild: etcdRebuild,
   access: accessToEtcd,
+  backup: etcdBackup,
   client,
   workload: async () => (await import('../workload/index.js')).workload,
   keyValue: async (connection, node) => {

@@ -1,4 +1,5 @@
 import { CreateTagsCommand, DescribeImagesCommand, type EC2Client, type Image } from '@aws-sdk/client-ec2';
+import { tagKeys as clusterTagKeys } from '@moult/aws';
 import { BuildRefused } from '../build-refused.js';
 import { tagKeys, tagRecord, tags } from '../build/tags.js';
 import { mayBecome, parseStatus, type ImageStatus } from '../build/status.js';
@@ -15,6 +16,8 @@ export interface CatalogueImage {
   readonly created: string;
   /** ISO 8601: when a build found it again and had it count as new. Absent: never. */
   readonly found?: string;
+  /** ISO 8601: the expiry of the last backup of a cluster that ran it. */
+  readonly keepUntil?: string;
   /** `consul=debian:1.8.7:…`, as the build wrote it. */
   readonly sources: string;
   readonly state: string;
@@ -56,6 +59,7 @@ function fromImage(image: Image): CatalogueImage | undefined {
   const status = parseStatus(record[tagKeys.status]);
   if (status === undefined) return undefined;
   const found = record[tagKeys.found];
+  const keepUntil = record[clusterTagKeys.keepUntil];
   return {
     imageId: image.ImageId ?? '',
     name: record[tagKeys.image] ?? '',
@@ -64,6 +68,7 @@ function fromImage(image: Image): CatalogueImage | undefined {
     digest: record[tagKeys.digest] ?? '',
     created: image.CreationDate ?? '',
     ...(found === undefined ? {} : { found }),
+    ...(keepUntil === undefined ? {} : { keepUntil }),
     sources: record[tagKeys.sources] ?? '',
     state: image.State ?? '',
   };

@@ -27,6 +27,13 @@ test('what an instance or a launch template names stays, even revoked: a rollbac
   expect(removed([image('ami-1', 'revoked', 1), image('ami-2', 'revoked', 2)], ['ami-1'])).toEqual(['ami-2']);
 });
 
+test('the image of a backup stays until the backup expires', () => {
+  const images = [{ ...image('ami-1', 'tested', 1), keepUntil: '2030-02-01T00:00:00.000Z' }];
+  const verdictOn = (day: string) => decidePrune(images, { inUse: new Set(), keep: 0, now: Date.parse(day) });
+  expect(verdictOn('2030-01-31')).toMatchObject([{ verdict: 'keep' }]);
+  expect(verdictOn('2030-02-02')).toMatchObject([{ verdict: 'remove' }]);
+});
+
 test('released images stay until they are revoked, candidates belong to their build', () => {
   expect(removed([image('ami-1', 'released', 1), image('ami-2', 'candidate', 2)], [], 1)).toEqual([]);
 });

@@ -18,7 +18,7 @@ export interface PruneVerdict {
  */
 export function decidePrune(
   images: readonly CatalogueImage[],
-  world: { readonly inUse: ReadonlySet<string>; readonly keep: number },
+  world: { readonly inUse: ReadonlySet<string>; readonly keep: number; readonly now?: number },
 ): PruneVerdict[] {
   const seen = new Map<string, number>();
   return [...images]
@@ -29,6 +29,9 @@ export function decidePrune(
       if (image.status === 'released') return { image, verdict: 'keep', because: 'released' };
       if (image.status === 'candidate') return { image, verdict: 'keep', because: 'a build owns it' };
       if (image.status === 'revoked') return { image, verdict: 'remove', because: 'revoked and not in use' };
+      const { keepUntil = '' } = image;
+      if (Date.parse(keepUntil) > (world.now ?? 0))
+        return { image, verdict: 'keep', because: `a backup needs it until ${keepUntil}` };
       const rank = (seen.get(group) ?? 0) + 1;
       seen.set(group, rank);
       return rank <= world.keep
@@ -59,7 +62,8 @@ export async function prune(
 ): Promise<Pruned> {
   // Before anything is removed, or what this run removes would be among them as long as EC2 still shows it.
   const orphans = await orphanSnapshots(ec2);
-  const images = decidePrune(await listImages(ec2), { inUse: await imagesInUse(ec2), keep: options.keep });
+  const all = await listImages(ec2);
+  const images = decidePrune(all, { inUse: await imagesInUse(ec2), keep: options.keep, now: Date.now() });
   if (options.dryRun) return { images, orphanSnapshots: orphans };
   for (const { image, verdict } of images) if (verdict === 'remove') await removeImage(ec2, image.imageId);
   const removed: OrphanSnapshot[] = [];

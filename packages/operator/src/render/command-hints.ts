@@ -11,6 +11,8 @@ export type ReleaseCommandName =
   | 'replace'
   | 'renew-certificates'
   | 'access'
+  | 'backup'
+  | 'restore'
   | 'status'
   | 'connect'
   | 'outputs'

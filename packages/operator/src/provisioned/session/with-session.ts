@@ -10,6 +10,7 @@ import { commandHints } from '../../render/command-hints.js';
 import type { ClusterRelease } from '../release/cluster-release.js';
 import { onSignals } from '../../program/interrupts.js';
 import { typedOptions } from './typed-options.js';
+import { refuseDuringRestore } from './unfinished-restore.js';
 import { say } from '../../program/say.js';
 import { withNext } from '../../account/with-next.js';
 
@@ -46,6 +47,7 @@ export async function withSession<Code extends number>(
 ): Promise<Code> {
   return withSessionOptions(invocation, async (parts) => {
     await using session = await openSession(parts);
+    await refuseDuringRestore(session, invocation.command);
     // Awaited here and below, because resources are disposed when the function returns.
     return await work((await invocation.defined?.session(session)) ?? session);
   });

@@ -1,0 +1,157 @@
+import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
+import { GetObjectCommand, PutObjectCommand } from '@aws-sdk/client-s3';
+import { tryParseJson } from '@moult/service';
+import { z } from 'zod';
+import type { Clients } from '../calls/clients.js';
+import { listObjects } from '../s3/list-objects.js';
+import { type ObjectLocation, Objects } from '../s3/objects.js';
+import { removeObject } from '../s3/remove-object.js';
+import { removeObjects } from '../s3/remove-objects.js';
+import type { ClusterSecrets } from '../ssm/secrets.js';
+
+/** The description of a backup. It is stored unencrypted, and holds no secret. */
+export interface BackupManifest {
+  readonly version: 1;
+  readonly id: string;
+  readonly environment: string;
+  readonly service: string;
+  readonly serviceVersion: string;
+  readonly release: string;
+  readonly imageId: string;
+  readonly requiresLogin: boolean;
+  /** ISO 8601. The backup has every write that was acknowledged before this time. */
+  readonly at: string;
+  /** ISO 8601. */
+  readonly expires: string;
+  readonly data: { readonly kind: 'snapshot'; readonly bytes: number };
+}
+
+/** The encrypted part of a backup. */
+export interface BackupContent {
+  readonly snapshot: Uint8Array;
+  readonly saved: ReadonlyMap<string, string>;
+}
+
+const manifestSchema: z.ZodType<BackupManifest> = z.object({
+  version: z.literal(1),
+  id: z.string().regex(/^\d{8}-\d{6}$/),
+  environment: z.string(),
+  service: z.string(),
+  serviceVersion: z.string(),
+  release: z.string(),
+  imageId: z.string(),
+  requiresLogin: z.boolean(),
+  at: z.iso.datetime(),
+  expires: z.iso.datetime(),
+  data: z.object({ kind: z.literal('snapshot'), bytes: z.number().int().positive() }),
+});
+
+/** Part of the stored format. Parts need no multipart upload, and a failed request repeats little. */
+const partBytes = 8 * 1024 * 1024;
+const [nonceBytes, tagBytes] = [12, 16];
+
+/** The backups of one cluster: encrypted objects in the state bucket, and one AES-256-GCM key for each backup in SSM. */
+export class BackupStore {
+  readonly #s3: Clients['s3'];
+  readonly #objects: Objects;
+  readonly #keys: Pick<ClusterSecrets, 'delete' | 'read' | 'replace'>;
+
+  /** `records` is the cluster's location in the state bucket. */
+  constructor(
+    s3: Clients['s3'],
+    records: ObjectLocation,
+    keys: Pick<ClusterSecrets, 'delete' | 'read' | 'replace'>,
+  ) {
+    this.#s3 = s3;
+    this.#objects = new Objects(s3, { ...records, prefix: `${records.prefix}backups/` });
+    this.#keys = keys;
+  }
+
+  /** Stores a backup and reads it back. The manifest is written last, so only a verified backup is listed. */
+  async write(manifest: BackupManifest, { snapshot, saved }: BackupContent): Promise<void> {
+    const { id } = manifest;
+    if ((await this.#objects.read(`${id}/manifest.json`)) !== null)
+      throw new Error(`The backup ${id} already exists.`);
+    const key = randomBytes(32);
+    await this.#put(key, `${id}/secrets`, Buffer.from(JSON.stringify([...saved])));
+    await this.#keys.replace(`key-${id}`, key.toString('base64'));
+    for (const { name, start } of partsOf(manifest))
+      await this.#put(key, name, snapshot.subarray(start, start + partBytes));
+    if (Buffer.compare((await this.read(manifest)).snapshot, snapshot) !== 0)
+      throw new Error(`The stored backup ${id} differs from the snapshot.`);
+    await this.#objects.put(`${id}/manifest.json`, JSON.stringify(manifest));
+  }
+
+  /** Decrypts a backup into memory. Rejects if a part is missing, changed or out of place. */
+  async read(manifest: BackupManifest): Promise<BackupContent> {
+    const { id, data } = manifest;
+    const key = Buffer.from((await this.#keys.read([`key-${id}`])).get(`key-${id}`) ?? '', 'base64');
+    const secrets = tryParseJson((await this.#get(key, `${id}/secrets`)).toString());
+    const snapshot = Buffer.alloc(data.bytes);
+    let bytes = 0;
+    for (const { name, start } of partsOf(manifest)) {
+      const part = await this.#get(key, name);
+      part.copy(snapshot, start);
+      bytes += part.byteLength;
+    }
+    if (bytes !== data.bytes) throw new Error(`The backup ${id} does not have the size in its manifest.`);
+    return { snapshot, saved: new Map(z.array(z.tuple([z.string(), z.string()])).parse(secrets)) };
+  }
+
+  /** The complete backups, oldest first, and the IDs of interrupted ones. Rejects if a manifest is damaged. */
+  async list(): Promise<{ readonly complete: BackupManifest[]; readonly incomplete: string[] }> {
+    const { place } = this.#objects;
+    const keys = await listObjects(this.#s3, place);
+    const ids = new Set(keys.map((key) => key.slice(place.prefix.length).split('/')[0] ?? ''));
+    const [complete, incomplete]: [BackupManifest[], string[]] = [[], []];
+    for (const id of [...ids].filter((one) => /^\d{8}-\d{6}$/.test(one)).sort()) {
+      const name = `${id}/manifest.json`;
+      const stored = await this.#objects.read(name);
+      const parsed = stored === null ? null : manifestSchema.safeParse(tryParseJson(stored.body));
+      if (parsed === null) incomplete.push(id);
+      else if (parsed.success) complete.push(parsed.data);
+      else throw new Error(`${this.#objects.name(name)} cannot be read: ${z.prettifyError(parsed.error)}`);
+    }
+    return { complete, incomplete };
+  }
+
+  /** Deletes a backup. Without its key, the object versions that the bucket retains are unreadable. */
+  async delete(id: string): Promise<void> {
+    const { bucket, prefix } = this.#objects.place;
+    await removeObject(this.#s3, { bucket, key: `${prefix}${id}/manifest.json` });
+    await this.#keys.delete([`key-${id}`]);
+    await removeObjects(this.#s3, { bucket, prefix: `${prefix}${id}/` });
+  }
+
+  async #put(key: Buffer, name: string, plain: Uint8Array): Promise<void> {
+    const nonce = randomBytes(nonceBytes);
+    const cipher = createCipheriv('aes-256-gcm', key, nonce).setAAD(Buffer.from(name));
+    const Body = Buffer.concat([nonce, cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
+    await this.#s3.send(new PutObjectCommand({ ...this.#at(name), Body }));
+  }
+
+  async #get(key: Buffer, name: string): Promise<Buffer> {
+    const { Body } = await this.#s3.send(new GetObjectCommand(this.#at(name)));
+    const sealed = (await Body?.transformToByteArray()) ?? new Uint8Array();
+    try {
+      const nonce = sealed.subarray(0, nonceBytes);
+      const decipher = createDecipheriv('aes-256-gcm', key, nonce, { authTagLength: tagBytes });
+      decipher.setAAD(Buffer.from(name)).setAuthTag(sealed.subarray(-tagBytes));
+      return Buffer.concat([decipher.update(sealed.subarray(nonceBytes, -tagBytes)), decipher.final()]);
+    } catch (cause) {
+      throw new Error(`${this.#objects.name(name)} is damaged, or its key is wrong.`, { cause });
+    }
+  }
+
+  #at(name: string): { readonly Bucket: string; readonly Key: string } {
+    const { bucket, prefix } = this.#objects.place;
+    return { Bucket: bucket, Key: `${prefix}${name}` };
+  }
+}
+
+function partsOf({ id, data }: BackupManifest): readonly { readonly name: string; readonly start: number }[] {
+  return Array.from({ length: Math.ceil(data.bytes / partBytes) }, (_, index) => ({
+    name: `${id}/data-${String(index)}`,
+    start: index * partBytes,
+  }));
+}

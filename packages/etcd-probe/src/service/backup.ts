@@ -1,0 +1,77 @@
+import { snapshotInMemory } from '@moult/member-probe';
+import type { BackupSupport, LoadInput, RestoreContext } from '@moult/service';
+import { listGrants } from '../access/grants.js';
+import { admit } from '../access/issue.js';
+import { ensureOperatorLogin } from '../access/operator-login.js';
+import { firstToAnswer, memberOf } from '../access/reach.js';
+import { etcdAuth } from '../client/auth.js';
+import { newLogin } from '../client/login.js';
+import { operatorSecretNames } from '../secrets/access-authority.js';
+import { credentialsOf, passwordSecrets } from '../secrets/passwords.js';
+import { inspectSnapshot } from '../snapshot/inspect.js';
+
+const { rootPassword, operatorPassword } = operatorSecretNames;
+
+/** The snapshot is held in memory. This is etcd's default quota of 2 GiB, with room for a database that has exceeded it. */
+const maxBytes = 3 * 1024 ** 3;
+
+/** Keeps revisions increasing, so that clients' caches do not go stale: https://etcd.io/docs/v3.5/op-guide/recovery/ */
+const revisionBump = 1_000_000_000;
+
+const isGrant = (name: string): boolean => name.startsWith(operatorSecretNames.application(''));
+
+/** Backups of etcd. A restore creates new members from the snapshot. */
+export const etcdBackup: BackupSupport = {
+  method: 'snapshot',
+  environments: 'any',
+  save: async (connection, node) => {
+    const member = await memberOf(connection, node);
+    return snapshotInMemory((sink) => member.receiveSnapshot(sink, { maxBytes }), inspectSnapshot);
+  },
+  requiresLogin: async ({ operators }) => (await operators.list()).includes(rootPassword),
+  secrets: async ({ operators }) =>
+    operators.read(
+      (await operators.list()).filter((name) => passwordSecrets.includes(name) || isGrant(name)),
+    ),
+  loader: { kind: 'offline', directory: 'etcd', script: loadScript },
+  repairLogins,
+};
+
+/** The new cluster token shuts out members from before the restore. etcd 3.4 has neither etcdutl nor `--bump-revision`. */
+function loadScript({ cluster: { nodes }, node, restore, volume, file }: LoadInput): string {
+  const peers = new Map(nodes.map(({ name, serviceAddress }) => [name, `https://${serviceAddress}:2380`]));
+  return `tool=/usr/local/bin/etcdutl
+[ -x "$tool" ] || tool=/usr/local/bin/etcdctl
+bump=
+if "$tool" snapshot restore --help 2>&1 | grep -q -e --bump-revision; then
+  bump='--bump-revision ${String(revisionBump)} --mark-compacted'
+fi
+rm -rf ${volume}/etcd.restored
+"$tool" snapshot restore ${file} $bump --data-dir ${volume}/etcd.restored --name ${node} \\
+  --initial-cluster ${[...peers].map(([name, url]) => `${name}=${url}`).join(',')} \\
+  --initial-advertise-peer-urls ${peers.get(node) ?? ''} --initial-cluster-token ${restore}
+chown -R etcd: ${volume}/etcd.restored
+mv -T ${volume}/etcd.restored ${volume}/etcd
+`;
+}
+
+/** The data has the passwords of the backup. They are changed to the stored ones, so that a rotated password does not become valid again. */
+async function repairLogins({ reach, operators, saved }: RestoreContext): Promise<void> {
+  for (const [name, grant] of saved) if (isGrant(name)) await operators.ensure(name, () => grant);
+  const before = credentialsOf('root', saved);
+  if (before === null) return;
+  const stored = await operators.read(
+    (await operators.list()).filter((one) => passwordSecrets.includes(one)),
+  );
+  const root = { name: 'root', password: stored.get(rootPassword) ?? '' };
+  const transport = await firstToAnswer(reach);
+  const auth = etcdAuth(transport, { login: newLogin(root) });
+  await auth
+    .rolesOf(root.name)
+    .catch(() => etcdAuth(transport, { login: newLogin(before) }).changePassword(root));
+  const password = stored.get(operatorPassword);
+  if (password !== undefined && saved.has(operatorPassword) && (await auth.hasUser('operator')))
+    await auth.changePassword({ name: 'operator', password });
+  await ensureOperatorLogin(auth, operators);
+  for (const grant of await listGrants(operators)) await admit(auth, grant);
+}

@@ -1,0 +1,45 @@
+import type { ClusterDescription } from '@moult/cluster-stack';
+import type { LookPorts } from '@moult/rolling-upgrade';
+import { CommandFailed } from '@moult/service';
+import { nodesOf } from '../provisioned/engine/release-of.js';
+import { readProvisioned } from '../provisioned/rollout/provisioned-cluster.js';
+import { clusterLabel, type ClusterSession } from '../provisioned/session/cluster-session.js';
+import { observeUntilHealthy } from '../rollout/observe-until-healthy.js';
+import { isOngoing } from '../rollout/situation.js';
+
+/** A member that responds. */
+export interface RespondingMember {
+  readonly node: string;
+  readonly healthy: boolean;
+  readonly version: string;
+  readonly leader: string | null;
+}
+
+/**
+ * The stack of a cluster that has instances and no unfinished run. A run changes settings that a snapshot would preserve.
+ * @throws {CommandFailed} (4)
+ */
+export async function settledStack(session: ClusterSession): Promise<ClusterDescription> {
+  const { situation, stack } = await readProvisioned(session);
+  const { config, typed } = session;
+  if (isOngoing(situation))
+    throw CommandFailed.of('under-way', 4, 'A run has not finished.', typed.other('status'));
+  if (stack !== null && situation.kind !== 'no-machines') return stack;
+  throw CommandFailed.of(
+    'no-cluster',
+    4,
+    `No cluster runs in ${clusterLabel(config)}.`,
+    typed.other('status'),
+  );
+}
+
+/** The members that respond. While one is unhealthy, it observes a few times. */
+export async function observeMembers(
+  ports: LookPorts,
+  stack: ClusterDescription,
+): Promise<readonly RespondingMember[]> {
+  const { service } = await observeUntilHealthy(ports, { cluster: stack.cluster, nodes: nodesOf(stack) });
+  return service.members.flatMap(({ node, answer }) =>
+    answer.kind === 'answered' ? [{ ...answer, node }] : [],
+  );
+}

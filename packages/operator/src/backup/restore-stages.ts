@@ -1,0 +1,232 @@
+import { type BackupContent, type BackupManifest, loadSnapshot } from '@moult/aws';
+import type { ClusterDescription } from '@moult/cluster-stack';
+import type { Call, Outcome } from '@moult/rolling-upgrade';
+import {
+  type BackupSupport,
+  CommandFailed,
+  DeadlinePassed,
+  poll,
+  type PollResult,
+  requireCapability,
+} from '@moult/service';
+import {
+  type ClusterTarget,
+  openCluster,
+  type OpenCluster,
+  SshPools,
+} from '../provisioned/engine/open-cluster.js';
+import { wayTo } from '../provisioned/rollout/open-run.js';
+import { secretsOf } from '../provisioned/session/cluster-session.js';
+import { accessContext } from '../provisioned/stack/cluster-secrets.js';
+import type { LeasedSession } from '../provisioned/stack/with-cluster-lease.js';
+import { noMembersSeen } from '../rollout/members.js';
+import { observeMembers } from './cluster-state.js';
+
+/** One restore, with its decrypted backup. */
+export interface RestoreJob extends BackupContent {
+  readonly restore: string;
+  readonly manifest: BackupManifest;
+}
+
+type Member = ClusterDescription['nodes'][number] & { readonly instance: string };
+
+/** Deadline of one step (ms): an election or an upload takes a fraction of it. */
+const stepMs = 600_000;
+
+/** The engine's limit for one call (ms), which is well within the lease. */
+const callMs = 20_000;
+
+/** Connects to the members that a restore works on. */
+export async function openRestore(
+  leased: LeasedSession,
+  stack: ClusterDescription,
+  job: RestoreJob,
+): Promise<RestoreStages> {
+  return new RestoreStages(leased, await wayTo(leased.session, stack), job);
+}
+
+/** The stages of a restore. Each is idempotent. */
+export class RestoreStages implements AsyncDisposable {
+  readonly #leased: LeasedSession;
+  readonly #target: ClusterTarget;
+  readonly #job: RestoreJob;
+  readonly #support: BackupSupport;
+  readonly #pools = new SshPools();
+  readonly #cluster: OpenCluster;
+
+  constructor(leased: LeasedSession, target: ClusterTarget, job: RestoreJob) {
+    this.#leased = leased;
+    this.#target = target;
+    this.#job = job;
+    this.#support = requireCapability(target.service, 'backup');
+    const rules = target.service.rules(noMembersSeen, job.manifest.serviceVersion);
+    const run = { rules, run: job.restore, snapshots: leased.session.folder };
+    this.#cluster = openCluster({ ...target, ...run, sshPools: this.#pools });
+  }
+
+  /** Refuses before any member is stopped, if a later stage could not succeed. */
+  async check(): Promise<void> {
+    for (const { instance } of await this.#members())
+      await this.#pools.to(this.#target).open(instance, callMs);
+    if (this.#support.loader.kind === 'offline' || (await this.#unhealthy()).length === 0) return;
+    const because = `${this.#target.service.name} loads a backup through its running members, and not all are healthy. Repair them, or run destroy --delete-data and restore again.`;
+    throw CommandFailed.of('member-unhealthy', 4, because, this.#leased.session.typed.other('status'));
+  }
+
+  /** Stops every member, then takes a snapshot of every data volume. */
+  async stop(): Promise<void> {
+    const members = await this.#members();
+    for (const member of members) await this.#stop(member);
+    for (const { name, volumeId: volume } of members) {
+      const effect = { kind: 'snapshot-volume', volume, plan: this.#job.restore } as const;
+      const { snapshot } = await this.#perform(`a snapshot of ${name}`, (call) =>
+        this.#cluster.ports.belongings.snapshot(effect, call),
+      );
+      this.#leased.session.say(`${name} is stopped; its previous data is in ${String(snapshot)}`);
+    }
+  }
+
+  /** Replaces every member's data, if the service loads snapshots offline. */
+  async load(): Promise<void> {
+    const { loader } = this.#support;
+    if (loader.kind !== 'offline') return;
+    const { description: cluster, service } = this.#target;
+    const { restore, snapshot } = this.#job;
+    const members = await this.#members();
+    // A node that has rebooted since the last stage runs its member again.
+    for (const member of members) await this.#stop(member);
+    for (const member of members) {
+      await this.#mount(member);
+      const open = async () => {
+        await this.#proceed();
+        return this.#pools.to(this.#target).open(member.instance, callMs);
+      };
+      await loadSnapshot(open, {
+        cluster,
+        node: member.name,
+        restore,
+        service: service.name,
+        loader,
+        snapshot,
+      });
+      this.#leased.session.say(`${member.name} has loaded the backup`);
+    }
+  }
+
+  /** Starts every member, and loads the snapshot if the service does that online. */
+  async start(): Promise<void> {
+    for (const member of await this.#members()) {
+      const { name: node, instance } = member;
+      await this.#mount(member);
+      await this.#perform(`${node} to start`, (call) =>
+        this.#cluster.ports.guests.startService(
+          { kind: 'start-service', instance, node, mode: 'rejoin' },
+          call,
+        ),
+      );
+    }
+    const { loader } = this.#support;
+    if (loader.kind === 'online') await this.#retry('the backup to load', () => loader.load(this.#context()));
+    this.#leased.session.say('the members are running with the data of the backup');
+  }
+
+  /** Repairs logins, and waits until every member is healthy. */
+  async finish(): Promise<void> {
+    await this.#retry('logins to work', () => this.#support.repairLogins(this.#context()));
+    await this.#retry('every member to be healthy', async () => {
+      const unhealthy = await this.#unhealthy();
+      if (unhealthy.length > 0) throw new Error(`not healthy: ${unhealthy.join(', ')}`);
+    });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#cluster[Symbol.asyncDispose]();
+    await this.#pools[Symbol.asyncDispose]();
+  }
+
+  #context() {
+    const { session } = this.#leased;
+    const { snapshot, saved } = this.#job;
+    const { description } = this.#target;
+    return {
+      ...accessContext(secretsOf(session), description, this.#cluster.reach, session.now()),
+      snapshot,
+      saved,
+    };
+  }
+
+  async #unhealthy(): Promise<readonly string[]> {
+    const { ports, reach } = this.#cluster;
+    const seen = await observeMembers(ports, this.#target.description);
+    return reach.nodes.filter((node) => !seen.some((one) => one.node === node && one.healthy));
+  }
+
+  /** Safety rule: every node takes part, because a member that was left out would keep the old data. */
+  async #members(): Promise<readonly Member[]> {
+    const { cluster, nodes } = this.#target.description;
+    const { volumes, instances } = await this.#cluster.ports.eyes.cloud(
+      cluster,
+      nodes.map((one) => one.volumeId),
+    );
+    return nodes.map((node) => {
+      const attachment = volumes.find(({ id }) => id === node.volumeId)?.attachment;
+      const instance = attachment?.kind === 'attached' ? attachment.instance : '';
+      if (instances.some(({ id, state }) => id === instance && state === 'running'))
+        return { ...node, instance };
+      const because = `${node.name} has no running instance with its data volume. Repair it first, after restore --abandon if a restore is unfinished; or run destroy --delete-data and restore again.`;
+      throw CommandFailed.of('instance-not-running', 4, because, this.#leased.session.typed.other('status'));
+    });
+  }
+
+  async #stop({ name, instance, volumeId: volume }: Member): Promise<void> {
+    await this.#perform(`${name} to stop`, (call) =>
+      this.#cluster.ports.guests.stopService({ kind: 'stop-service', instance, volume }, call),
+    );
+  }
+
+  async #mount({ name: node, instance, volumeId: volume }: Member): Promise<void> {
+    const { cluster } = this.#target.description;
+    const effect = { kind: 'mount-volume', instance, volume, node, cluster, format: 'never' } as const;
+    await this.#perform(`the volume of ${node} to mount`, (call) =>
+      this.#cluster.ports.guests.mount(effect, call),
+    );
+  }
+
+  #perform(what: string, effect: (call: Call) => Promise<Outcome>) {
+    return this.#wait(what, async () => {
+      const notAfter = this.#cluster.ports.clock.now() + callMs;
+      const outcome = await effect({ token: this.#job.restore, notAfter });
+      if (outcome.kind === 'done') return { kind: 'done', value: outcome.result };
+      if (outcome.kind === 'refused') throw this.#halted(outcome.because);
+      return { kind: 'not-yet', because: outcome.because };
+    });
+  }
+
+  #retry(what: string, work: () => Promise<void>): Promise<unknown> {
+    return this.#wait(what, () => work().then(() => ({ kind: 'done', value: null })));
+  }
+
+  async #wait<Value>(what: string, attempt: () => Promise<PollResult<Value>>): Promise<Value> {
+    const { signals, session } = this.#leased;
+    const said = new Set<string>();
+    const tell = (because: string): void => {
+      if (!said.has(because)) session.say(`waiting for ${what}: ${because}`);
+      said.add(because);
+    };
+    const isFatal = (error: unknown): boolean => error instanceof CommandFailed;
+    const options = { what, everyMs: 1_000, deadlineMs: stepMs, signal: signals.leave, isFatal, tell };
+    return poll(() => this.#proceed().then(attempt), options).catch((error: unknown) => {
+      throw error instanceof DeadlinePassed ? this.#halted(error.message) : error;
+    });
+  }
+
+  /** SSH bypasses the clients that check the lease. */
+  async #proceed(): Promise<void> {
+    this.#leased.signals.leave.throwIfAborted();
+    await this.#leased.still();
+  }
+
+  #halted(because: string): CommandFailed {
+    return CommandFailed.of('restore-unfinished', 3, because, this.#leased.session.typed.other('restore'));
+  }
+}

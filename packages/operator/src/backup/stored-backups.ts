@@ -1,0 +1,32 @@
+import { backupKeyFolder, type BackupManifest, BackupStore, ClusterSecrets } from '@moult/aws';
+import { CommandFailed } from '@moult/service';
+import { clusterPrefix } from '../provisioned/engine/open-cluster.js';
+import { clusterId, type ClusterSession } from '../provisioned/session/cluster-session.js';
+
+/** The backups of the session's cluster, or of the cluster with its name in another environment. */
+export function backupsOf(
+  session: ClusterSession,
+  environment: string = session.config.environment,
+): BackupStore {
+  const { clients, stateBucket: bucket, release } = session;
+  const { cluster } = clusterId(session);
+  const folder = { environment, cluster: backupKeyFolder(cluster) };
+  const keys = new ClusterSecrets(clients.ssm, folder, null, release.stack?.tags);
+  return new BackupStore(clients.s3, { bucket, prefix: clusterPrefix({ environment, cluster }) }, keys);
+}
+
+/**
+ * A backup by its ID, or the newest one.
+ * @throws {CommandFailed} (4) if there is none.
+ */
+export async function findBackup(
+  session: ClusterSession,
+  { environment, id }: { readonly environment: string; readonly id: string | undefined },
+): Promise<BackupManifest> {
+  const { complete } = await backupsOf(session, environment).list();
+  const found = complete.findLast((one) => id === undefined || one.id === id);
+  if (found !== undefined) return found;
+  const because = `${environment}/${clusterId(session).cluster} has no backup${id === undefined ? '' : ` ${id}`}.`;
+  const next = session.typed.within(environment).other('backup', 'list');
+  throw CommandFailed.of('backup-not-found', 4, because, next);
+}

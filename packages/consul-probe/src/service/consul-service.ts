@@ -21,6 +21,7 @@ import {
   tokenOfPeople,
 } from '../access/consul-api.js';
 import { consulAdoption } from './adoption.js';
+import { consulBackup } from './backup.js';
 import { gossipKeyName, newGossipKey } from './gossip-key.js';
 import { gossipStageSays, nextGossipStage, writeGossipStage } from './gossip-renewal.js';
 import { consulRebuild } from './rebuild.js';
@@ -114,6 +115,7 @@ export const consulLoopback: ServiceDefinition = {
   provisioning: loopbackProvisioning,
   adoption: consulAdoption,
   rebuild: consulRebuild,
+  backup: consulBackup,
   rotations: { default: gossipRotation },
   client: consulCommandLine,
   workload: async () => (await import('../workload/index.js')).workload,

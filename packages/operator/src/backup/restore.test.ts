@@ -1,0 +1,79 @@
+import { PutObjectCommand } from '@aws-sdk/client-s3';
+import { type BackupManifest, type RestoreStage, S3RestoreJournal } from '@moult/aws';
+import { expect, test } from 'vitest';
+import { neverInterrupted } from '../program/interrupts.js';
+import { type ClusterSession, recordsLocation } from '../provisioned/session/cluster-session.js';
+import { refuseDuringRestore } from '../provisioned/session/unfinished-restore.js';
+import { account, testSession } from '../testing/test-session.js';
+import { backup } from './backup.js';
+import { refuseIncompatible } from './compatibility.js';
+import { abandonRestore, restore } from './restore.js';
+
+const manifest: BackupManifest = {
+  version: 1,
+  id: '20270102-030405',
+  environment: 'prod',
+  service: 'consul',
+  serviceVersion: '1.8.7',
+  release: 'infra-v1',
+  imageId: 'ami-1',
+  requiresLogin: false,
+  at: '2027-01-02T03:04:05Z',
+  expires: '2027-02-01T03:04:05Z',
+  data: { kind: 'snapshot', bytes: 1 },
+};
+
+const confirm = (): Promise<boolean> => Promise.reject(new Error('no prompt is expected'));
+const newest = { id: undefined, from: undefined, confirm };
+const taking = { operands: [], keepDays: undefined, confirm, answer: () => undefined };
+
+async function sessionAt(stage?: RestoreStage): Promise<ClusterSession> {
+  const session = { ...testSession(account({})).session, interrupts: neverInterrupted() };
+  const entry = { restore: 'restore-1', backup: { environment: 'prod', id: manifest.id }, by: 'ada', at: '' };
+  if (stage !== undefined)
+    await new S3RestoreJournal(session.clients.s3, recordsLocation(session)).append({ ...entry, stage });
+  return session;
+}
+
+test.each<[string, Partial<BackupManifest>]>([
+  ['a newer version', { serviceVersion: '1.9.0' }],
+  ['another service', { service: 'etcd' }],
+  ['another environment, if the service forbids it', { environment: 'dev' }],
+  ['a cluster with authentication', { requiresLogin: true }],
+])('a backup of %s is refused', async (_, change) => {
+  const session = await sessionAt();
+  const target = { serviceVersion: '1.8.9', requiresLogin: false };
+  refuseIncompatible(session, manifest, target);
+  expect(() => refuseIncompatible(session, { ...manifest, ...change }, target)).toThrow(
+    expect.objectContaining({ reasons: ['backup-incompatible'] }),
+  );
+});
+
+test('restore refuses an incompatible backup before it prompts', async () => {
+  const session = await sessionAt();
+  await expect(restore(session, newest)).rejects.toMatchObject({ reasons: ['backup-not-found'] });
+  const { bucket: Bucket, prefix } = recordsLocation(session);
+  const Body = JSON.stringify({ ...manifest, serviceVersion: '2.0.0' });
+  const Key = `${prefix}backups/${manifest.id}/manifest.json`;
+  await session.clients.s3.send(new PutObjectCommand({ Bucket, Key, Body }));
+  await expect(restore(session, newest)).rejects.toMatchObject({ reasons: ['backup-incompatible'] });
+});
+
+test('an unfinished restore blocks changes, backups and other restores until it is abandoned', async () => {
+  const session = await sessionAt('load');
+  const refusal = { reasons: ['restore-unfinished'], next: 'npx infra-v1 restore' };
+  await expect(refuseDuringRestore(session, 'upgrade')).rejects.toMatchObject(refusal);
+  await expect(backup(session, taking)).rejects.toMatchObject(refusal);
+  await expect(restore(session, { ...newest, id: '20270101-000000' })).rejects.toMatchObject(refusal);
+  await refuseDuringRestore(session, 'status');
+  expect(await abandonRestore(session)).toBe(0);
+  await refuseDuringRestore(session, 'upgrade');
+});
+
+test('backup and restore name the capability that a service lacks', async () => {
+  const session = await sessionAt();
+  const { backup: _backup, ...service } = session.release.service;
+  const lacking = { ...session, release: { ...session.release, service } };
+  await expect(backup(lacking, taking)).rejects.toThrow('"backup"');
+  await expect(restore(lacking, newest)).rejects.toThrow('"backup"');
+});

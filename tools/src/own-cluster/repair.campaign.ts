@@ -22,11 +22,15 @@ function fromGuide(pattern: string, ...nodes: string[]): string {
 class Cluster {
   readonly #values = new Map<string, string>();
 
-  constructor(
-    readonly service: ServiceDefinition,
-    readonly lab: Laboratory,
-    readonly team: TeamFolder,
-  ) {}
+  readonly service: ServiceDefinition;
+  readonly lab: Laboratory;
+  readonly team: TeamFolder;
+
+  constructor(service: ServiceDefinition, lab: Laboratory, team: TeamFolder) {
+    this.service = service;
+    this.lab = lab;
+    this.team = team;
+  }
 
   node(number: number): string {
     return `${this.service.name}-${String(number)}`;
@@ -93,7 +97,8 @@ async function emptiedDirectory(cluster: Cluster): Promise<void> {
 }
 
 async function define(team: TeamFolder, { name }: ServiceDefinition): Promise<void> {
-  await team.moult(`init ${name} --name ${name}`);
+  // No package repository has Consul's default version.
+  await team.moult(`init ${name} --name ${name}${name === 'consul' ? ' --service-version 1.8.7' : ''}`);
   const text = await readFile(resolve(team.path, 'moult.config.ts'), 'utf8');
   const definition = {
     name,

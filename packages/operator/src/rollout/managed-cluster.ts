@@ -57,7 +57,7 @@ export interface RepairAdvice {
   readonly problems: readonly string[];
   /** The command for the next repair. Absent if a new instance would not help. */
   readonly next?: string;
-  /** Whether data or the quorum is lost, so that no upgrade or rollback can begin before the repair. */
+  /** Whether data or the quorum is lost, so that no upgrade or rollback can begin before the repair. Absent if nothing is to repair. */
   readonly comesFirst?: boolean;
 }
 

@@ -43,7 +43,7 @@ export function adviseRefusal(
   const needsRepair = refusals.some(
     ({ kind }) => curedByRepair.has(kind) || (isRepair && avoidedByReplace.has(kind)),
   );
-  if (!needsRepair || repair?.next === undefined)
+  if (!needsRepair || repair?.comesFirst === undefined)
     return adviseOtherwise({ release, typed, current }, request, refused);
   const said = refusals.map(describeRefusal);
   return { sentences: repair.problems.filter((one) => !said.includes(one)), next: repair.next };

@@ -59,7 +59,7 @@ async function follow(faults: readonly Breakage[], seed: number): Promise<void> 
     isRestoredWhole || faults.filter((how) => losses.includes(how)).length < faults.length / 2;
   for (let typedSoFar = 0; typedSoFar <= faults.length + 1; typedSoFar += 1) {
     const upgrade = await scenario.plan('upgrade', scenario.release('2'));
-    const { out, next = '' } = advice(scenario, await scenario.observe());
+    const { out, next, problems } = advice(scenario, await scenario.observe());
     if (out.length === 0) {
       expect(upgrade.kind).toBe('planned');
       return;
@@ -69,10 +69,10 @@ async function follow(faults: readonly Breakage[], seed: number): Promise<void> 
     const repair = await scenario.plan('heal', scenario.release('1'));
     expect(await nextOfRefusal(scenario, repair, 'heal')).toBeOneOf([null, next]);
     if (!hasQuorumOfData) {
-      expect(next).toBe(typed.other('restore'));
+      expect([next, problems.at(-1)]).toEqual([undefined, expect.stringContaining('restore the backup')]);
       return;
     }
-    await type(scenario, next);
+    await type(scenario, next ?? '');
   }
   throw new Error('the printed commands go round in circles');
 }

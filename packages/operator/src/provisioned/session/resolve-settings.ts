@@ -120,7 +120,7 @@ function imageOf(asked: Config, { has, release }: ExistingCluster): string | nul
 function changesOf(asked: Config, settled: ResolvedSettings, { has }: ExistingCluster): readonly string[] {
   const was = has?.choices;
   if (was === undefined) return [];
-  const grown = `${String(settled.dataVolumeGiB)} GiB each; the file systems on them stay as large as they are`;
+  const grown = `${String(settled.dataVolumeGiB)} GiB each, with their file systems`;
   const pairs: readonly (readonly [what: string, from: string, to: string, says?: string])[] = [
     ['instance type', was.instanceType, settled.instanceType],
     ['key pair', was.keyPair, settled.keyPair],

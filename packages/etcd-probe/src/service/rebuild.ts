@@ -22,6 +22,7 @@ export const etcdRebuild: Rebuild = {
   clear: ['etcd'],
   // The images join an existing cluster if they find a log file at any depth. etcd ignores this one, and replaces the directory with its log.
   create: ['founded', 'etcd/member/wal/rebuild/join.wal'],
+  copy: ['auto-compact'],
   add: async (context) => {
     const caller = await callerOf(context);
     const url = peerUrl(context);

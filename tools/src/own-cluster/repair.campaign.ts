@@ -38,7 +38,7 @@ class Cluster {
 
   async write(name: string): Promise<void> {
     await using opened = await this.lab.openForObservation();
-    const values = new Map(Array.from({ length: 10 }, (_, at) => [`${name}/${String(at)}`, name]));
+    const values = new Map(Array.from({ length: 10 }, (_, at) => [`moult/${name}/${String(at)}`, name]));
     await asService(this.service).members(opened.reach).write(values);
     for (const [key, value] of values) this.#values.set(key, value);
   }

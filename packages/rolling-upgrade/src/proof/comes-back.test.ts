@@ -3,6 +3,12 @@ import { gather } from '../perform/gather.js';
 import { planUpgrade } from '../plan/plan-upgrade.js';
 import { Scenario } from '../simulator/index.js';
 
+/** The other two rejoin each other, and the first node is left alone. */
+const withoutFirst = {
+  kind: 'planned',
+  plan: { restart: 'members', excused: ['kv-1'], moves: [{ node: 'kv-2' }, { node: 'kv-3' }] },
+};
+
 describe('a cluster without machines', () => {
   test('a cluster that was taken down comes back on its data, and not beside it', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
@@ -18,17 +24,17 @@ describe('a cluster without machines', () => {
     expect(service.upVoters()).toHaveLength(3);
   });
 
-  test('with a machine that lives it does not come back by itself', async () => {
+  test('a node whose machine lives is left alone', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const { cloud } = scenario.world;
     const [first, ...others] = cloud.machines.values();
     for (const machine of others) cloud.end(machine);
     if (first !== undefined) first.lost = true;
     scenario.world.time.pass(60_000);
-    expect(await scenario.plan('create', scenario.release('1'))).toMatchObject({ kind: 'refused' });
+    expect(await scenario.plan('create', scenario.release('1'))).toMatchObject(withoutFirst);
   });
 
-  test('with a volume without data it does not come back by itself', async () => {
+  test('a node whose volume has no data is left alone', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const { cloud } = scenario.world;
     for (const machine of cloud.machines.values()) cloud.end(machine);
@@ -41,6 +47,6 @@ describe('a cluster without machines', () => {
     const seen = { ...observation, cloud: { ...observation.cloud, volumes } };
     const release = scenario.release('1');
     const planned = planUpgrade({ intent: 'create', release, observation: seen, rules: scenario.rules });
-    expect(planned).toMatchObject({ kind: 'refused' });
+    expect(planned).toMatchObject(withoutFirst);
   });
 });

@@ -47,18 +47,18 @@ export const planRules: readonly Mutation[] = [
     'when create meets a cluster',
   ),
   {
-    rule: 'a cluster comes back only when all its data is there',
+    rule: 'a node comes back only when its data is there',
     file: 'plan/situation.ts',
-    find: "version === null && history === 'initialised'",
+    find: "version === null && history === 'initialised' && lost === null",
     put: 'version === null',
-    test: ['proof/comes-back.test.ts', 'with a volume without data it does not come back by itself'],
+    test: ['proof/comes-back.test.ts', 'a node whose volume has no data is left alone'],
   },
   {
-    rule: 'a cluster comes back only when no machine of it lives',
+    rule: 'a node comes back only when no machine of it lives',
     file: 'plan/situation.ts',
     find: 'instance === null && surplus.length === 0 && version === null',
     put: 'version === null',
-    test: ['proof/comes-back.test.ts', 'with a machine that lives it does not come back by itself'],
+    test: ['proof/comes-back.test.ts', 'a node whose machine lives is left alone'],
   },
   {
     rule: 'the leader goes last',

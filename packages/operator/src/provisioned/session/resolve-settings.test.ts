@@ -79,7 +79,7 @@ test.each<[string, Partial<Config>, Partial<ExistingCluster>, string]>([
     'larger volumes',
     { dataVolumeGiB: 40 },
     {},
-    'data volumes: 20 GiB, from now on 40 GiB each; the file systems',
+    'data volumes: 20 GiB, from now on 40 GiB each, with their file systems',
   ],
   ['another strategy', { strategy: 'swap' }, {}, 'strategy: replace, from now on swap'],
   ['another block', { operatorCidr: '0.0.0.0/1' }, {}, 'SSH is open to: 192.0.2.0/24, from now on 0.0.0.0/1'],

@@ -48,9 +48,9 @@ export const planRules: readonly Mutation[] = [
   ),
   {
     rule: 'a node comes back only when its data is there',
-    file: 'plan/situation.ts',
-    find: "version === null && history === 'initialised' && lost === null",
-    put: 'version === null',
+    file: 'plan/repair.ts',
+    find: "if (!state.isDown || state.lost !== null || only?.rebuild === true) return false; return founding || state.history === 'initialised';",
+    put: 'return state.isDown;',
     test: ['proof/comes-back.test.ts', 'a node whose volume has no data is left alone'],
   },
   {

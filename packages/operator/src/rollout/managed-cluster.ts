@@ -50,7 +50,7 @@ export interface ManagedCluster {
   finalizer(): Promise<Finalizer | null>;
 }
 
-/** What is wrong with a cluster's nodes. */
+/** A diagnosis of the nodes, with the next repair as a command. */
 export interface RepairAdvice {
   /** The nodes that are not healthy voters. */
   readonly out: readonly string[];

@@ -137,7 +137,7 @@ function beyondTolerance({ states, observation }: Request): readonly Refusal[] {
 }
 
 function zoneLost({ states, only }: Request): readonly Refusal[] {
-  // Whoever names the nodes has decided that their zone can take new instances.
+  // Naming nodes explicitly overrides the zone check.
   if (only !== undefined) return [];
   const zones = groupBy(
     states.filter((state) => state.health === 'unhealthy'),

@@ -13,7 +13,7 @@ export type NextRepair =
   /** Too few members have their data to form a quorum. */
   | { readonly kind: 'restore' };
 
-/** What is wrong with a cluster's nodes. */
+/** The unhealthy nodes of a cluster, their causes, and the next repair. */
 export interface Diagnosis {
   /** The nodes that are not healthy voters. */
   readonly out: readonly string[];

@@ -25,7 +25,7 @@ export interface PlanRequest {
   readonly guardLeft?: Plan['guardLeft'] | null;
   /** The root volumes that the run before recorded (`knownRoots` of its progress). Absent: none. */
   readonly roots?: readonly KnownRoot[];
-  /** With the intent `heal`: the only nodes to replace. Absent: every node that is unhealthy or outdated. */
+  /** With the intent `heal`: the only nodes to replace. Defaults to every unhealthy or outdated node. */
   readonly only?: Selection;
 }
 

@@ -91,7 +91,7 @@ export interface Plan {
   readonly forms: 'yes' | 'no';
   /** Present with `forms` if other members may be running. `creation`: the nodes found the cluster. `members`: they rejoin it. */
   readonly restart?: 'creation' | 'members';
-  /** Nodes that are out and that the plan leaves alone: no gate waits for them. Absent: none. */
+  /** Unhealthy nodes that the plan does not replace. Health gates ignore them. */
   readonly excused?: readonly string[];
   readonly moves: readonly Move[];
   readonly skipped: readonly { readonly node: string; readonly because: string }[];

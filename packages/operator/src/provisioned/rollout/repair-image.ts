@@ -10,7 +10,7 @@ export interface RunningImage {
 
 /** What a repair may choose from. */
 interface Candidates {
-  /** What the volumes of the nodes that keep their data were last given to. */
+  /** The last image used with each data volume that the repair keeps. */
   readonly uses: readonly VolumeUse[];
   /** The nodes that keep their data. */
   readonly keeping: readonly string[];

@@ -51,6 +51,7 @@ test.each<[string, (account: BackupAccount) => unknown, string]>([
     'The leader changed',
   ],
   ['if the snapshot fails', (account) => (account.snapshotState = 'error'), '"error"'],
+  ['if the snapshot is not encrypted', (account) => (account.encrypted = false), 'is not encrypted'],
   ['if it is damaged', (account) => (account.onStep = () => false), 'could not use the backup'],
 ])('no backup is stored %s', async (_, arrange, message) => {
   const account = new BackupAccount();

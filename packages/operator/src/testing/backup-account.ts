@@ -42,6 +42,7 @@ export class BackupAccount {
   /** The number of nodes with a running instance. */
   running = 3;
   snapshotState = 'completed';
+  encrypted = true;
   /** Called before each step. A script fails if this returns false. */
   onStep: (step: string) => unknown = () => true;
 
@@ -138,7 +139,12 @@ export class BackupAccount {
       DescribeSnapshotsCommand: (which: Filtered) => ({ Snapshots: matching(this.snapshots, which) }),
       CreateSnapshotCommand: ({ TagSpecifications: [{ Tags }], ...rest }: Tagged) => {
         const SnapshotId = `snap-${String((count += 1))}`;
-        const facts = { State: this.snapshotState, Encrypted: true, VolumeSize: 8, StartTime: this.now };
+        const facts = {
+          State: this.snapshotState,
+          Encrypted: this.encrypted,
+          VolumeSize: 8,
+          StartTime: this.now,
+        };
         this.snapshots.set(SnapshotId, { ...rest, ...facts, SnapshotId, Tags });
         this.#step('snapshot');
         return { SnapshotId };

@@ -1,19 +1,11 @@
-import { etcdLoadScript, etcdMember } from '@moult/etcd-probe';
-import {
-  type BackupSupport,
-  type ClusterConnection,
-  type LoadInput,
-  type RestoreContext,
-  tryParseJson,
-} from '@moult/service';
-import { z } from 'zod';
-import { databaseAccess, passwordNames, postgresMember } from '../client/member.js';
+import { etcdLoadScript } from '@moult/etcd-probe';
+import type { BackupSupport, LoadInput } from '@moult/service';
+import { databaseAccess, passwordNames } from '../client/member.js';
 import { inSession } from '../client/session.js';
+import { allowPromotion, keepArchivingOff, restoredMembers } from './restored-members.js';
 
 /** A checkpoint of a large cache can take minutes (ms). */
 const flushMs = 600_000;
-
-const runningMember = z.object({ state: z.literal('running') });
 
 /** Sets `major` to the version of the data that was in use, and `programs` to its folder in the image. */
 const findMajor = (source: string): string =>
@@ -39,9 +31,9 @@ case $control in *WARNING* | *warning*) echo 'the control file of PostgreSQL is 
   loader: { kind: 'offline', directory: 'postgres', script: loadScript },
   afterRestore:
     'If WAL archiving was on, it is off now, because the restored data needs a new archive. The guide on backups says how to turn it on.',
-  repairLogins: async (context) => {
-    await allowPromotion(context);
-    await keepArchivingOff(context);
+  repairLogins: async ({ reach }) => {
+    await allowPromotion(restoredMembers(reach));
+    await keepArchivingOff(restoredMembers(reach));
   },
 };
 
@@ -88,50 +80,4 @@ password() { printf "alter role %s password '%s'\\n" "$1" "$(sed "s/'/''/g" "$se
 { password postgres ${superuser}; password replicator ${replication}; } |
   runuser -u postgres -- "$programs/postgres" --single -D $copy ${settings.map((one) => `-c ${one}`).join(' ')} postgres >/dev/null
 mv -T $copy ${volume}/postgres/"$major"`;
-}
-
-/**
- * Patroni promotes only a member that its state lists as synchronous and up to date, which the copy of a standby may not be.
- * Safety rule: that state is deleted only while no member leads and a single one runs, so it cannot choose a member that is behind.
- */
-async function allowPromotion({ reach }: RestoreContext): Promise<void> {
-  if ((await Promise.all(reach.nodes.map((node) => isPrimary(reach, node)))).includes(true)) return;
-  const etcd = await etcdMember(reach, reach.nodes[0] ?? '');
-  const { entries } = await etcd.readPrefix('/service/', 'linearizable');
-  if (running(entries) === 1 && !entries.some(({ key }) => key.endsWith('/leader')))
-    for (const { key } of entries) if (/\/(sync|status|failover)$/.test(key)) await etcd.deleteKey(key);
-  throw new Error('no member is the primary yet');
-}
-
-async function isPrimary(reach: ClusterConnection, node: string): Promise<boolean> {
-  return (await runSql(reach, node, 'select where not pg_is_in_recovery()').catch(() => [])).length > 0;
-}
-
-/**
- * Moves the load script's `archive_mode` into Patroni's settings, because a conversion refuses settings of ALTER SYSTEM.
- * Safety rule: the override stays if the image sets `archive_mode`, which takes precedence over Patroni's settings.
- */
-async function keepArchivingOff({ reach }: RestoreContext): Promise<void> {
-  const overrides = `select from pg_file_settings where name = 'archive_mode' and sourcefile like '%.auto.conf'
-    and pg_read_file('/run/postgres/patroni.json')::jsonb #> '{postgresql,parameters,archive_mode}' is null`;
-  for (const node of reach.nodes) {
-    if ((await runSql(reach, node, overrides)).length === 0) continue;
-    const member = await postgresMember(reach, node);
-    // The running server keeps its mode, and Patroni writes this one before every start.
-    await member.changeSettings({ postgresql: { parameters: { archive_mode: 'off' } } });
-    await runSql(reach, node, 'ALTER SYSTEM RESET archive_mode');
-  }
-}
-
-async function runSql(reach: ClusterConnection, node: string, text: string): Promise<readonly unknown[]> {
-  const options = { asked: { member: node, question: 'PostgreSQL, restore' }, deadlineMs: 5_000 };
-  return inSession(await databaseAccess(reach, node), options, ({ query }) => query(text));
-}
-
-function running(keys: readonly { readonly key: string; readonly value: Uint8Array }[]): number {
-  return keys.filter(
-    ({ key, value }) =>
-      key.includes('/members/') &&
-      runningMember.safeParse(tryParseJson(Buffer.from(value).toString())).success,
-  ).length;
 }

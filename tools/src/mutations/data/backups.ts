@@ -33,6 +33,12 @@ export const backupInvariants: readonly DataInvariant[] = [
         ["found.state !== 'completed'", 'false'],
         'if the snapshot fails',
       ),
+      without(
+        'an unencrypted snapshot is no backup',
+        'volume-backup.ts',
+        ['if (!encrypted)', 'if (false)'],
+        'is not encrypted',
+      ),
     ],
     callSites: [
       without(

@@ -1,0 +1,73 @@
+import { etcdMember } from '@moult/etcd-probe';
+import { type ClusterConnection, tryParseJson } from '@moult/service';
+import { z } from 'zod';
+import { databaseAccess, postgresMember } from '../client/member.js';
+import type { ClusterSettings } from '../client/patroni.js';
+import { inSession } from '../client/session.js';
+
+/** A key of Patroni's state in etcd. */
+interface StateEntry {
+  readonly key: string;
+  readonly value: Uint8Array;
+}
+
+/** The members of a cluster that has just loaded a backup. */
+export interface RestoredMembers {
+  readonly nodes: readonly string[];
+  readonly query: (node: string, text: string) => Promise<readonly unknown[]>;
+  readonly changeSettings: (node: string, settings: ClusterSettings) => Promise<unknown>;
+  readonly readState: () => Promise<readonly StateEntry[]>;
+  readonly deleteState: (key: string) => Promise<unknown>;
+}
+
+const runningMember = z.object({ state: z.literal('running') });
+
+/** Connects to the members with Moult's own logins. */
+export function restoredMembers(reach: ClusterConnection): RestoredMembers {
+  const etcd = (): ReturnType<typeof etcdMember> => etcdMember(reach, reach.nodes[0] ?? '');
+  return {
+    nodes: reach.nodes,
+    query: async (node, text) => {
+      const options = { asked: { member: node, question: 'PostgreSQL, restore' }, deadlineMs: 5_000 };
+      return inSession(await databaseAccess(reach, node), options, ({ query }) => query(text));
+    },
+    changeSettings: async (node, settings) => (await postgresMember(reach, node)).changeSettings(settings),
+    readState: async () => (await (await etcd()).readPrefix('/service/', 'linearizable')).entries,
+    deleteState: async (key) => (await etcd()).deleteKey(key),
+  };
+}
+
+/**
+ * Patroni promotes only a member that its state lists as synchronous and up to date, which the copy of a standby may not be.
+ * Safety rule: that state is deleted only while no member leads and a single one runs, so it cannot choose a member that is behind.
+ */
+export async function allowPromotion(members: RestoredMembers): Promise<void> {
+  const isPrimary = async (node: string): Promise<boolean> =>
+    (await members.query(node, 'select where not pg_is_in_recovery()').catch(() => [])).length > 0;
+  if ((await Promise.all(members.nodes.map(isPrimary))).includes(true)) return;
+  const entries = await members.readState();
+  if (entries.filter(isRunningMember).length === 1 && !entries.some(({ key }) => key.endsWith('/leader')))
+    for (const { key } of entries) if (/\/(sync|status|failover)$/.test(key)) await members.deleteState(key);
+  throw new Error('no member is the primary yet');
+}
+
+/**
+ * Moves the load script's `archive_mode` into Patroni's settings, because a conversion refuses settings of ALTER SYSTEM.
+ * Safety rule: the override stays if the image sets `archive_mode`, which takes precedence over Patroni's settings.
+ */
+export async function keepArchivingOff(members: RestoredMembers): Promise<void> {
+  const overrides = `select from pg_file_settings where name = 'archive_mode' and sourcefile like '%.auto.conf'
+    and pg_read_file('/run/postgres/patroni.json')::jsonb #> '{postgresql,parameters,archive_mode}' is null`;
+  for (const node of members.nodes) {
+    if ((await members.query(node, overrides)).length === 0) continue;
+    // The running server keeps its mode, and Patroni writes this one before every start.
+    await members.changeSettings(node, { postgresql: { parameters: { archive_mode: 'off' } } });
+    await members.query(node, 'ALTER SYSTEM RESET archive_mode');
+  }
+}
+
+function isRunningMember({ key, value }: StateEntry): boolean {
+  return (
+    key.includes('/members/') && runningMember.safeParse(tryParseJson(Buffer.from(value).toString())).success
+  );
+}

@@ -16,7 +16,7 @@ test('the archiving override is removed only if the image does not set archive_m
       deleteState: () => Promise.reject(new Error('unexpected')),
     });
     return leader.query(
-      `select setting from pg_file_settings where name = 'archive_mode' and sourcefile like '%.auto.conf'`,
+      `select setting from pg_file_settings where name = 'archive_mode' and sourcefile ~ 'auto[.]conf$'`,
     );
   };
   await leader.query('ALTER SYSTEM SET archive_mode = off');

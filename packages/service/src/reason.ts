@@ -5,6 +5,7 @@ export const reasonCodes = [
   'not-let-in',
   'disk-full',
   'zone-lost',
+  'replica-group',
   'version-path',
   'no-way-back',
   'even-count',

@@ -13,6 +13,7 @@ import { secretInvariants } from './data/secrets.js';
 import { terraformInvariants } from './data/terraform.js';
 import { volumeInvariants } from './data/volumes.js';
 import { dataRules } from './engine/data-rules.js';
+import { groupRules } from './engine/group-rules.js';
 import { moveRules } from './engine/move-rules.js';
 import { planRules } from './engine/plan-rules.js';
 import { repairRules } from './engine/repair-rules.js';
@@ -34,6 +35,7 @@ export const engineRules: readonly Mutation[] = [
   ...runRules,
   ...wayBackRules,
   ...repairRules,
+  ...groupRules,
 ];
 
 /** The data invariants of docs/design/invariants.md. */

@@ -42,10 +42,10 @@ export class SshGuests implements Guests {
     this.#service = serviceName.parse(service);
   }
 
-  async stopService({ instance }: EffectOf<'stop-service'>, call: Call): Promise<Outcome> {
+  async stopService({ instance, background }: EffectOf<'stop-service'>, call: Call): Promise<Outcome> {
     const outcome = await this.#ask(
       instance,
-      { script: stopServiceScript, arguments: [this.#service] },
+      { script: stopServiceScript, arguments: [this.#service, ...(background ? ['--no-block'] : [])] },
       call,
     );
     // The script succeeds only when the volume is unmounted, and never unmounts lazily or by force.

@@ -30,7 +30,8 @@ function driverOf(cluster: Cluster, login?: Login): ServiceDriver {
   });
 }
 
-const digestOf = ({ answer }: MemberSeen): string => (answer.kind === 'answered' ? answer.digest : '');
+const digestOf = ({ answer }: MemberSeen): string =>
+  answer.kind === 'answered' ? (answer.digest ?? '') : '';
 
 const names = ['etcd-1', 'etcd-2', 'etcd-3'];
 

@@ -46,7 +46,9 @@ describe('the driver conforms, with three members of 8.0:', () => {
         const { primary } = await set.roles();
         await until('the lag', async () => {
           const [ahead, behind] = await Promise.all([set.answer(primary), set.answer(node)]);
-          return ahead && behind && ahead.appliedIndex - behind.appliedIndex > entries * 0.6 ? true : null;
+          return ahead && behind && Number(ahead.appliedIndex) - Number(behind.appliedIndex) > entries * 0.6
+            ? true
+            : null;
         });
       },
       wait: (ms) => sleep(ms),

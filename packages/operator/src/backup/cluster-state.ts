@@ -50,7 +50,7 @@ export async function observeMembers(
 ): Promise<readonly RespondingMember[]> {
   const { service } = await observeUntilHealthy(ports, { cluster: stack.cluster, nodes: nodesOf(stack) });
   return service.members.flatMap(({ node, answer }) =>
-    answer.kind === 'answered' ? [{ ...answer, node }] : [],
+    answer.kind === 'answered' ? [{ leader: null, ...answer, node }] : [],
   );
 }
 

@@ -8,17 +8,21 @@ export interface Leadership {
   readonly members: number;
   /** Set while a majority is reachable and none of them names a reachable leader. */
   readonly isElecting?: true;
+  /** Set if the service has no leader. `voters` then counts the healthy members. */
+  readonly isLeaderless?: true;
 }
 
 /** Summarizes the members' own reports. Pure. */
-export function leadershipOf({ members }: ServiceSeen): Leadership {
+export function leadershipOf({ members, groups }: ServiceSeen): Leadership {
   const answers = members.flatMap(({ node, answer }) =>
     answer.kind === 'answered' ? [{ node, answer }] : [],
   );
-  const latest = Math.max(0, ...answers.map(({ answer }) => answer.term));
+  const latest = Math.max(0, ...answers.map(({ answer }) => answer.term ?? 0));
   const leaders = answers.filter(({ answer }) => answer.term === latest).map(({ answer }) => answer.leader);
   const voting = answers.filter(({ node, answer }) => answer.healthy && answer.voters.includes(node));
-  const leader = leaders.find((one) => one !== null) ?? null;
+  if (groups !== undefined && answers.every(({ answer }) => answer.leader === undefined))
+    return { isLeaderless: true, leader: null, term: 0, voters: voting.length, members: members.length };
+  const leader = leaders.find((one) => one != null) ?? null;
   // Followers keep naming a stopped leader until their election timeout expires.
   const isLed = voting.length > 0 || answers.some(({ node }) => node === leader);
   return {
@@ -32,7 +36,13 @@ export function leadershipOf({ members }: ServiceSeen): Leadership {
 
 /** Describes a change in leadership; null if there is nothing new to show. */
 export function leadershipLine(before: Leadership | null, now: Leadership): string | null {
-  if (JSON.stringify(before) === JSON.stringify(now) || (now.term === 0 && before === null)) return null;
+  if (JSON.stringify(before) === JSON.stringify(now)) return null;
+  if ((now.isLeaderless ?? before?.isLeaderless) === true)
+    return `${String(now.voters)} of ${String(now.members)} members are healthy`;
+  return now.term === 0 && before === null ? null : electionLine(before, now);
+}
+
+function electionLine(before: Leadership | null, now: Leadership): string | null {
   const leader = now.leader === null ? 'no leader' : `leader ${now.leader}`;
   const rise = before === null ? 0 : now.term - before.term;
   const term = now.term === 0 ? '' : `, term ${String(now.term)}${rise > 0 ? ` (+${String(rise)})` : ''}`;

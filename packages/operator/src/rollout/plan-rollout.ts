@@ -2,6 +2,7 @@ import {
   defaultSettings,
   describeRefusal,
   guardLeft,
+  minBakeMsOf,
   type Observation,
   type PlanRequest,
   planUpgrade,
@@ -65,11 +66,11 @@ export async function checkRollout(
   return target === null ? null : { target, planned: await planRollout(target, request) };
 }
 
-/** A node must be watched for two election timeouts, so the default bake time grows with them. Any other value is left to be refused. */
+/** The default bake time grows to the service's minimum. Any other value is left to be refused. */
 function withDefaultBake({ release, rules }: Pick<PlanRequest, 'release' | 'rules'>): Release {
   const { settings } = release;
   if (settings.bakeMs !== defaultSettings.bakeMs) return release;
-  const bakeMs = Math.max(settings.bakeMs, 2 * rules.traits.electionTimeoutMs);
+  const bakeMs = Math.max(settings.bakeMs, minBakeMsOf(rules.traits));
   return {
     ...release,
     settings: { ...settings, bakeMs, canaryBakeMs: Math.max(settings.canaryBakeMs, bakeMs) },

@@ -58,7 +58,7 @@ export async function leaderPosition(
 ): Promise<number> {
   const { members } = await observer.look(nodes);
   const claims = members.flatMap(({ node, answer }, position) =>
-    answer.kind === 'answered' && answer.leader === node ? [{ position, term: answer.term }] : [],
+    answer.kind === 'answered' && answer.leader === node ? [{ position, term: answer.term ?? 0 }] : [],
   );
   return claims.toSorted((one, other) => other.term - one.term)[0]?.position ?? -1;
 }

@@ -3,10 +3,12 @@ import { z } from 'zod';
 /** One node in the plan's order. */
 export interface PlannedMove {
   readonly node: string;
-  readonly place: 'absent' | 'unhealthy' | 'follower' | 'leader';
+  readonly place: 'absent' | 'unhealthy' | 'follower' | 'leader' | 'replica';
   /** Why it stands here. */
   readonly because: string;
   readonly canary: boolean;
+  /** Present if the plan has waves. */
+  readonly wave?: number;
 }
 
 /** The approved plan as far as it can be compared with another environment's. */
@@ -36,9 +38,10 @@ export const planShapeSchema: z.ZodType<PlanShape> = z.strictObject({
   moves: z.array(
     z.strictObject({
       node: z.string(),
-      place: z.enum(['absent', 'unhealthy', 'follower', 'leader']),
+      place: z.enum(['absent', 'unhealthy', 'follower', 'leader', 'replica']),
       because: z.string(),
       canary: z.boolean(),
+      wave: z.int().positive().exactOptional(),
     }),
   ),
   skipped: z.array(z.strictObject({ node: z.string(), because: z.string() })),

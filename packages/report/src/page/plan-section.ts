@@ -7,8 +7,10 @@ import { duration, short } from '../words.js';
 /** The approved plan: the order with the reason for each place, cautions, settings. */
 export function planSection({ plan }: RunReport): Section {
   const head = ['Place', 'Node', 'Is', 'Because'];
-  const rows = plan.moves.map(({ node, place, because, canary }, index) => [
-    ...[String(index + 1), node, canary ? `${place}, canary` : place],
+  const rows = plan.moves.map(({ node, place, because, canary, wave }, index) => [
+    wave === undefined ? String(index + 1) : `wave ${wave}`,
+    node,
+    canary ? `${place}, canary` : place,
     because,
   ]);
   const settings = Object.entries(plan.settings).map(([name, value]) => [

@@ -1,5 +1,6 @@
 import { answersOf, followersOf, leaderOf } from './seeing.js';
 import type { Outcome } from '../perform/outcome.js';
+import { hasLeader } from '../plan/traits.js';
 import { callFor, type Row } from './subject.js';
 
 /** Longer than a service that drops absent members takes to do so (Consul 1.8: 8 s). */
@@ -15,7 +16,7 @@ export const acting: readonly Row[] = [
       const handOver = (): Promise<Outcome> =>
         subject.driver.transferLeadership(from, to, callFor(subject, 'hand-over'));
       let outcome = await handOver();
-      if (subject.driver.rules.traits.leadership === 'election') {
+      if (subject.driver.rules.traits.leadership !== 'transfer') {
         return outcome.kind === 'refused'
           ? []
           : [`the service cannot hand over, and the answer is ${outcome.kind}`];
@@ -30,7 +31,7 @@ export const acting: readonly Row[] = [
   {
     name: 'handing over from a member that does not lead changes nothing',
     check: async (subject) => {
-      if (subject.driver.rules.traits.leadership === 'election') return [];
+      if (subject.driver.rules.traits.leadership !== 'transfer') return [];
       const leader = await leaderOf(subject);
       const [one = '', other = ''] = await followersOf(subject);
       const outcome = await subject.driver.transferLeadership(one, other, callFor(subject, 'hand-over'));
@@ -55,7 +56,9 @@ export const acting: readonly Row[] = [
       const problems = isInspected || isOfVolume ? [] : ['the snapshot was not inspected'];
       if (!(Number(outcome.result['index']) > 0)) problems.push('the snapshot has no index');
       for (const [node, answer] of await answersOf(subject)) {
-        if (answer?.sentinel !== 'readable')
+        // Without a leader, only the node that is about to stop gets one.
+        const holdsIt = hasLeader(subject.driver.rules.traits) || node === subject.nodes[0];
+        if (holdsIt && answer?.sentinel !== 'readable')
           problems.push(`${node}: the sentinel is ${answer?.sentinel ?? 'unread'}`);
       }
       return problems;

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import type { ServiceDriver } from '../perform/service-driver.js';
 import type { MemberAnswer } from '../model/observation.js';
-import { Scenario, type World } from '../simulator/index.js';
+import { ringRules, Scenario, simRules, type World } from '../simulator/index.js';
 import { driverConformance, type Subject } from './index.js';
 
 type Break = (driver: ServiceDriver, world: World) => ServiceDriver;
 
-function simulated(break_: Break = (driver) => driver): Subject {
-  const scenario = new Scenario({ seed: 8, nodes: 3 });
+function simulated(break_: Break = (driver) => driver, rules = simRules()): Subject {
+  const scenario = new Scenario({ seed: 8, nodes: 3, rules });
   const { world } = scenario;
   const { time, service } = world;
   return {
@@ -172,5 +172,28 @@ describe('a driver is found out that', () => {
       'a snapshot is saved and inspected, and its sentinel is readable on every member',
       'without a quorum nobody is healthy, who answers knows no leader, and a change waits',
     ]);
+  });
+});
+
+describe('without a leader', () => {
+  const failingWith = (fields: Partial<MemberAnswer>) => {
+    const change = (all: ReadonlyMap<string, MemberAnswer | null>, node: string) => {
+      const answer = all.get(node) ?? null;
+      return answer && { ...answer, ...fields };
+    };
+    return failing(() => simulated((driver) => changing(driver, change), ringRules()));
+  };
+
+  test('the simulated ring conforms', async () => {
+    expect(await failing(() => simulated(undefined, ringRules()))).toEqual([]);
+  });
+
+  test('a driver that invents a term is found', async () => {
+    expect(await failingWith({ term: 1 })).toEqual([expect.stringContaining('no member reports a term')]);
+  });
+
+  test('a driver that sees every peer up is found', async () => {
+    const sees = ['kv-1', 'kv-2', 'kv-3'];
+    expect(await failingWith({ sees })).toEqual([expect.stringContaining('see a stopped peer down')]);
   });
 });

@@ -1,4 +1,5 @@
 import { defaultSettings } from '../model/settings.js';
+import { hasLeader } from '../plan/traits.js';
 import { answersOf, followersOf } from './seeing.js';
 import { callFor, type Row, type Subject } from './subject.js';
 
@@ -38,6 +39,7 @@ export const enduring: readonly Row[] = [
   {
     name: 'a member that is far behind is seen with its own index, and not healthy until it has caught up',
     check: async (subject) => {
+      if (!hasLeader(subject.driver.rules.traits)) return [];
       const [victim = ''] = await followersOf(subject);
       await subject.holdBack(victim, farBehind);
       const answers = await answersOf(subject);
@@ -48,8 +50,9 @@ export const enduring: readonly Row[] = [
       const others = [...answers].filter(([node]) => node !== victim);
       const furthest = Math.max(...others.map(([, answer]) => answer?.appliedIndex ?? 0));
       // The others write meanwhile, and none is asked at the same instant as the next.
-      if (own !== null && furthest - own.appliedIndex < farBehind / 2)
-        problems.push(`${victim} is ${String(furthest - own.appliedIndex)} entries behind, by the driver`);
+      const lag = furthest - (own?.appliedIndex ?? furthest);
+      if (own !== null && lag < farBehind / 2)
+        problems.push(`${victim} is ${String(lag)} entries behind, by the driver`);
       if (own?.healthy === true) problems.push(`${victim} is far behind and seen healthy`);
       return [...problems, ...(await notWell(subject))];
     },
@@ -57,6 +60,7 @@ export const enduring: readonly Row[] = [
   {
     name: 'without a quorum nobody is healthy, who answers knows no leader, and a change waits',
     check: async (subject) => {
+      if (!hasLeader(subject.driver.rules.traits)) return [];
       const gone = (await followersOf(subject)).slice(0, Math.ceil(subject.nodes.length / 2));
       await Promise.all(gone.map((node) => subject.stop(node)));
       const problems = await leaderless(subject, gone);
@@ -80,7 +84,7 @@ async function leaderless(subject: Subject, gone: readonly string[]): Promise<st
     problems = onlySilent(answers, gone);
     for (const [node, answer] of answers) {
       if (answer?.healthy === true) problems.push(`${node} is seen healthy without a quorum`);
-      if (answer !== null && answer.leader !== null) problems.push(`${node} follows ${answer.leader} still`);
+      if (answer?.leader != null) problems.push(`${node} follows ${answer.leader} still`);
     }
   }
   return problems;

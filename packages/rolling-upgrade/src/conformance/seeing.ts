@@ -1,4 +1,5 @@
 import type { MemberAnswer } from '../model/observation.js';
+import { hasLeader } from '../plan/traits.js';
 import type { Row, Subject } from './subject.js';
 
 /** What a driver owes when it looks. */
@@ -13,11 +14,14 @@ export const seeing: readonly Row[] = [
         else if ([...answer.voters].sort().join() !== [...subject.nodes].sort().join())
           problems.push(`${node}: voters ${answer.voters.join()}`);
       }
+      if (!hasLeader(subject.driver.rules.traits)) return problems;
       const of = (pick: (answer: MemberAnswer) => string): number =>
         new Set([...answers.values()].map((one) => (one === null ? '' : pick(one)))).size;
       if (of((answer) => answer.leader ?? 'none') !== 1)
         problems.push('the leader is not the same everywhere');
-      if (of((answer) => answer.digest) !== 1) problems.push('the digest is not the same everywhere');
+      if ([...answers.values()].some((one) => one !== null && !reportsItsLog(one)))
+        problems.push('a member omits its term, leader, index or digest');
+      if (of((answer) => answer.digest ?? '') !== 1) problems.push('the digest is not the same everywhere');
       return problems;
     },
   },
@@ -56,6 +60,10 @@ export const seeing: readonly Row[] = [
   },
 ];
 
+function reportsItsLog({ term, leader, appliedIndex, digest }: MemberAnswer): boolean {
+  return [term, leader, appliedIndex, digest].every((field) => field !== undefined);
+}
+
 /** A member that came back has the id that it had, where its driver tells it. */
 function sameMember(
   before: MemberAnswer | null | undefined,
@@ -73,8 +81,7 @@ export async function answersOf(subject: Subject): Promise<ReadonlyMap<string, M
 
 /** The leader, as the first member that answers names it. */
 export async function leaderOf(subject: Subject): Promise<string> {
-  for (const answer of (await answersOf(subject)).values())
-    if (answer !== null && answer.leader !== null) return answer.leader;
+  for (const answer of (await answersOf(subject)).values()) if (answer?.leader != null) return answer.leader;
   return '';
 }
 

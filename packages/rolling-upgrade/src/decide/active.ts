@@ -16,6 +16,7 @@ import {
   type Situation,
   type Step,
   unfinished,
+  waveOf,
 } from './site.js';
 import { withRebuild } from './steps/rebuild.js';
 import {
@@ -72,7 +73,7 @@ export function active(situation: Situation, wish: StopWish): readonly Active[] 
   if (left.length === 0)
     return hasPassed(progress, closing, 'restore-guard') ? [] : [clusterEnd(situation, closing)];
   if (plan.forms === 'yes') return left.flatMap((move) => whole(situation, move));
-  return oneAtATime(situation, left);
+  return nextWave(situation, left);
 }
 
 /** A node whose machine is gone while members have unlike data, with its way to another one; null where all have theirs. */
@@ -86,20 +87,31 @@ function broughtBack(situation: Situation): readonly Active[] | null {
   return [{ subject: node, turn: 'now', step: bind(step, nodeSite(situation, move), move) }];
 }
 
-function oneAtATime(situation: Situation, left: readonly Move[]): readonly Active[] {
+/** The nodes that the run has taken down and not finished, except the halted ones. A wave finishes them before it halts. */
+export function begunBesides(situation: Situation, halted: readonly Subject[]): readonly Active[] {
+  return unfinished(situation)
+    .filter(({ node, wave }) => wave !== undefined && !halted.includes(node))
+    .filter(({ node }) => subjectOf(situation.progress, node).stage !== 'before')
+    .flatMap((move) => whole(situation, move));
+}
+
+/** The current wave, which is one node in a plan without waves, and the launches of the next one. */
+function nextWave(situation: Situation, left: readonly Move[]): readonly Active[] {
   const { plan, progress } = situation;
   const current = nextMove(situation, left);
   if (current === undefined) return [];
-  const now = whole(situation, current);
-  const baking = subjectOf(progress, current.node).steps.prove !== undefined;
+  const wave = waveOf(left, current);
+  const now = wave.flatMap((move) => whole(situation, move));
+  const baking = wave.every(({ node }) => subjectOf(progress, node).steps.prove !== undefined);
   const mayLaunchAhead = plan.strategy === 'swap' && plan.settings.launchAhead === 'next' && baking;
   const next = mayLaunchAhead
     ? nextMove(
         situation,
-        left.filter((move) => move !== current),
+        left.filter((move) => !wave.includes(move)),
       )
     : undefined;
-  return next === undefined ? now : [...now, ...until(situation, next, aheadUntil)];
+  const ahead = next === undefined ? [] : waveOf(left, next);
+  return [...now, ...ahead.flatMap((move) => until(situation, move, aheadUntil))];
 }
 
 /** The node in hand, else the first that does not lead: the leader is looked up again before every node. */

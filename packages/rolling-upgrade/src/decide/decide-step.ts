@@ -145,7 +145,7 @@ function same(a: Effect, b: Effect): boolean {
 }
 
 function pass(subject: string, step: BoundStep, verdicts: readonly Verdict[]): Decision {
-  const says = verdicts.map((verdict) => verdict.says).join('; ');
+  const says = verdicts.flatMap((verdict) => (verdict.says === '' ? [] : verdict.says)).join('; ');
   const result = step.finds();
   return { kind: 'pass', subject, step: step.name, says, ...(result === undefined ? {} : { result }) };
 }

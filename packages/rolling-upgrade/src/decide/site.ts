@@ -107,6 +107,11 @@ export function moveOf(plan: Plan, node: string): Move {
   return plan.moves.find((move) => move.node === node) ?? back;
 }
 
+/** The moves among `moves` that are carried out together with `move`, including itself. */
+export function waveOf(moves: readonly Move[], move: Move): readonly Move[] {
+  return move.wave === undefined ? [move] : moves.filter(({ wave }) => wave === move.wave);
+}
+
 /** The nodes that the run has taken out of the quorum and not brought back. */
 export function nodesOut(situation: Pick<Situation, 'plan' | 'progress'>): readonly string[] {
   return movesOf(situation)
@@ -173,12 +178,15 @@ export function expectedMembers({ plan, progress }: Situation): readonly string[
   return plan.nodes.map((node) => node.name).filter((name) => !pending.has(name));
 }
 
-/** Members that were unhealthy when the plan was made and whose turn has not come: nobody waits for their health. */
+/** Members whose health no gate waits for: those that were unhealthy when the plan was made, until their turn, and those that a wave has out. */
 export function excused({ plan, progress }: Situation): ReadonlySet<string> {
   const waiting = plan.moves.filter(
     (move) => move.place === 'unhealthy' && subjectOf(progress, move.node).stage !== 'proven',
   );
-  return new Set([...waiting.map((move) => move.node), ...(plan.excused ?? [])]);
+  const inWave = plan.moves.filter(
+    (move) => move.wave !== undefined && subjectOf(progress, move.node).stage === 'out',
+  );
+  return new Set([...[...waiting, ...inWave].map((move) => move.node), ...(plan.excused ?? [])]);
 }
 
 /** The subject a step belongs to when a gate at `here` sends the run back to it. */

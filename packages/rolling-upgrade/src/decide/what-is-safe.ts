@@ -3,6 +3,7 @@ import { isHealthyVoter } from '../model/health.js';
 import type { NodeSpec } from '../model/release.js';
 import { opening, type Subject } from '../model/step-name.js';
 import type { Move } from '../plan/plan.js';
+import { healthyMember } from '../plan/traits.js';
 import { halfConverted } from './data-site.js';
 import { unfenced } from './gates/fenced.js';
 import { lingering, movesOf, nodeSite, nodesOut, replacementOf, type Situation } from './site.js';
@@ -41,7 +42,7 @@ function ofNodes(situation: Situation, subject: Subject): readonly string[] {
   const others = plan.forms === 'yes' ? [] : nodesOut(situation).filter((name) => name !== subject);
   const outToo = others.map((name) =>
     isHealthyVoter(observation, name, plan.settings.freshMs)
-      ? `${name} is in hand and a healthy voter.`
+      ? `${name} is in hand and ${healthyMember(plan.service)}.`
       : `${name} is out, and is kept as it is.`,
   );
   if (node === undefined || move === undefined) return outToo.length === 0 ? ['No node is out.'] : outToo;
@@ -57,6 +58,7 @@ function ofNode(situation: Situation, node: NodeSpec, move: Move): readonly stri
       `${name}'s volume is ${volume}.`,
     ];
   const isHealthy = isHealthyVoter(observation, name, plan.settings.freshMs);
+  const healthy = healthyMember(plan.service);
   switch (subjectOf(progress, name).stage) {
     case 'before':
       return move.change === 'join'
@@ -65,14 +67,14 @@ function ofNode(situation: Situation, node: NodeSpec, move: Move): readonly stri
     case 'proven':
       return [
         isHealthy
-          ? `${name} ${cameBack(situation, name)} is a healthy voter again.`
-          : `${name} ${cameBack(situation, name)} was a healthy voter again, but is not one now.`,
+          ? `${name} ${cameBack(situation, name)} is ${healthy} again.`
+          : `${name} ${cameBack(situation, name)} was ${healthy} again, but is not one now.`,
         `Its data is on ${volume}.`,
         ...instancesOf(situation, move),
       ];
     case 'out':
       if (isHealthy)
-        return [`${name} is in hand and a healthy voter; no other node is touched before it is done.`];
+        return [`${name} is in hand and ${healthy}; no other node is touched before it is done.`];
       return [
         `${name} is out; no other node is touched until it is back.`,
         `Its data is on ${volume}.`,

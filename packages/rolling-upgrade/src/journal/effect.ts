@@ -27,6 +27,8 @@ export type Effect =
       readonly instance: string;
       readonly volume: string;
       readonly root?: string;
+      /** The call does not wait for the service to end, so that the nodes of a wave stop in parallel. It is repeated until it is done. */
+      readonly background?: true;
     }
   | { readonly kind: 'stop-instance'; readonly instance: string }
   | { readonly kind: 'detach-volume'; readonly volume: string; readonly instance: string }
@@ -104,7 +106,13 @@ export const effectSchema: z.ZodType<Effect> = z.discriminatedUnion('kind', [
     templateVersion: z.int(),
     instanceType: id.exactOptional(),
   }),
-  z.strictObject({ kind: z.literal('stop-service'), instance: id, volume: id, root }),
+  z.strictObject({
+    kind: z.literal('stop-service'),
+    instance: id,
+    volume: id,
+    root,
+    background: z.literal(true).exactOptional(),
+  }),
   z.strictObject({ kind: z.literal('stop-instance'), instance: id }),
   z.strictObject({ kind: z.literal('detach-volume'), volume: id, instance: id }),
   z.strictObject({ kind: z.literal('move-address'), address: id, instance: id }),

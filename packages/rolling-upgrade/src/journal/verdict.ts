@@ -45,6 +45,11 @@ export function holds(on: VerdictSource, says: string, evidence: Evidence = {}):
   return { kind: 'holds', on, says, evidence };
 }
 
+/** The gate does not apply to this service or plan. It holds, and says nothing. */
+export function notApplicable(on: VerdictSource): Verdict {
+  return holds(on, '');
+}
+
 /** It may become so; wait. */
 export function notYet(on: VerdictSource, says: string, evidence: Evidence = {}): Verdict {
   return { kind: 'not-yet', on, says, evidence };

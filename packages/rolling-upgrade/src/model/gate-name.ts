@@ -4,6 +4,7 @@ export const gateNames = [
   'address-arrived',
   'begun',
   'caught-up',
+  'cluster-settled',
   'credentials-last',
   'data-checked',
   'data-converted',
@@ -13,6 +14,7 @@ export const gateNames = [
   'data-volume-here',
   'every-node',
   'fenced',
+  'groups-without-node',
   'guard-on',
   'guard-restored',
   'identity-matches',
@@ -38,6 +40,7 @@ export const gateNames = [
   'root-snapshot-complete',
   'same-answer',
   'same-member',
+  'seen-by-all',
   'sentinel-readable',
   'service-runs',
   'service-stopped',
@@ -52,6 +55,7 @@ export const gateNames = [
   'volume-still-released',
   'volume-survives',
   'voters-back',
+  'wave-ready',
 ] as const;
 
 /** A condition that a step waits for or requires. */

@@ -20,7 +20,7 @@ export function leaderOf(observation: Observation, freshMs: number): string | nu
   let leader: string | null = null;
   for (const { answer, at } of observation.service.members) {
     if (answer.kind === 'silent' || observation.at - at > freshMs) continue;
-    if (!answer.healthy || answer.leader === null) continue;
+    if (!answer.healthy || answer.leader == null) continue;
     if (leader !== null && leader !== answer.leader) return null;
     leader = answer.leader;
   }

@@ -153,6 +153,10 @@ export interface ServiceSeen {
   readonly members: readonly MemberSeen[];
   readonly guard: GuardSeen;
   readonly unsafe: readonly UnsafeSetting[];
+  /** Which nodes hold the same data. A service without a leader must report them; while it cannot, no node is taken down. */
+  readonly groups?: readonly ReplicaGroup[];
+  /** Cluster-wide activity that must end before a node is taken down or counts as back, a phrase each: `a repair runs on kv-2`. */
+  readonly waitsFor?: readonly string[];
   /** Settings that a roll is safe under and an operator should know of before one, a sentence each. Absent: none. */
   readonly cautions?: readonly string[];
   /** What the service's own version rules depend on, by names that only its driver knows. Absent: nothing. */
@@ -169,6 +173,15 @@ export interface ServiceSeen {
     readonly windowMs: number;
     readonly remedy: string;
   };
+}
+
+/** The nodes that hold one part of the data. A quorum is the case of one group with all nodes. */
+export interface ReplicaGroup {
+  /** Names the data in messages: `keyspace orders`. Several groups may share a name. */
+  readonly name: string;
+  readonly members: readonly string[];
+  /** How many members must be up for the data to stay available. */
+  readonly needs: number;
 }
 
 /** One member's own report. */
@@ -193,15 +206,22 @@ export interface MemberAnswer {
   readonly kind: 'answered';
   readonly healthy: boolean;
   readonly version: string;
-  readonly term: number;
-  readonly leader: string | null;
-  /** Counted members as this one knows them, by node name, one entry per raft peer (a duplicate shows up twice). */
+  /** A service without a leader omits `term`, `leader`, `appliedIndex` and `digest`. Any other service must report them. */
+  readonly term?: number;
+  readonly leader?: string | null;
+  /** The cluster's members as this one knows them, by node name, one entry per peer (a duplicate shows up twice). */
   readonly voters: readonly string[];
-  readonly appliedIndex: number;
+  /** The members that this one considers up and in normal service, including itself. Required without a leader. */
+  readonly sees?: readonly string[];
+  /** Why this member has not caught up yet, a phrase each: `kv-2 holds hints for it`. Required without a leader. */
+  readonly waitsFor?: readonly string[];
+  readonly appliedIndex?: number;
   /** The sentinel written before the roll, read on this member itself. */
   readonly sentinel: 'readable' | 'missing' | 'unread';
+  /** The hash of the plan that wrote this member's sentinel, if the driver cannot tell by itself whether it is the latest. */
+  readonly sentinelOf?: string;
   /** A digest of replicated data at a revision common to all members; equal everywhere means the same answer. */
-  readonly digest: string;
+  readonly digest?: string;
   /** Whether the service would let it lead. Absent: as every healthy voter. */
   readonly mayLead?: boolean;
   /**

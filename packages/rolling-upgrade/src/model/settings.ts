@@ -77,7 +77,7 @@ export function deadlinesOf({
 
 /** The defaults, each with its reason. */
 export const defaultSettings: Settings = {
-  // A quorum of three tolerates one absence. More is refused: two at once is how rolls lose clusters.
+  // More is refused for a service with a leader. For one without, it is the largest size of a wave.
   maxUnavailable: 1,
   // A sick member may look healthy for a moment: kOps rolled on until it asked for several passes in a row (kops#8078).
   passes: 3,

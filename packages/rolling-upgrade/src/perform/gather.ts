@@ -34,23 +34,27 @@ export async function gather(
   const names = plan.nodes.map((node) => node.name);
   const [{ cloud, guests }, service] = await Promise.all([
     cloudAndGuests(ports, plan, { inHand, asked }),
-    ports.driver.look(names).then(shareVoters),
+    ports.driver.look(names).then(shareLists),
   ]);
   return { at, cloud, guests, service, ...(asked.nodes === undefined ? {} : { shown: asked.nodes }) };
 }
 
 /**
- * Keeps equal lists of voters as one: most members have the same, and rules that compare all lists would otherwise take the square of the
+ * Keeps equal lists of members as one: most members have the same, and rules that compare all lists would otherwise take the square of the
  * cluster's size.
  */
-function shareVoters(service: ServiceSeen): ServiceSeen {
+function shareLists(service: ServiceSeen): ServiceSeen {
   const lists: (readonly string[])[] = [];
+  const shared = (list: readonly string[]): readonly string[] => {
+    const same = lists.find((one) => isSame(one, list));
+    if (same === undefined) lists.push(list);
+    return same ?? list;
+  };
   const members = service.members.map((member): MemberSeen => {
     const { answer } = member;
     if (answer.kind === 'silent') return member;
-    const same = lists.find((list) => isSame(list, answer.voters));
-    if (same === undefined) lists.push(answer.voters);
-    return same === undefined ? member : { ...member, answer: { ...answer, voters: same } };
+    const { voters, sees } = answer;
+    return { ...member, answer: { ...answer, voters: shared(voters), ...(sees && { sees: shared(sees) }) } };
   });
   return { ...service, members };
 }

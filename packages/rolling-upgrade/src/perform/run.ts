@@ -6,17 +6,19 @@ import { keyOf, nodesInHand, nodesOut, nodesToShow, type Situation } from '../de
 import { IllegalFact } from '../journal/illegal-fact.js';
 import type { Held } from '../journal/lease.js';
 import type { Fact } from '../journal/fact.js';
-import { notYet, type Verdict } from '../journal/verdict.js';
+import { notYet } from '../journal/verdict.js';
 import { errorMessage } from '../model/error-message.js';
 import type { Observation } from '../model/observation.js';
 import type { Plan } from '../plan/plan.js';
 import { act } from './act.js';
 import type { RunEnd, RunEvent, StopSignal } from './events.js';
+import { factOf } from './fact-of.js';
 import { gather } from './gather.js';
 import { leaseForLook } from './hold-lease.js';
-import type { Outcome } from './outcome.js';
+import { type LastAnswer, repeatsRejectedAttach, withAnswer } from './last-answer.js';
 import type { Ports } from './ports.js';
 import { Recorder } from './recorder.js';
+import { WaveTurns } from './wave-turns.js';
 
 /** What is to be run, by whom, and how it is told to stop. */
 export interface RunRequest {
@@ -27,13 +29,6 @@ export interface RunRequest {
   readonly stop: StopSignal;
   /** Without a plan: the `leaseMs` of the one in the journal, which is read only under the lease. Default: a minute. */
   readonly leaseMs?: number;
-}
-
-/** What the cloud said when a call was last not done: the reason an operator wants to read when the run halts there. */
-interface LastAnswer {
-  readonly subject: string;
-  readonly step: string;
-  readonly verdict: Verdict;
 }
 
 /** Looks may fail this often in a row: with the pauses in between about a minute, longer than a passing outage. */
@@ -64,6 +59,7 @@ class Run {
   readonly #ports: Ports;
   readonly #request: RunRequest;
   readonly #recorder: Recorder;
+  readonly #turns = new WaveTurns();
   #watch: Watch = {};
   /** Pauses since something was last recorded. */
   #pauses = 0;
@@ -139,10 +135,12 @@ class Run {
       const wish = this.#request.stop.wish();
       if (wish === 'now') return { kind: 'interrupted', at: 'now' };
       const situation = { plan, progress, observation, called, rules: this.#ports.driver.rules };
-      const { decision, watch } = decide({ ...situation, watch: this.#watch, wish });
+      const { heldHalts, yielded } = this.#turns;
+      const { decision, watch } = decide({ ...situation, watch: this.#watch, wish, heldHalts, yielded });
       this.#watch = watch;
       if (decision.kind === 'stop') return this.#stopped(decision.because);
       if (decision.kind === 'wait') {
+        yielded.clear();
         // What was called on this look is looked for at once.
         if (called.size > 0) return 'again';
         yield { kind: 'waiting', at: observation.at, waits: decision.waits };
@@ -211,6 +209,7 @@ class Run {
     if (outcome.kind === 'refused')
       return yield* this.#record(factOf(acted.refused(this.#recorder.progress, observation)));
     this.#lastAnswer = { subject, step, verdict: notYet(effect.kind, outcome.because) };
+    if (this.#turns.giveWay(this.#plan(), subject)) return 'goes-on';
     await this.#pause({ plan: this.#plan(), progress: this.#recorder.progress, observation });
     return 'again';
   }
@@ -221,6 +220,7 @@ class Run {
   }
 
   async *#record(fact: Fact): AsyncGenerator<RunEvent, RunEnd | 'again'> {
+    if (fact.kind === 'halted' && this.#turns.hold(this.#plan(), fact.halt)) return 'again';
     const recorded = await this.#recorder.record(fact);
     if (recorded.kind === 'overtaken') return { kind: 'overtaken', by: recorded.by };
     this.#pauses = 0;
@@ -255,37 +255,5 @@ class Run {
     const { plan } = this.#recorder.progress;
     if (plan === null) throw new Error('A run has a plan before it begins.');
     return plan;
-  }
-}
-
-/** An attach is retried several times a second during the detach, so the same rejection is reported only once. */
-function repeatsRejectedAttach(
-  call: Decision & { kind: 'act' },
-  outcome: Outcome,
-  last: LastAnswer | null,
-): boolean {
-  if (call.step !== 'attach-volume' || outcome.kind !== 'again') return false;
-  return last?.subject === call.subject && last.step === call.step && last.verdict.says === outcome.because;
-}
-
-function withAnswer<Kind extends Decision>(decision: Kind, last: LastAnswer | null): Kind {
-  if (decision.kind !== 'halt' || last === null) return decision;
-  const { halt } = decision;
-  if (halt.subject !== last.subject || halt.step !== last.step) return decision;
-  return { ...decision, halt: { ...halt, evidence: [...halt.evidence, last.verdict] } };
-}
-
-function factOf(decision: Exclude<Decision, { kind: 'wait' | 'act' | 'stop' }>): Fact {
-  switch (decision.kind) {
-    case 'start':
-      return { kind: 'step-started', subject: decision.subject, step: decision.step };
-    case 'pass':
-      return { ...decision, kind: 'step-passed' };
-    case 'reopen':
-      return { ...decision, kind: 'step-reopened' };
-    case 'halt':
-      return { kind: 'halted', halt: decision.halt };
-    case 'finish':
-      return { kind: 'finished', outcome: decision.outcome, left: decision.left };
   }
 }

@@ -5,6 +5,7 @@ import type { Observation } from '../model/observation.js';
 import type { Release } from '../model/release.js';
 import type { KnownRoot } from '../model/roots.js';
 import { catchUpWindowTooShort } from './catch-up.js';
+import { groupsTooSmall, usesGroups } from './group-checks.js';
 import type { Intent } from './plan.js';
 import type { Refusal } from './refusal.js';
 import { isRebuilt, isSelected, type Selection } from './repair.js';
@@ -13,6 +14,7 @@ import { rootsNotReplaceable } from './root-volumes.js';
 import { pathFrom } from './conversion.js';
 import type { Ruling, ServiceRules, WayBack } from './service-rules.js';
 import { comesBack, type NodeState } from './situation.js';
+import { hasLeader, minBakeMsOf } from './traits.js';
 import { unsafeFor } from './unsafe-for.js';
 import { scarceDisks } from './warnings.js';
 
@@ -44,6 +46,7 @@ export const checks: readonly Check[] = [
   notLetIn,
   unlessItComesBack(beyondTolerance),
   unlessItComesBack(zoneLost),
+  groupsTooSmall,
   unlessOnlyRebuilding(unsafeSettings),
   catchUpWindowTooShort,
   versionPath,
@@ -67,14 +70,20 @@ function unlessOnlyRebuilding(check: Check): Check {
   };
 }
 
-function evenCount({ release }: Request): readonly Refusal[] {
+function evenCount({ release, rules }: Request): readonly Refusal[] {
+  if (!hasLeader(rules.traits)) return [];
   const count = release.nodes.length;
   return count % 2 === 1 ? [] : [{ kind: 'even-count', count, tolerance: toleranceOf(count) }];
 }
 
-function tooManyAtOnce({ release }: Request): readonly Refusal[] {
-  const asked = release.settings.maxUnavailable;
-  return asked <= 1 ? [] : [{ kind: 'too-many-at-once', asked, allowed: 1 }];
+function tooManyAtOnce({ release: { settings, strategy }, rules }: Request): readonly Refusal[] {
+  const asked = settings.maxUnavailable;
+  if (asked <= 1) return [];
+  if (hasLeader(rules.traits)) return [{ kind: 'too-many-at-once', asked, allowed: 1 }];
+  // An abort returns only one node to its old root volume.
+  return strategy === 'replace-root-volume'
+    ? [{ kind: 'too-many-at-once', asked, allowed: 1, strategy }]
+    : [];
 }
 
 function imageNotReleasable({ release }: Request): readonly Refusal[] {
@@ -85,10 +94,10 @@ function imageNotReleasable({ release }: Request): readonly Refusal[] {
 }
 
 function bakeTooShort({ release, rules }: Request): readonly Refusal[] {
-  // Within one election timeout a follower that lost its leader still says it has one.
-  const neededMs = 2 * rules.traits.electionTimeoutMs;
+  const neededMs = minBakeMsOf(rules.traits);
   const { bakeMs } = release.settings;
-  return bakeMs >= neededMs ? [] : [{ kind: 'bake-too-short', bakeMs, neededMs }];
+  const service = rules.traits.minBakeMs === undefined ? {} : { service: rules.traits.name };
+  return bakeMs >= neededMs ? [] : [{ kind: 'bake-too-short', bakeMs, neededMs, ...service }];
 }
 
 function volumes({ release, observation, only }: Request): readonly Refusal[] {
@@ -124,7 +133,8 @@ function notLetIn({ release, observation }: Request): readonly Refusal[] {
   return members.length === 0 ? [] : [{ kind: 'not-let-in', members }];
 }
 
-function beyondTolerance({ states, observation }: Request): readonly Refusal[] {
+function beyondTolerance({ states, observation, rules }: Request): readonly Refusal[] {
+  if (usesGroups({ rules, observation })) return [];
   const members = states.filter((state) => state.health !== 'absent');
   const unhealthy = members.filter((state) => state.health === 'unhealthy').map((state) => state.spec.name);
   const tolerance = toleranceOf(members.length);
@@ -136,7 +146,9 @@ function beyondTolerance({ states, observation }: Request): readonly Refusal[] {
   return [{ kind: 'unhealthy-beyond-tolerance', unhealthy, tolerance, because }];
 }
 
-function zoneLost({ states, only }: Request): readonly Refusal[] {
+function zoneLost({ states, only, observation, rules }: Request): readonly Refusal[] {
+  // An aborted wave leaves several nodes of one zone unhealthy, and a plan must be able to bring them back.
+  if (usesGroups({ rules, observation })) return [];
   // Naming nodes explicitly overrides the zone check.
   if (only !== undefined) return [];
   const zones = groupBy(

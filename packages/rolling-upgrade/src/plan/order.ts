@@ -1,9 +1,10 @@
 import type { Release } from '../model/release.js';
-import type { Move, Place } from './plan.js';
+import type { Move, Place, ServiceTraits } from './plan.js';
 import { rootStaleness } from './root-volumes.js';
 import type { NodeState } from './situation.js';
+import { hasLeader, healthyMember } from './traits.js';
 
-const rank: Record<Place, number> = { unhealthy: 0, absent: 1, follower: 2, leader: 3 };
+const rank: Record<Place, number> = { unhealthy: 0, absent: 1, follower: 2, replica: 2, leader: 3 };
 
 /** What happens to one node: a move without its canary mark, or the reason why nothing does. */
 export type Fate =
@@ -11,7 +12,7 @@ export type Fate =
   | { readonly kind: 'skip'; readonly node: string; readonly because: string };
 
 /** Decides for one node whether it needs a new instance, and why. */
-export function fateOf(state: NodeState, release: Release): Fate {
+export function fateOf(state: NodeState, release: Release, traits: ServiceTraits): Fate {
   const node = state.spec.name;
   const { instance, health } = state;
   const change = health === 'absent' ? 'join' : 'return';
@@ -21,11 +22,16 @@ export function fateOf(state: NodeState, release: Release): Fate {
   });
   if (health === 'absent') return move('absent', 'it does not exist yet');
   if (health === 'unhealthy')
-    return move('unhealthy', 'it is not a healthy voter, so replacing it first costs nothing');
+    return move('unhealthy', `it is not ${healthyMember(traits)}, so replacing it first costs nothing`);
   const reason =
     release.strategy === 'replace-root-volume' ? rootStaleness(state, release) : staleness(state, release);
   if (reason === null)
-    return { kind: 'skip', node, because: `it already runs ${release.image.name} and is a healthy voter` };
+    return {
+      kind: 'skip',
+      node,
+      because: `it already runs ${release.image.name} and is ${healthyMember(traits)}`,
+    };
+  if (!hasLeader(traits)) return move('replica', reason);
   if (state.role === 'leader')
     return move('leader', `${reason}; the leader goes last, so leadership moves once`);
   return move('follower', `${reason}; losing a follower costs no election`);

@@ -13,7 +13,9 @@ import { despiteRestart, isSelected, restartOf, selectedFate, type Selection } f
 import { nodeBefore } from './root-volumes.js';
 import type { ServiceRules } from './service-rules.js';
 import { comesBack, type NodeState, nodeStates } from './situation.js';
+import { hasLeader } from './traits.js';
 import { warningsOf } from './warnings.js';
+import { inWaves } from './waves.js';
 
 /** What is asked of the planner. */
 export interface PlanRequest {
@@ -53,9 +55,7 @@ export function planUpgrade(request: PlanRequest): Planned {
   const skipped = fates.flatMap((fate) =>
     fate.kind === 'skip' ? [{ node: fate.node, because: fate.because }] : [],
   );
-  const moves = inOrder(fates.flatMap((fate) => (fate.kind === 'move' ? [fate.move] : []))).map((move) =>
-    withWhatItWas(move, request, states),
-  );
+  const moves = movesOf(request, { fates, shape }).map((move) => withWhatItWas(move, request, states));
   const cautions = cautionsOf(request, states);
   const isWhole = request.only === undefined && shape.restart === undefined;
   const conversion = isWhole ? conversionOf(request, states) : null;
@@ -93,7 +93,7 @@ interface Course {
 }
 
 function courseOf(request: PlanRequest & { readonly states: readonly NodeState[] }): Course {
-  const { release, states, only } = request;
+  const { release, rules, states, only } = request;
   const refusals = checks.flatMap((check) => check(request));
   const restart = restartOf(request, refusals);
   if (restart !== null) {
@@ -103,12 +103,22 @@ function courseOf(request: PlanRequest & { readonly states: readonly NodeState[]
   if (only !== undefined) {
     const out = states.filter((state) => !isSelected(request, state) && state.health !== 'healthy');
     const shape = { forms: 'no', ...excusing(out.map(({ spec }) => spec.name)) } as const;
-    return { refusals, fates: states.map((state) => selectedFate(request, state)), shape };
+    return { refusals, fates: states.map((state) => selectedFate(request, state, rules.traits)), shape };
   }
   const back = comesBack(states);
   const forms = back || states.every((state) => state.health === 'absent') ? 'yes' : 'no';
-  const fates = states.map((state) => (back ? returnOf(state) : fateOf(state, release)));
+  const fates = states.map((state) => (back ? returnOf(state) : fateOf(state, release, rules.traits)));
   return { refusals, fates, shape: { forms } };
+}
+
+function movesOf(
+  { release, observation }: PlanRequest,
+  { fates, shape }: Omit<Course, 'refusals'>,
+): readonly Move[] {
+  const moves = inOrder(fates.flatMap((fate) => (fate.kind === 'move' ? [fate.move] : [])));
+  const { groups } = observation.service;
+  const isSerial = release.settings.maxUnavailable === 1 || shape.forms === 'yes' || groups === undefined;
+  return isSerial ? moves : inWaves(moves, release, groups);
 }
 
 function excusing(excused: readonly string[]): Pick<Plan, 'excused'> {
@@ -140,14 +150,17 @@ function whereGiven(
 
 function withWhatItWas(move: Move, request: PlanRequest, states: readonly NodeState[]): Move {
   const state = states.find(({ spec }) => spec.name === move.node);
-  if (request.release.strategy !== 'replace-root-volume' || state === undefined) return move;
-  return { ...move, was: nodeBefore(state, request) };
+  if (state === undefined) return move;
+  if (request.release.strategy === 'replace-root-volume') return { ...move, was: nodeBefore(state, request) };
+  // Without a leader, no member list would show that another member has taken the node's place.
+  if (hasLeader(request.rules.traits) || state.member === null || move.rebuild === true) return move;
+  return { ...move, was: { image: state.instance?.image ?? null, member: state.member } };
 }
 
 function cautionsOf(request: PlanRequest, states: readonly NodeState[]): readonly string[] {
   const { observation } = request;
   return [
-    ...zoneCautions(states),
+    ...(hasLeader(request.rules.traits) ? zoneCautions(states) : []),
     ...versionCautions(request, states),
     ...warningsOf(observation),
     ...(observation.service.cautions ?? []),

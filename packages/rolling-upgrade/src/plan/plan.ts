@@ -14,10 +14,10 @@ import { type Settings, settingsSchema } from '../model/settings.js';
 /** What an operator asked for. The planner is the same for all; only what counts as legal differs. */
 export type Intent = 'create' | 'upgrade' | 'heal' | 'scale' | 'rollback';
 
-/** Why a node stands where it stands. */
-export type Place = 'absent' | 'unhealthy' | 'follower' | 'leader';
+/** A node's state when the plan was made, which decides its turn. `replica`: a healthy member of a service without a leader. */
+export type Place = 'absent' | 'unhealthy' | 'follower' | 'leader' | 'replica';
 
-/** What a node was when the plan was made: with another root volume it has to come back as the same one. */
+/** What a node was when the plan was made. It has to come back as the same member. */
 export interface NodeBefore {
   /** The image that its root volume is of; null where that is not known. */
   readonly image: string | null;
@@ -40,7 +40,9 @@ export interface Move {
   readonly change: 'join' | 'return';
   /** The first node to change is watched longer: it carries the news whether the image is any good. */
   readonly canary: boolean;
-  /** Only where its root volume is replaced. */
+  /** Moves with the same number are carried out together. Absent if nodes are replaced one at a time. */
+  readonly wave?: number;
+  /** Only if its root volume is replaced, or if the service has no leader. */
   readonly was?: NodeBefore;
   /** Its member was down when a repair was planned. While it stays down, the gates that protect a running member do not apply. */
   readonly down?: true;
@@ -51,9 +53,15 @@ export interface Move {
 /** What the engine must know of the service while it runs, copied into the plan so that a resumed run cannot differ. */
 export interface ServiceTraits {
   readonly name: string;
-  /** `transfer`: leadership can be handed over. `election`: stopping the leader costs one election, so it goes last. */
-  readonly leadership: 'transfer' | 'election';
-  readonly electionTimeoutMs: number;
+  /**
+   * `transfer`: leadership can be handed over. `election`: stopping the leader costs one election, so it goes last. `none`: there is no
+   * leader, and the driver reports replica groups.
+   */
+  readonly leadership: 'transfer' | 'election' | 'none';
+  /** Required with a leader. */
+  readonly electionTimeoutMs?: number;
+  /** The shortest time (ms) in which a returned member's problems are sure to show. Default: two election timeouts. */
+  readonly minBakeMs?: number;
   /** `volume`: the service makes no snapshot of its own, and the copy is that of the volume at rest. `own` unless given. */
   readonly snapshot?: 'own' | 'volume';
   /** What becomes of a member that is out for long, as a sentence for whoever leaves a run halted. Absent: nothing. */
@@ -123,8 +131,9 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   conversion: z.strictObject({ way: z.enum(['forth', 'back']), from: z.string() }).exactOptional(),
   service: z.strictObject({
     name: z.string(),
-    leadership: z.enum(['transfer', 'election']),
-    electionTimeoutMs: z.number().positive(),
+    leadership: z.enum(['transfer', 'election', 'none']),
+    electionTimeoutMs: z.number().positive().exactOptional(),
+    minBakeMs: z.number().positive().exactOptional(),
     snapshot: z.enum(['own', 'volume']).exactOptional(),
     longAbsence: z.string().exactOptional(),
   }),
@@ -136,11 +145,12 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   moves: z.array(
     z.strictObject({
       node,
-      place: z.enum(['absent', 'unhealthy', 'follower', 'leader']),
+      place: z.enum(['absent', 'unhealthy', 'follower', 'leader', 'replica']),
       because: z.string(),
       from: z.string().nullable(),
       change: z.enum(['join', 'return']),
       canary: z.boolean(),
+      wave: z.int().positive().exactOptional(),
       down: z.literal(true).exactOptional(),
       rebuild: z.literal(true).exactOptional(),
       was: z

@@ -1,26 +1,33 @@
 import type { Plan } from './plan.js';
+import { hasLeader } from './traits.js';
 
 /** A plan as an operator reads it before approving: one line per node, each with the reason for its place. */
 export function printPlan(plan: Plan): string {
   const width = Math.max(...plan.nodes.map((node) => node.name.length));
-  const how =
-    plan.forms === 'yes'
-      ? `all side by side: ${plan.restart === undefined ? 'there is no quorum yet' : 'no running member is stopped'}`
-      : `${plan.strategy}, one node at a time`;
   const isRoot = plan.strategy === 'replace-root-volume';
   const template = isRoot ? '' : `, template ${plan.template.id} version ${String(plan.template.version)}`;
   return [
     `${plan.intent} ${plan.cluster} to ${plan.release}: image ${plan.image.name} (${plan.image.id})${template}`,
-    `${String(plan.moves.length)} of ${String(plan.nodes.length)} nodes get a new ${isRoot ? 'root volume' : 'machine'} (${how})`,
+    `${String(plan.moves.length)} of ${String(plan.nodes.length)} nodes get a new ${isRoot ? 'root volume' : 'machine'} (${paceOf(plan)})`,
     ...plan.moves.map(
       (move, at) =>
-        `${String(at + 1).padStart(3)}. ${move.node.padEnd(width)}  ${move.because}${move.canary && plan.forms === 'no' ? ' (canary: watched longer)' : ''}`,
+        `${String(move.wave ?? at + 1).padStart(3)}. ${move.node.padEnd(width)}  ${move.because}${move.canary && plan.forms === 'no' ? ' (canary: watched longer)' : ''}`,
     ),
     ...conversionLines(plan),
     ...plan.skipped.map((skip) => `  -  ${skip.node.padEnd(width)}  nothing: ${skip.because}`),
     ...plan.cautions.map((caution) => `  !  ${caution}`),
     `plan ${plan.hash.slice(0, 12)}`,
   ].join('\n');
+}
+
+function paceOf({ forms, restart, strategy, moves, service }: Plan): string {
+  const empty = hasLeader(service) ? 'there is no quorum yet' : 'there is no cluster yet';
+  if (forms === 'yes')
+    return `all side by side: ${restart === undefined ? empty : 'no running member is stopped'}`;
+  const waves = moves.at(-1)?.wave ?? moves.length;
+  return waves === moves.length
+    ? `${strategy}, one node at a time`
+    : `${strategy}, in ${String(waves)} waves`;
 }
 
 function conversionLines({ conversion, service, serviceVersion }: Plan): readonly string[] {

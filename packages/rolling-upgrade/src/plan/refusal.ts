@@ -1,3 +1,4 @@
+import { describeTally, type GroupTally } from '../model/groups.js';
 import type { UnsafeSetting } from '../model/observation.js';
 import { type DataLoss, describeDataLoss } from './data-loss.js';
 import { describeDisk } from './warnings.js';
@@ -28,14 +29,32 @@ export type Refusal =
     }
   | { readonly kind: 'no-way-back'; readonly from: string; readonly to: string; readonly because: string }
   | { readonly kind: 'even-count'; readonly count: number; readonly tolerance: number }
-  | { readonly kind: 'too-many-at-once'; readonly asked: number; readonly allowed: number }
+  | {
+      readonly kind: 'too-many-at-once';
+      readonly asked: number;
+      readonly allowed: number;
+      /** Present if the limit is the strategy's, not the service's. */
+      readonly strategy?: string;
+    }
+  | (GroupTally & {
+      readonly kind: 'replica-group';
+      readonly node: string;
+      /** The other members that are unhealthy, or that a peer sees down. */
+      readonly unavailable: readonly string[];
+    })
   | {
       readonly kind: 'image-not-releasable';
       readonly image: string;
       readonly status: 'candidate' | 'revoked';
     }
   | { readonly kind: 'unsafe-setting'; readonly setting: UnsafeSetting }
-  | { readonly kind: 'bake-too-short'; readonly bakeMs: number; readonly neededMs: number }
+  | {
+      readonly kind: 'bake-too-short';
+      readonly bakeMs: number;
+      readonly neededMs: number;
+      /** Present if the service sets the minimum itself. */
+      readonly service?: string;
+    }
   | {
       readonly kind: 'volume-in-other-zone';
       readonly node: string;
@@ -75,13 +94,17 @@ const sentences: { readonly [Kind in Refusal['kind']]: Sentence<Kind> } = {
   'even-count': (refusal) =>
     `${String(refusal.count)} nodes survive no more losses (${String(refusal.tolerance)}) than ${String(refusal.count - 1)}: choose an odd count.`,
   'too-many-at-once': (refusal) =>
-    `maxUnavailable ${String(refusal.asked)} is refused for a quorum service: at most ${String(refusal.allowed)} node may be out.`,
+    `maxUnavailable ${String(refusal.asked)} is refused for ${refusal.strategy === undefined ? 'a quorum service' : `the strategy ${refusal.strategy}`}: at most ${String(refusal.allowed)} node may be out.`,
+  'replica-group': (refusal) =>
+    `Stopping ${refusal.node} would make data unavailable (${describeTally(refusal)}): ${refusal.unavailable.length === 0 || refusal.of <= refusal.needs ? 'add replicas first' : `bring ${refusal.unavailable.join(', ')} back first`}.`,
   'image-not-releasable': (refusal) =>
     `Image ${refusal.image} is ${refusal.status}; only tested and released images are rolled out.`,
   'unsafe-setting': (refusal) =>
     `${refusal.setting.node}: ${refusal.setting.setting} = ${refusal.setting.value} is unsafe: ${refusal.setting.because}.`,
   'bake-too-short': (refusal) =>
-    `bakeMs ${String(refusal.bakeMs)} is shorter than two election timeouts (${String(refusal.neededMs)} ms): a lost election would go unseen.`,
+    refusal.service === undefined
+      ? `bakeMs ${String(refusal.bakeMs)} is shorter than two election timeouts (${String(refusal.neededMs)} ms): a lost election would go unseen.`
+      : `bakeMs ${String(refusal.bakeMs)} is too short: ${refusal.service} needs ${String(refusal.neededMs)} ms to show whether a node has caught up.`,
   'volume-in-other-zone': (refusal) =>
     `${refusal.node} belongs in zone ${refusal.zone}, its volume is in ${refusal.volumeZone}.`,
   'volume-missing': (refusal) => `${refusal.node}'s volume ${refusal.volume} was not found.`,

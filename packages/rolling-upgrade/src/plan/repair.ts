@@ -3,9 +3,10 @@ import { quorumOf } from '../model/quorum.js';
 import type { Release } from '../model/release.js';
 import { describeDataLoss, isFounding } from './data-loss.js';
 import type { Fate } from './order.js';
-import type { Intent, Plan } from './plan.js';
+import type { Intent, Plan, ServiceTraits } from './plan.js';
 import type { Refusal } from './refusal.js';
 import type { NodeState } from './situation.js';
+import { hasLeader } from './traits.js';
 
 /** Limits a plan to named nodes. They get a new instance whatever they run, and no other node does. */
 export interface Selection {
@@ -36,10 +37,11 @@ export function isRebuilt(request: Pick<RepairRequest, 'only'>, state: NodeState
 }
 
 /** Decides one node's move in a plan for named nodes. */
-export function selectedFate(request: RepairRequest, state: NodeState): Fate {
+export function selectedFate(request: RepairRequest, state: NodeState, traits: ServiceTraits): Fate {
   const { spec, health, role, instance, lost, isDown } = state;
   if (!isSelected(request, state)) return { kind: 'skip', node: spec.name, because: 'it was not named' };
-  const place = health !== 'healthy' ? 'unhealthy' : role === 'leader' ? 'leader' : 'follower';
+  const usual = hasLeader(traits) ? 'follower' : 'replica';
+  const place = health !== 'healthy' ? 'unhealthy' : role === 'leader' ? 'leader' : usual;
   const cause = lost === null ? 'it was named' : describeDataLoss(lost);
   const rebuild = isRebuilt(request, state);
   return {
@@ -68,6 +70,7 @@ export interface Restart {
 const liftedByRestart: ReadonlySet<Refusal['kind']> = new Set<Refusal['kind']>([
   'unhealthy-beyond-tolerance',
   'zone-lost',
+  'replica-group',
   'disk-full',
   'unsafe-setting',
   'not-let-in',

@@ -39,9 +39,11 @@ describe('before a node counts as back', () => {
   });
 
   test('the member must have caught up', async () => {
-    expect(await afterLongWatch((seen) => says(seen, 'kv-3', (answer) => (answer.appliedIndex += 251)))).toBe(
-      'wait',
-    );
+    expect(
+      await afterLongWatch((seen) =>
+        says(seen, 'kv-3', (answer) => (answer.appliedIndex = (answer.appliedIndex ?? 0) + 251)),
+      ),
+    ).toBe('wait');
   });
 
   test('all members must give the same answer', async () => {

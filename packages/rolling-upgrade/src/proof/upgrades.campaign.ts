@@ -1,4 +1,8 @@
 import { expect, test } from 'vitest';
+import { defaultSettings } from '../model/settings.js';
+import { spanText } from '../model/time-text.js';
+import { aftermath, ec2, Scenario } from '../simulator/index.js';
+import { ringOf } from '../test-support/ring.js';
 import { costPerNode } from '../test-support/per-node.js';
 import { seededUpgrade } from '../test-support/seeded-upgrade.js';
 
@@ -41,4 +45,21 @@ test('effects and journal bytes per node stay within 10 % from 3 to 501 nodes', 
     const values = costs.map((cost) => cost[what]);
     expect(Math.max(...values) / Math.min(...values), what).toBeLessThan(1.1);
   }
+});
+
+test('99 nodes in three zones take 4 waves instead of 99 turns', { timeout }, async () => {
+  const turns = [];
+  for (const maxUnavailable of [1, 33]) {
+    const settings = { ...defaultSettings, maxUnavailable };
+    const scenario = new Scenario({ ...ringOf(99), profile: ec2, settings });
+    const plan = await scenario.mustPlan('upgrade', '2');
+    const began = scenario.world.time.now;
+    expect(await scenario.runToEnd(plan)).toMatchObject({ kind: 'finished', outcome: 'done' });
+    console.log(
+      `maxUnavailable ${maxUnavailable}: ${spanText(scenario.world.time.now - began)} of simulated time`,
+    );
+    expect(aftermath(scenario.world, plan)).toEqual([]);
+    turns.push(plan.moves.at(-1)?.wave ?? plan.moves.length);
+  }
+  expect(turns).toEqual([99, 4]);
 });

@@ -48,8 +48,11 @@ export class Hands {
       guests: { stopService: effect, mount: effect, startService: effect, convertData: effect },
       driver: {
         rules,
-        look: (nodes) => Promise.resolve(world.service.look(nodes)),
-        transferLeadership: (from, to, call) => effect({ kind: 'hand-over', from, to }, call),
+        look: (nodes) => Promise.resolve((world.ring ?? world.service).look(nodes)),
+        transferLeadership: (from, to, call) =>
+          world.ring === null
+            ? effect({ kind: 'hand-over', from, to }, call)
+            : Promise.resolve({ kind: 'refused', because: 'there is no leader' }),
         saveSnapshot: (plan, node, call) => effect({ kind: 'save-snapshot', plan, node }, call),
         setGuard: (found, call) => effect({ kind: 'set-guard', found }, call),
         restoreGuard: (settings, call) => effect({ kind: 'restore-guard', settings }, call),

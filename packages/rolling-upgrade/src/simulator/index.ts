@@ -4,7 +4,7 @@ export { Hands, type Listener } from './hands.js';
 export { ec2, type Profile, quick } from './profile.js';
 export { type Prng, prng } from './prng.js';
 export { type Ended, Scenario, type Setup } from './scenario.js';
-export { simRules } from './sim-rules.js';
+export { ringRules, simRules } from './sim-rules.js';
 export { Interleaved, OnlyRunner, type Turns } from './turns.js';
 export { Transcript } from './transcript.js';
 export { World } from './world.js';

@@ -1,5 +1,6 @@
 import { quorumOf } from '../model/quorum.js';
 import type { SimCloud } from './sim-cloud.js';
+import type { SimRing } from './sim-ring.js';
 import type { SimService } from './sim-service.js';
 import type { Timeline } from './timeline.js';
 
@@ -13,14 +14,18 @@ const unknowableMs = 150;
 export class Sampler {
   readonly violations: string[] = [];
   samples = 0;
+  /** The most nodes that a runner had down at once. */
+  mostOut = 0;
   /** Nodes that are down because a runner took them down, until they are up again. */
   readonly #ours = new Set<string>();
   readonly #awaySince = new Map<string, number>();
   readonly #cloud: SimCloud;
   readonly #service: SimService;
   readonly #time: Timeline;
+  readonly #ring: SimRing | null;
 
-  constructor(cloud: SimCloud, service: SimService, time: Timeline) {
+  constructor(cloud: SimCloud, service: SimService, time: Timeline, ring: SimRing | null = null) {
+    this.#ring = ring;
     this.#cloud = cloud;
     this.#service = service;
     this.#time = time;
@@ -31,6 +36,8 @@ export class Sampler {
   tookDown(node: string, wasUp: boolean): void {
     if (!wasUp || this.#service.voters.length === 0) return;
     this.#ours.add(node);
+    this.mostOut = Math.max(this.mostOut, this.#ours.size);
+    if (this.#ring !== null) return this.#checkGroups(this.#ring, node);
     const others = this.#service.voters.filter((name) => name !== node);
     const away = others.filter((name) => !this.#service.isUp(name) && this.#awayMs(name) > unknowableMs);
     const needed = quorumOf(this.#service.voters.length);
@@ -38,6 +45,17 @@ export class Sampler {
       this.#blame(`${node} was taken down, leaving less than ${String(needed)}`);
     if (away.length > 0) this.#blame(`${node} was taken down while ${away.join(', ')} was away`);
     if (this.#ours.size > 1) this.#blame(`${[...this.#ours].join(', ')} are out at once`);
+  }
+
+  /** Without a leader, several nodes may be down, as long as every replica group of the stopped node stays available. */
+  #checkGroups(ring: SimRing, node: string): void {
+    const isLeft = (name: string): boolean =>
+      ring.serves(name) ||
+      (!this.#ours.has(name) && !this.#service.isUp(name) && this.#awayMs(name) <= unknowableMs);
+    for (const { name, members, needs } of ring.groups()) {
+      if (members.includes(node) && members.filter(isLeft).length < needs)
+        this.#blame(`${node} was taken down, leaving ${name} less than ${String(needs)}`);
+    }
   }
 
   #awayMs(node: string): number {
@@ -56,12 +74,16 @@ export class Sampler {
       else if (!this.#awaySince.has(node)) this.#awaySince.set(node, this.#time.now);
     }
     for (const node of this.#ours) if (this.#service.isUp(node)) this.#ours.delete(node);
+    this.#noTwoWriters();
+    if (this.#ring === null) this.#checkQuorum(voters, up);
+  }
+
+  #checkQuorum(voters: readonly string[], up: readonly string[]): void {
     if (this.#ours.size > 1) this.#blame(`${[...this.#ours].join(', ')} are out at once`);
     const byFaults = voters.filter((node) => !this.#ours.has(node) && !this.#service.isUp(node)).length;
     const needed = quorumOf(voters.length);
     if (byFaults === 0 && up.length < needed)
       this.#blame(`only ${String(up.length)} voters up, ${String(needed)} needed`);
-    this.#noTwoWriters();
   }
 
   #noTwoWriters(): void {

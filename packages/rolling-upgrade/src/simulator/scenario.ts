@@ -14,6 +14,7 @@ import type { Intent, Plan } from '../plan/plan.js';
 import { planUpgrade, type Planned } from '../plan/plan-upgrade.js';
 import type { Selection } from '../plan/repair.js';
 import type { ServiceRules } from '../plan/service-rules.js';
+import { hasLeader } from '../plan/traits.js';
 import { MemoryJournal } from '../testing/memory-journal.js';
 import type { Faults } from './faults.js';
 import { Hands, type Listener } from './hands.js';
@@ -52,7 +53,8 @@ export class Scenario {
   constructor(setup: Setup) {
     this.#setup = setup;
     this.rules = setup.rules ?? simRules();
-    this.world = new World(setup.seed, setup.profile ?? quick, nodesOf(setup.nodes));
+    const kind = hasLeader(this.rules.traits) ? 'quorum' : 'ring';
+    this.world = new World(setup.seed, setup.profile ?? quick, nodesOf(setup.nodes), kind);
     for (const version of ['1', '2', '3']) this.world.service.versions.set(`ami-${version}`, version);
     const { running = '1' } = setup;
     if (running !== 'nothing') establish(this.world, `ami-${running}`, setup.established ?? setup.nodes);

@@ -13,6 +13,11 @@ export function simRules(traits: Partial<ServiceTraits> = {}): ServiceRules {
   };
 }
 
+/** The same version rules for a service without a leader. A scenario with them simulates a ring. */
+export function ringRules(): ServiceRules {
+  return { ...simRules(), traits: { name: 'kv', leadership: 'none', minBakeMs: 2_000, snapshot: 'volume' } };
+}
+
 function oneStepUp(from: number, to: number): Ruling {
   const step = to - from;
   if (step === 0 || step === 1) return { kind: 'allowed' };

@@ -10,6 +10,7 @@ import type { Profile } from './profile.js';
 import { Sampler } from './sampler.js';
 import type { Machine } from './machine.js';
 import { SimCloud } from './sim-cloud.js';
+import { SimRing } from './sim-ring.js';
 import { SimRoots } from './sim-roots.js';
 import { SimService } from './sim-service.js';
 import { Timeline } from './timeline.js';
@@ -26,12 +27,17 @@ export class World {
   readonly cloud: SimCloud;
   readonly roots: SimRoots;
   readonly service: SimService;
+  /** Present if the service has no leader. It then answers for the members that `service` runs. */
+  readonly ring: SimRing | null;
   /** Images whose system does not mount the data volume: the service then comes up on an empty folder. */
   readonly forgetful: Set<string> = new Set<string>();
   /** Images that neither mount the data volume nor start the service without it. */
   readonly waitsForMount: Set<string> = new Set<string>();
   /** Whether a guest that stops its service confirms the clean unmount. */
   confirmsUnmount = true;
+  /** How long the service takes to end (ms). Meanwhile its member looks healthy, and the call has to be repeated. */
+  drainMs = 0;
+  readonly #drainsUntil = new Map<string, number>();
   readonly sampler: Sampler;
   readonly lease: MemoryLease;
   /** The journal of the run in hand; a new plan begins a new one. */
@@ -53,7 +59,7 @@ export class World {
     'convert-data': ({ act, node }) => this.service.convert(act, node),
     'rebuild-member': (effect) => this.#rebuild(effect),
     'hand-over': ({ from, to }) => this.service.transfer(from, to),
-    'save-snapshot': () => this.service.saveSnapshot(),
+    'save-snapshot': ({ plan, node }) => this.ring?.writeSentinel(plan, node) ?? this.service.saveSnapshot(),
     'set-guard': () => this.service.setGuard({ ...this.service.guard, cleanup: 'false' }),
     'restore-guard': ({ settings }) => this.service.setGuard(settings),
     'snapshot-root': (effect, call) => this.roots.snapshot(effect, call),
@@ -61,7 +67,12 @@ export class World {
     'remove-root': (effect) => this.roots.remove(effect),
   };
 
-  constructor(seed: number, profile: Profile, nodes: readonly NodeSpec[]) {
+  constructor(
+    seed: number,
+    profile: Profile,
+    nodes: readonly NodeSpec[],
+    kind: 'quorum' | 'ring' = 'quorum',
+  ) {
     this.random = prng(seed);
     this.profile = profile;
     this.nodes = nodes;
@@ -73,8 +84,11 @@ export class World {
         this.#comeUp(machine);
       },
     });
-    this.service = new SimService(nodes, this.cloud, parts);
-    this.sampler = new Sampler(this.cloud, this.service, this.time);
+    // A ring never drops an absent member.
+    const pruneMs = kind === 'ring' ? Infinity : profile.pruneMs;
+    this.service = new SimService(nodes, this.cloud, { ...parts, profile: { ...profile, pruneMs } });
+    this.ring = kind === 'ring' ? new SimRing(nodes, this.service, this.cloud, this.time) : null;
+    this.sampler = new Sampler(this.cloud, this.service, this.time, this.ring);
     this.lease = new MemoryLease(() => this.time.now);
     for (const node of nodes) {
       this.cloud.addDisk({
@@ -141,6 +155,9 @@ export class World {
     const machine = this.cloud.machines.get(instance);
     if (machine?.state !== 'running' || machine.lost || machine.booting)
       return { kind: 'again', because: 'no SSH banner' };
+    const until = this.#drainsUntil.get(instance) ?? this.time.now + this.drainMs;
+    this.#drainsUntil.set(instance, until);
+    if (this.time.now < until) return { kind: 'again', because: 'the service is still deactivating' };
     machine.service = 'stopped';
     machine.mounted = null;
     return done(this.confirmsUnmount ? { unmounted: 'yes' } : {});

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { StrategyName } from '../model/release.js';
+import type { Setup } from '../simulator/index.js';
 import { type Kind, story, wrongAfter } from './story.js';
 
 const kinds: readonly Kind[] = ['create', 'upgrade', 'rollback'];
@@ -17,14 +18,19 @@ const everyPoint: Points = { first: 1, every: 1 };
  * Declares the crash matrix of one strategy and size: one kill at every chosen touch, on either side of it, then the same
  * command again. A file each, so that they spread over the workers.
  */
-export function crashMatrix(strategy: StrategyName, nodes: 3 | 5, points: Points = everyPoint): void {
+export function crashMatrix(
+  strategy: StrategyName,
+  nodes: number,
+  points: Points = everyPoint,
+  more: Partial<Setup> = {},
+): void {
   const which = points.every === 1 ? 'every touch' : 'touches';
   for (const kind of kinds) {
     // A node that does not exist yet has no root to replace.
     if (strategy === 'replace-root-volume' && kind === 'create') continue;
     const what = `${kind} of ${String(nodes)} nodes by ${strategy}`;
     test(`${what} survives a kill before and after ${which} of the world`, { timeout: 120_000 }, async () => {
-      const kills = await killAt(points, kind, { seed: 7, nodes, strategy });
+      const kills = await killAt(points, kind, { seed: 7, nodes, strategy, ...more });
       console.log(`${what}: ${String(kills)} kills, all resumed`);
       expect(kills).toBeGreaterThan(0);
     });

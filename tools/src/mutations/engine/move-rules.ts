@@ -172,15 +172,15 @@ export const moveRules: readonly Mutation[] = [
   {
     rule: 'all members give the same answer',
     file: after,
-    find: 'caughtUp, sameAnswer, sentinelReadable, ]',
-    put: 'caughtUp, sentinelReadable, ]',
+    find: 'versionRight, caughtUp, sameAnswer,',
+    put: 'versionRight, caughtUp,',
     test: [proofs, 'must give the same answer'],
   },
   {
     rule: 'the sentinel is readable on the member itself',
     file: after,
-    find: 'sameAnswer, sentinelReadable, ]',
-    put: 'sameAnswer, ]',
+    find: 'sentinelReadable, (here)',
+    put: '(here)',
     test: [proofs, 'the sentinel must be readable'],
   },
   {

@@ -85,15 +85,15 @@ export const takeDownRules: readonly Mutation[] = [
   {
     rule: 'credentials outlive the longest step',
     file,
-    find: 'settingsSafe, credentialsLast, ]',
-    put: 'settingsSafe, ]',
+    find: 'settingsSafe, credentialsLast,',
+    put: 'settingsSafe,',
     test: [tests, 'credentials that end'],
   },
   {
     rule: 'the replacement is ready before the old one goes (swap)',
     file,
-    find: '[...unlessDown, replacementReady]',
-    put: '[...unlessDown]',
+    find: '...unlessDown, replacementReady]',
+    put: '...unlessDown]',
     test: [tests, 'the replacement must still be ready'],
   },
   {

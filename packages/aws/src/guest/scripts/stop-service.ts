@@ -2,12 +2,13 @@ import { preamble } from './preamble.js';
 
 /**
  * Ends the service and unmounts the volume: SIGTERM by systemd, never a `leave`. Waits 14 s at most; what takes longer is
- * asked about again. A disk that something still uses is left mounted, and the users of it are named.
+ * asked about again. A disk that something still uses is left mounted, and the users of it are named. With a second argument
+ * `--no-block` it does not wait at all.
  */
 export const stopServiceScript: string = `${preamble}
 service=$1
 # Waited for by systemd itself, so that not a moment passes between its end and the next step.
-timeout 10 systemctl stop moult-await.service "$service.service" 2>/dev/null || :
+timeout 10 systemctl stop \${2:-} moult-await.service "$service.service" 2>/dev/null || :
 is_stopped "$service" || answer again "$service is still $(state_of "$service")"
 mountpoint -q "$data" || answer done
 # The snapshot starts right after the answer. Unmounting does not flush a file system that another mount namespace still holds.

@@ -22,7 +22,16 @@ interface NodeLine {
   readonly volume: string;
   /** As reported by the member. Null if it does not respond. */
   readonly version: string | null;
-  readonly role: 'leader' | 'voter' | 'unhealthy voter' | 'not a voter' | 'learner' | 'refuses' | 'silent';
+  readonly role:
+    | 'leader'
+    | 'voter'
+    | 'unhealthy voter'
+    | 'not a voter'
+    | 'replica'
+    | 'unhealthy replica'
+    | 'learner'
+    | 'refuses'
+    | 'silent';
   /** Why the member does not respond, if known. */
   readonly because?: string;
 }
@@ -149,6 +158,7 @@ function roleOf(
   if (answer === undefined) return 'silent';
   if (answer.kind === 'silent')
     return answer.heard === undefined ? 'silent' : answer.heard === 'learner' ? 'learner' : 'refuses';
+  if (answer.leader === undefined) return answer.healthy ? 'replica' : 'unhealthy replica';
   if (leader === node) return 'leader';
   if (!answer.voters.includes(node)) return 'not a voter';
   return answer.healthy ? 'voter' : 'unhealthy voter';

@@ -15,5 +15,6 @@ export function othersWhole(here: NodeSite): Verdict {
   );
   if (away.length === 0) return holds('others-whole', 'no other node is out');
   if (isElecting(observation, plan.settings.freshMs)) return notYet('others-whole', electing, { away });
-  return notYet('others-whole', `${away.join(', ')} not healthy; only one member may be out`, { away });
+  const rule = here.move.wave === undefined ? 'only one member may be out' : 'only this wave may be out';
+  return notYet('others-whole', `${away.join(', ')} not healthy; ${rule}`, { away });
 }

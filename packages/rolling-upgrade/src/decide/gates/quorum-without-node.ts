@@ -2,16 +2,19 @@ import { answerOf, electing, isElecting, isHealthyVoter } from '../../model/heal
 import { asSet } from '../../model/index-of.js';
 import { quorumOf } from '../../model/quorum.js';
 import { holds, notYet, type Verdict } from '../../journal/verdict.js';
+import { hasLeader } from '../../plan/traits.js';
 import { expectedMembers, type NodeSite } from '../site.js';
+import { groupsWithoutNode } from './replicas.js';
 
 /**
  * The rest of the cluster holds the quorum without this node. Every member is asked itself; one that is silent, sick
  * or old news does not count, nor one that any other member has dropped from its list of voters: it may believe in a
  * peer set that is history. The quorum is that of the largest peer set any member believes in, so that a member
- * with a shrunken view cannot lower the bar.
+ * with a shrunken view cannot lower the bar. Without a leader, each replica group has a quorum of its own.
  */
 export function quorumWithoutNode(here: NodeSite): Verdict {
   const { observation, plan, node } = here;
+  if (!hasLeader(plan.service)) return groupsWithoutNode(here);
   const { freshMs } = plan.settings;
   const expected = expectedMembers(here);
   const others = expected.filter((name) => name !== node.name);

@@ -1,9 +1,11 @@
 import { leaderOf } from '../../model/health.js';
+import { hasLeader } from '../../plan/traits.js';
 import { unsafeFor } from '../../plan/unsafe-for.js';
 import { spanText } from '../../model/time-text.js';
 import { subjectOf } from '../../journal/progress.js';
-import { holds, no, notYet, reopen, type Verdict } from '../../journal/verdict.js';
+import { holds, no, notApplicable, notYet, reopen, type Verdict } from '../../journal/verdict.js';
 import { type NodeSite, type Situation, unfinished } from '../site.js';
+import { hasNoSentinel } from './replicas.js';
 
 /** No setting of the service makes a roll unsafe right now. */
 export function settingsSafe({ observation, plan }: Situation): Verdict {
@@ -42,8 +44,10 @@ export function guardOn({ observation, plan }: Situation): Verdict {
  * The service's snapshot was saved and inspected for this node. Read from the journal, not believed. A service whose copy is the
  * volume's has written the sentinel.
  */
-export function snapshotInspected({ plan, progress, subject }: NodeSite): Verdict {
+export function snapshotInspected(here: NodeSite): Verdict {
   const on = 'snapshot-inspected';
+  if (hasNoSentinel(here)) return holds(on, 'it was not healthy, so no marker key is written');
+  const { plan, progress, subject } = here;
   const saved = subjectOf(progress, subject).steps['save-snapshot'];
   const result = saved === undefined || saved.kind === 'started' ? {} : saved.result;
   if (result['inspected'] === 'yes')
@@ -63,6 +67,7 @@ export function snapshotInspected({ plan, progress, subject }: NodeSite): Verdic
  */
 export function notLeader(here: NodeSite): Verdict {
   const on = 'not-leader';
+  if (!hasLeader(here.plan.service)) return notApplicable(on);
   const leader = leaderOf(here.observation, here.plan.settings.freshMs);
   if (leader === null) return notYet(on, 'the members do not agree on a leader');
   if (leader !== here.node.name) return holds(on, `${leader} leads`);
@@ -78,6 +83,7 @@ export function notLeader(here: NodeSite): Verdict {
 /** Leadership is elsewhere, as far as the service can move it. */
 export function leadershipElsewhere(here: NodeSite): Verdict {
   const on = 'leadership-elsewhere';
+  if (!hasLeader(here.plan.service)) return holds(on, 'this service has no leader');
   if (here.plan.service.leadership === 'election') return holds(on, 'this service cannot hand over');
   const leader = leaderOf(here.observation, here.plan.settings.freshMs);
   if (leader === null) return notYet(on, 'the members do not agree on a leader');

@@ -1,11 +1,13 @@
 import { answerOf, electing, isElecting, isHealthyVoter } from '../../model/health.js';
 import { asSet } from '../../model/index-of.js';
 import type { MemberAnswer } from '../../model/observation.js';
-import { holds, no, notYet, type Verdict } from '../../journal/verdict.js';
+import { holds, no, notApplicable, notYet, type Verdict } from '../../journal/verdict.js';
+import { hasLeader } from '../../plan/traits.js';
 import { unsafeFor } from '../../plan/unsafe-for.js';
 import { versionNow } from '../data-site.js';
 import { goesBack } from '../root-site.js';
 import { excused, expectedMembers, type NodeSite } from '../site.js';
+import { hasNoSentinel } from './replicas.js';
 import { serviceCrash } from './service-crash.js';
 
 /** N voters again, on every member's list: the very members expected, none missing, none twice. */
@@ -13,6 +15,7 @@ export function votersBack(here: NodeSite): Verdict {
   const on = 'voters-back';
   const expected = expectedMembers(here);
   const exempt = excused(here);
+  const noun = hasLeader(here.plan.service) ? 'voters' : 'members';
   const lists = new Set(answers(here).map((answer) => answer.voters));
   for (const voters of lists) {
     const seen = new Set(voters);
@@ -21,12 +24,12 @@ export function votersBack(here: NodeSite): Verdict {
     );
     const strange = voters.filter((name) => !asSet(expected).has(name));
     if (missing.length === 0 && strange.length === 0 && seen.size === voters.length) continue;
-    const says = `a member lists ${String(voters.length)} voters, ${String(expected.length)} expected`;
+    const says = `a member lists ${String(voters.length)} ${noun}, ${String(expected.length)} expected`;
     return notYet(on, says, { voters, missing, strange });
   }
   return lists.size === 0
     ? notYet(on, 'no member answers')
-    : holds(on, `${String(expected.length)} voters on every list`);
+    : holds(on, `${String(expected.length)} ${noun} on every list`);
 }
 
 /** Everyone is a healthy voter again, so as many more may be lost as before. */
@@ -56,7 +59,7 @@ function isBack({ observation, plan }: NodeSite, node: string): boolean {
   if (plan.restart !== 'members' || !observation.service.unsafe.some(({ by }) => by !== 'image'))
     return false;
   const answer = answerOf(observation, node, freshMs);
-  return answer !== null && answer.leader !== null && answer.voters.includes(node);
+  return answer !== null && answer.leader != null && answer.voters.includes(node);
 }
 
 /** The replaced member itself reports the planned version; one that went back to its old root, the version that it had. */
@@ -72,19 +75,28 @@ export function versionRight(here: NodeSite): Verdict {
 
 /** The replaced member has applied what the others have, within the bound. */
 export function caughtUp(here: NodeSite): Verdict {
+  if (!hasLeader(here.plan.service)) return nothingPending(here);
   const mine = own(here)?.appliedIndex;
   if (mine === undefined) return notYet('caught-up', 'it does not answer');
-  const lag = Math.max(...answers(here).map((answer) => answer.appliedIndex)) - mine;
+  const lag = Math.max(...answers(here).map((answer) => answer.appliedIndex ?? Infinity)) - mine;
   const { maxLag } = here.plan.settings;
   const says = `${String(lag)} ${lag === 1 ? 'entry' : 'entries'} behind, ${String(maxLag)} allowed`;
   return lag <= maxLag ? holds('caught-up', says) : notYet('caught-up', says, { lag, maxLag });
 }
 
+/** Without a common log, the driver says which writes the member still lacks. */
+function nothingPending(here: NodeSite): Verdict {
+  const waitsFor = own(here)?.waitsFor ?? ['it does not report whether it has caught up'];
+  if (waitsFor.length > 0) return notYet('caught-up', waitsFor.join('; '));
+  return holds('caught-up', 'no writes are pending for it');
+}
+
 /** Every member gives the same answer: one leader, one digest of the data. */
 export function sameAnswer(here: NodeSite): Verdict {
+  if (!hasLeader(here.plan.service)) return notApplicable('same-answer');
   const all = answers(here);
   const leaders = [...new Set(all.map((answer) => answer.leader ?? 'none'))];
-  const digests = [...new Set(all.map((answer) => answer.digest))];
+  const digests = [...new Set(all.map((answer, at) => answer.digest ?? `unreported ${String(at)}`))];
   const same = leaders.length === 1 && leaders[0] !== 'none' && digests.length === 1;
   if (same) return holds('same-answer', `${leaders[0] ?? ''} leads, one digest`);
   return notYet('same-answer', 'the members do not agree', { leaders, digests });
@@ -95,7 +107,9 @@ export function sentinelReadable(here: NodeSite): Verdict {
   const on = 'sentinel-readable';
   if (here.plan.forms === 'yes') return holds(on, 'a new cluster holds no data yet');
   if (here.plan.moves.length === 0) return holds(on, 'no node was replaced, so none was written');
-  const sentinel = own(here)?.sentinel ?? 'unread';
+  if (hasNoSentinel(here)) return holds(on, 'no marker key was written');
+  const { sentinel = 'unread', sentinelOf = here.plan.hash } = own(here) ?? {};
+  if (sentinelOf !== here.plan.hash) return notYet(on, 'its marker key is that of an earlier run');
   if (sentinel === 'readable') return holds(on, 'the marker key was read back');
   return notYet(on, `the marker key ${sentinel === 'missing' ? 'is missing' : 'has not been read back yet'}`);
 }

@@ -1,5 +1,7 @@
 import { fenced } from '../gates/fenced.js';
 import { addressArrived, identityMatches, serviceRuns } from '../gates/replacement.js';
+import { clusterSettled, seenByAll } from '../gates/replicas.js';
+import { sameMember } from '../gates/root.js';
 import { volumeHome, volumeOf, volumeSurvives } from '../gates/volume.js';
 import {
   caughtUp,
@@ -9,7 +11,7 @@ import {
   versionRight,
   votersBack,
 } from '../gates/whole-again.js';
-import { holds, notYet } from '../../journal/verdict.js';
+import { holds, notApplicable, notYet } from '../../journal/verdict.js';
 import { type Gate, type NodeSite, othersOf, type Step } from '../site.js';
 
 /** What must be seen, several times in a row, before a replaced node counts as back. */
@@ -20,6 +22,14 @@ export const wholeAgain: readonly Gate<NodeSite>[] = [
   caughtUp,
   sameAnswer,
   sentinelReadable,
+  (here) => seenByAll(here, { isBack: true }),
+  clusterSettled,
+];
+
+/** The gates of a node on a new instance. One with a new root volume has its own check of the member's id. */
+const backOnNewInstance: readonly Gate<NodeSite>[] = [
+  ...wholeAgain,
+  (here) => (here.move.was === undefined ? notApplicable('same-member') : sameMember(here)),
 ];
 
 /** Mounts the volume. Only a volume that was never initialised, on a node that joins or is rebuilt, may be formatted. */
@@ -69,7 +79,7 @@ export const prove: Step<NodeSite> = {
   name: 'prove',
   before: [],
   act: () => null,
-  after: wholeAgain,
+  after: backOnNewInstance,
   acts: 'on-this-look',
   shownBy: 'a-later-look',
   seen: 'steadily',

@@ -4,6 +4,7 @@ import { subjectOf } from '../../journal/progress.js';
 import { holds } from '../../journal/verdict.js';
 import { othersWhole } from '../gates/others-whole.js';
 import { replacementReady, replacementRunning } from '../gates/replacement.js';
+import { hasNoSentinel } from '../gates/replicas.js';
 import { credentialsLast, leadershipElsewhere, snapshotInspected } from '../gates/safety.js';
 import { type NodeSite, replacementOf, type Step } from '../site.js';
 
@@ -46,7 +47,9 @@ export const saveSnapshot: Step<NodeSite> = {
   name: 'save-snapshot',
   before: [othersWhole],
   act: (here) =>
-    isNeedless(here) ? null : { kind: 'save-snapshot', plan: here.plan.hash, node: here.node.name },
+    isNeedless(here) || hasNoSentinel(here)
+      ? null
+      : { kind: 'save-snapshot', plan: here.plan.hash, node: here.node.name },
   after: [(here) => (isNeedless(here) ? { ...needless, on: 'snapshot-inspected' } : snapshotInspected(here))],
   acts: 'on-this-look',
   shownBy: 'a-later-look',
@@ -84,7 +87,7 @@ function isOut({ progress, subject }: Pick<NodeSite, 'progress' | 'subject'>): b
 function handOverEffect(here: NodeSite): Effect | null {
   const { observation, plan, progress, node } = here;
   const { freshMs } = plan.settings;
-  if (plan.service.leadership === 'election' || isNeedless(here)) return null;
+  if (plan.service.leadership !== 'transfer' || isNeedless(here)) return null;
   if (leaderOf(observation, freshMs) !== node.name) return null;
   const able = plan.nodes
     .map((one) => one.name)

@@ -7,6 +7,7 @@ import { fenced, unfenced } from '../gates/fenced.js';
 import { othersWhole } from '../gates/others-whole.js';
 import { quorumWithoutNode } from '../gates/quorum-without-node.js';
 import { addressArrived, replacementReady } from '../gates/replacement.js';
+import { clusterSettled, seenByAll, waveReady } from '../gates/replicas.js';
 import { credentialsLast, guardOn, notLeader, settingsSafe, snapshotInspected } from '../gates/safety.js';
 import {
   isDetachingCleanly,
@@ -31,6 +32,8 @@ export const beforeTakeDown: readonly Gate<NodeSite>[] = [
   volumeSurvives,
   settingsSafe,
   credentialsLast,
+  (here) => seenByAll(here, { isBack: false }),
+  clusterSettled,
 ];
 
 /** Wraps gates so that a repair skips them while the member is still down. The volume must survive in any case. */
@@ -44,7 +47,7 @@ const unlessDown: readonly Gate<NodeSite>[] = beforeTakeDown.map((gate) => (here
 /** Swap: stops the service and unmounts; an old instance that does not answer is stopped as a whole. */
 export const takeDownService: Step<NodeSite> = {
   name: 'take-down',
-  before: [...unlessDown, replacementReady],
+  before: [waveReady, ...unlessDown, replacementReady],
   act: (here) => stopLoose(here, 'service'),
   after: [fenced],
   acts: 'on-a-fresh-look',
@@ -126,5 +129,8 @@ function stopLoose(here: NodeSite, how: 'service' | 'instance'): Effect | null {
   if (how === 'instance' || guest?.answer.kind === 'silent' || loose.state !== 'running')
     return { kind: 'stop-instance', instance: loose.id };
   // One that was not asked is no silent one: the next look asks it.
-  return guest === undefined ? null : { kind: 'stop-service', instance: loose.id, volume: here.node.volume };
+  const wait = here.move.wave === undefined ? {} : ({ background: true } as const);
+  return guest === undefined
+    ? null
+    : { kind: 'stop-service', instance: loose.id, volume: here.node.volume, ...wait };
 }

@@ -1,0 +1,68 @@
+import { subjectOf } from '../../journal/progress.js';
+import { holds, notApplicable, notYet, type Verdict } from '../../journal/verdict.js';
+import { describeTally, isShort, seenUp, weakestGroup } from '../../model/groups.js';
+import { answerOf } from '../../model/health.js';
+import { asSet } from '../../model/index-of.js';
+import { hasLeader } from '../../plan/traits.js';
+import { excused, expectedMembers, type NodeSite, nodeSite, waveOf } from '../site.js';
+import { replacementReady } from './replacement.js';
+
+/** Every replica group of this node keeps enough members without it. A node that the run has told to stop may still look healthy. */
+export function groupsWithoutNode(here: NodeSite): Verdict {
+  const on = 'groups-without-node';
+  const { observation, plan, progress, node } = here;
+  const { groups } = observation.service;
+  if (groups === undefined) return notYet(on, 'the replica groups could not be read');
+  const staying = expectedMembers(here).filter((name) => subjectOf(progress, name).stage !== 'out');
+  const up = seenUp(observation, staying, plan.settings.freshMs);
+  const tally = weakestGroup(groups, node.name, (name) => up.has(name));
+  if (!isShort(tally)) return holds(on, 'every replica group keeps enough members');
+  return notYet(on, describeTally(tally), { ...tally });
+}
+
+/** Every member sees every other one up. Members that are excused neither count nor need to be seen, except this node when it is back. */
+export function seenByAll(here: NodeSite, { isBack }: { readonly isBack: boolean }): Verdict {
+  const on = 'seen-by-all';
+  const { observation, plan, node } = here;
+  if (hasLeader(plan.service)) return notApplicable(on);
+  const exempt = excused(here);
+  const names = expectedMembers(here).filter((name) => (name === node.name ? isBack : !exempt.has(name)));
+  const checked = new Set<readonly string[]>();
+  for (const name of names) {
+    const answer = answerOf(observation, name, plan.settings.freshMs);
+    // The gates on health report a member that does not answer.
+    if (answer === null) continue;
+    const { sees = [] } = answer;
+    const down = checked.has(sees) ? [] : names.filter((other) => !asSet(sees).has(other));
+    if (down.length > 0)
+      return notYet(on, `${name} still sees ${down.join(', ')} as down`, { by: name, down });
+    checked.add(sees);
+  }
+  return holds(on, 'every member sees the others up');
+}
+
+/** No cluster-wide activity is going on that a missing or mismatched node would disturb. */
+export function clusterSettled({ observation }: NodeSite): Verdict {
+  const on = 'cluster-settled';
+  const { waitsFor } = observation.service;
+  if (waitsFor === undefined) return notApplicable(on);
+  return waitsFor.length === 0 ? holds(on, 'the cluster is settled') : notYet(on, waitsFor.join('; '));
+}
+
+/** All replacements of the wave have passed their test, so that a bad one stops the wave before any node is down. */
+export function waveReady(here: NodeSite): Verdict {
+  const { plan, progress, move } = here;
+  const on = 'wave-ready';
+  if (move.wave === undefined) return notApplicable(on);
+  const waiting = waveOf(plan.moves, move)
+    .filter((one) => one !== move && subjectOf(progress, one.node).stage === 'before')
+    .filter((one) => replacementReady(nodeSite(here, one)).kind !== 'holds')
+    .map(({ node }) => node);
+  if (waiting.length === 0) return holds(on, 'every replacement of the wave has passed its test');
+  return notYet(on, `the replacement of ${waiting.join(', ')} is not ready`, { waiting });
+}
+
+/** Whether no sentinel is written for this node. Without a leader it is written to the node itself, which must be healthy for that. */
+export function hasNoSentinel({ plan, move }: NodeSite): boolean {
+  return !hasLeader(plan.service) && move.place !== 'replica';
+}

@@ -1,0 +1,51 @@
+import { answerOf, isHealthyVoter } from './health.js';
+import { asSet } from './index-of.js';
+import type { Observation, ReplicaGroup } from './observation.js';
+
+/** The state of a replica group if some nodes do not count. */
+export interface GroupTally {
+  readonly group: string;
+  readonly left: number;
+  readonly of: number;
+  readonly needs: number;
+}
+
+/** The group of `node` with the smallest margin without it. `isUp` says which other members count. Null if it is in no group. */
+export function weakestGroup(
+  groups: readonly ReplicaGroup[],
+  node: string,
+  isUp: (name: string) => boolean,
+): GroupTally | null {
+  let weakest: GroupTally | null = null;
+  for (const { name, members, needs } of groups) {
+    if (!members.includes(node)) continue;
+    const left = members.filter((member) => member !== node && isUp(member)).length;
+    if (weakest === null || left - needs < weakest.left - weakest.needs)
+      weakest = { group: name, left, of: members.length, needs };
+  }
+  return weakest;
+}
+
+/** Whether too few members are left. */
+export function isShort(tally: GroupTally | null): tally is GroupTally {
+  return tally !== null && tally.left < tally.needs;
+}
+
+/** `keyspace orders: 1 of 3 replicas left, 2 needed` */
+export function describeTally({ group, left, of, needs }: GroupTally): string {
+  return `${group}: ${String(left)} of ${String(of)} replicas left, ${String(needs)} needed`;
+}
+
+/**
+ * The nodes among `names` that are healthy, and that every healthy one among them sees up. A node sees itself up before its peers do, and a
+ * peer sends no request to a node that it considers down.
+ */
+export function seenUp(
+  observation: Observation,
+  names: readonly string[],
+  freshMs: number,
+): ReadonlySet<string> {
+  const healthy = names.filter((name) => isHealthyVoter(observation, name, freshMs));
+  const views = [...new Set(healthy.map((name) => answerOf(observation, name, freshMs)?.sees ?? []))];
+  return new Set(healthy.filter((name) => views.every((sees) => asSet(sees).has(name))));
+}

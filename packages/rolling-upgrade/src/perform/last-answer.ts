@@ -1,0 +1,29 @@
+import type { Decision } from '../decide/decision.js';
+import type { Verdict } from '../journal/verdict.js';
+import type { Outcome } from './outcome.js';
+
+/** What the cloud said when a call was last not done: the reason an operator wants to read when the run halts there. */
+export interface LastAnswer {
+  readonly subject: string;
+  readonly step: string;
+  readonly verdict: Verdict;
+}
+
+/** An attach is retried several times a second during the detach, so the same rejection is reported only once. */
+export function repeatsRejectedAttach(
+  call: Decision & { kind: 'act' },
+  outcome: Outcome,
+  last: LastAnswer | null,
+): boolean {
+  if (call.step !== 'attach-volume' || outcome.kind !== 'again') return false;
+  return last?.subject === call.subject && last.step === call.step && last.verdict.says === outcome.because;
+}
+
+/** Adds the last answer to the evidence of a halt at the same step. */
+export function withAnswer<Kind extends Decision>(decision: Kind, last: LastAnswer | null): Kind {
+  if (decision.kind !== 'halt' || last === null) return decision;
+  const { halt } = decision;
+  if (halt.subject !== last.subject || halt.step !== last.step) return decision;
+  if (halt.evidence.includes(last.verdict)) return decision;
+  return { ...decision, halt: { ...halt, evidence: [...halt.evidence, last.verdict] } };
+}

@@ -1,0 +1,16 @@
+import type { ServiceTraits } from './plan.js';
+
+/** Whether the service has one quorum and a leader. Otherwise its data is spread over replica groups. */
+export function hasLeader({ leadership }: Pick<ServiceTraits, 'leadership'>): boolean {
+  return leadership !== 'none';
+}
+
+/** The shortest bake time (ms) that a plan accepts. For one election timeout, a follower that lost its leader still reports one. */
+export function minBakeMsOf({ minBakeMs, electionTimeoutMs = 0 }: ServiceTraits): number {
+  return minBakeMs ?? 2 * electionTimeoutMs;
+}
+
+/** The term for a healthy member in messages, with its article. */
+export function healthyMember(traits: Pick<ServiceTraits, 'leadership'>): string {
+  return hasLeader(traits) ? 'a healthy voter' : 'a healthy member';
+}

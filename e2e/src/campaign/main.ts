@@ -4,7 +4,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { execa } from 'execa';
 import { toolEnvironment } from '../cloud/started-with.js';
 import { workspace } from '../cloud/workspace.js';
-import { scenarios } from '../scenario/scenarios.js';
+import { quorumScenarios } from '../scenario/scenarios.js';
 import { defaultRehearsal } from '../service/rehearsals.js';
 import type { CampaignRun } from './outcome.js';
 import { runRehearsal } from './run-rehearsal.js';
@@ -24,7 +24,7 @@ function counted(text: string): number {
   throw new InvalidArgumentError('It must be a number from 1 on.');
 }
 
-const names = scenarios.map(({ name }) => name);
+const names = quorumScenarios.map(({ name }) => name);
 const profiles = ['fast', 'ec2'];
 
 const flags: Flags = new Command('campaign')

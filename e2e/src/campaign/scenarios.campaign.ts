@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { scenarios } from '../scenario/scenarios.js';
+import { quorumScenarios } from '../scenario/scenarios.js';
 import { rehearsalDeadlineMs, runRehearsal } from './run-rehearsal.js';
 
 test.each([
-  ...scenarios.map(({ name }) => ({ scenario: name, latency: 'fast' })),
+  ...quorumScenarios.map(({ name }) => ({ scenario: name, latency: 'fast' })),
   { scenario: 'upgrade', latency: 'ec2' },
   { scenario: 'upgrade-replace', latency: 'ec2' },
 ])(

@@ -14,6 +14,7 @@ test.each<[string, string]>([
       scenario,
     ]),
   ),
+  ['cassandra', 'waves'],
 ])(
   '%s passes the scenario %s',
   async (service, scenario) => {

@@ -11,6 +11,7 @@ import { loadedCheck } from './loaded.js';
 import { oneAtATime } from './one-at-a-time.js';
 import { outageCheck } from './outage.js';
 import { quorumCheck } from './quorum-held.js';
+import { replicaChecks } from './replicas.js';
 import { excusingWaits, rulesFor, type SpeedRules } from './speed.js';
 import { successCheck } from './success.js';
 import { versionChecks } from './versions.js';
@@ -27,11 +28,13 @@ export interface SummedUp {
  * all checks, by `verdictOf` of the report. Pure.
  */
 export function safetyChecks(evidence: Evidence, { plan }: Pick<SummedUp, 'plan'>): readonly Check[] {
-  const { watched, run } = evidence;
+  const { watched, run, loaded, readBack: held, replicationFactor: factor } = evidence;
+  const { operations } = watched.record;
   const whole = [...run.entries, ...(evidence.followed?.entries ?? [])];
   return [
-    ...dataChecks(watched.record.operations, evidence.readBack),
-    loadedCheck(evidence.loaded),
+    ...(factor === undefined
+      ? [...dataChecks(operations, held), loadedCheck(loaded)]
+      : replicaChecks({ operations, held, factor, loaded: loaded.values })),
     clientsActiveCheck(watched.record, whole),
     samplingCheck({
       nodes: plan.nodes.map(({ name }) => name),
@@ -40,7 +43,7 @@ export function safetyChecks(evidence: Evidence, { plan }: Pick<SummedUp, 'plan'
       maxGapMs: evidence.maxOutageMs,
     }),
     oneAtATime({ entries: whole, samples: watched.samples, plan }),
-    configurationCheck(watched.samples),
+    ...(factor === undefined ? [configurationCheck(watched.samples)] : []),
     ...(evidence.expected === 'done' ? versionChecks(watched.samples, plan.serviceVersion) : []),
     ...detachCheck(evidence.detaches),
     ...hostCheck(watched.host, watched.record.schedule),
@@ -68,7 +71,9 @@ export function speedChecks(evidence: Evidence, { plan, quorum, traffic }: Summe
     ...sized(successCheck(record, rules), asked.rest),
     ...sized(outageCheck({ record, traffic, intervals }, by(hasOutageBudget)), hasOutageBudget),
     ...(isHandedOver ? handoverCheck(quorum, rules) : []),
-    ...(quorum === null ? [] : [quorumCheck({ quorum, plan, runs, record }, rules)]),
+    ...(quorum === null || quorum.leaderless === true
+      ? []
+      : [quorumCheck({ quorum, plan, runs, record }, rules)]),
   ];
 }
 

@@ -32,6 +32,8 @@ export interface Evidence {
   readonly faults: ReportParts['faults'];
   readonly watched: ClientsResult;
   readonly readBack: ReadBack;
+  /** Without a leader: how many nodes hold each key. `readBack` then has every node's whole copy. */
+  readonly replicationFactor?: number;
   readonly loaded: { readonly values: ReadonlyMap<string, string>; readonly readBack: ReadBack };
   /** Null where the cloud keeps no record of calls that we may read. */
   readonly detaches: readonly DetachSeen[] | null;

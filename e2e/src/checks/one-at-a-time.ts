@@ -1,9 +1,7 @@
 import type { Check } from '@moult/report';
-import type { Entry, Plan } from '@moult/rolling-upgrade';
+import { type Entry, hasLeader, type Plan } from '@moult/rolling-upgrade';
 import { absencesOf } from '../traffic/absences.js';
 import type { QuorumSample } from '../traffic/sampler.js';
-
-const name = 'no node was taken down while another was out';
 
 /** What the rule is judged from. */
 export interface TakenDown {
@@ -21,7 +19,13 @@ export function oneAtATime({ entries, samples, plan }: TakenDown): Check {
   const acts = entries.flatMap(({ at, fact }) =>
     fact.kind === 'effect-intended' && fact.step === 'take-down' ? [{ at, node: fact.subject }] : [],
   );
-  const unproved = takenDownTooSoon(entries);
+  const waves = new Map(
+    plan.moves.flatMap(({ node, wave }) => (wave === undefined ? [] : [[node, wave] as const])),
+  );
+  const name = `no node was taken down while ${waves.size === 0 ? 'another' : 'one of another wave'} was out`;
+  const areApart = (one: string, other: string): boolean =>
+    (waves.get(one) ?? one) !== (waves.get(other) ?? other);
+  const unproved = takenDownTooSoon(entries, areApart);
   if (unproved.length > 0) return { name, held: 'no', evidence: unproved.join('; ') };
   const [first] = samples;
   if (first === undefined || acts.length === 0) {
@@ -31,23 +35,29 @@ export function oneAtATime({ entries, samples, plan }: TakenDown): Check {
   const out = plan.nodes.map(({ name: node }) => ({ node, absences: absencesOf(samples, node, window) }));
   const wrong = acts.flatMap((act) =>
     out
-      .filter(({ node, absences }) => node !== act.node && absences.some((one) => covers(one, act.at, plan)))
+      .filter(
+        ({ node, absences }) => areApart(node, act.node) && absences.some((one) => covers(one, act.at, plan)),
+      )
       .map(
         ({ node }) => `${act.node} was taken down at ${new Date(act.at).toISOString()} while ${node} was out`,
       ),
   );
   if (wrong.length > 0) return { name, held: 'no', evidence: wrong.join('; ') };
-  return { name, held: 'yes', evidence: `${acts.length} nodes taken down, all others voting each time` };
+  const others = hasLeader(plan.service) ? 'all others voting' : 'all others up';
+  return { name, held: 'yes', evidence: `${acts.length} nodes taken down, ${others} each time` };
 }
 
 /** Who was taken down while the journal had no proof yet of another that was; in its order, as two may have one time. */
-function takenDownTooSoon(entries: readonly Entry[]): readonly string[] {
+function takenDownTooSoon(
+  entries: readonly Entry[],
+  areApart: (one: string, other: string) => boolean,
+): readonly string[] {
   const out = new Set<string>();
   return entries.flatMap(({ fact }) => {
     if (fact.kind === 'step-passed' && fact.step === 'prove') out.delete(fact.subject);
     if (fact.kind !== 'effect-intended' || fact.step !== 'take-down') return [];
     const { subject } = fact;
-    const others = [...out].filter((node) => node !== subject);
+    const others = [...out].filter((node) => areApart(node, subject));
     out.add(subject);
     return others.map((node) => `${subject} was taken down before ${node} was proved to be back`);
   });

@@ -54,6 +54,7 @@ async function begin({ way, seed, prefix, longestMs, host: measured }: ClientsOr
     ...defaultTraffic,
     seed,
     prefix,
+    writesOnce: workload.replicas !== undefined,
     longestMs: scale * defaultTraffic.longestMs,
     mostOperations: scale * defaultTraffic.mostOperations,
   };

@@ -56,7 +56,7 @@ test.each([
   [['--scenario', 'earthquake'], `--scenario must be one of ${scenarios.map(({ name }) => name).join(', ')}`],
   [
     ['--service', 'zookeeper'],
-    '--service must be one of consul, consul-os, consul-v3, consul-tokens, etcd, etcd-v3, etcd-login, postgres, postgres-major, mongodb',
+    '--service must be one of consul, consul-os, consul-v3, consul-tokens, etcd, etcd-v3, etcd-login, postgres, postgres-major, cassandra, mongodb',
   ],
   [['--nodes', '4'], '--nodes must be 3 or 5'],
   [['--strategy', 'hope'], '--strategy must be swap or replace'],

@@ -138,7 +138,7 @@ function rehearseCommand(): Command {
       `rehearse a built-in upgrade instead of moult.config.ts (${rehearsalNames.join(', ')})`,
     )
     .option('--scenario <name>', 'one of the scenarios below')
-    .option('--nodes <count>', 'number of nodes, 3 or 5')
+    .option('--nodes <count>', 'number of nodes: 3 or 5 for a service with a leader')
     .option('--strategy <name>', 'swap: a new machine boots before the old one stops; replace: afterwards')
     .option('--latency <profile>', 'delays of the local cloud: fast has none, ec2 those of EC2')
     .option('--seed <number>', 'seed of all random choices; the same number repeats them')

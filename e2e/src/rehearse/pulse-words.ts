@@ -11,7 +11,7 @@ export function votersBy(live: () => LiveStatus, now: () => number): Voters {
   const fresh = (): readonly (readonly [string, QuorumAnswer])[] => {
     const since = now() - freshMs;
     return [...live().said].flatMap(([node, { at, answer }]) =>
-      answer === null || at < since || answer.role !== 'voter' ? [] : [[node, answer] as const],
+      answer === null || at < since || answer.role === 'learner' ? [] : [[node, answer] as const],
     );
   };
   const voting = (): readonly string[] => fresh().map(([node]) => node);
@@ -41,6 +41,7 @@ function nodeWord({ said }: LiveStatus, node: string, replaced: ReadonlySet<stri
 }
 
 function termWord({ said }: LiveStatus): string {
+  if ([...said.values()].some(({ answer }) => answer?.role === 'replica')) return '';
   const terms = [...said.values()].map(({ answer }) => answer?.term ?? 0);
   const term = Math.max(0, ...terms);
   return term === 0 ? 'term unknown' : `term ${String(term)}`;

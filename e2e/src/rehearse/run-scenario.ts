@@ -13,6 +13,8 @@ import { type ClientsProcess, forkClients, trafficBelow } from '../clients/start
 import { load } from '../cluster/load.js';
 import { type NodeQuestions, seeNodes } from '../cluster/node-facts.js';
 import { readEverything } from '../cluster/read-everything.js';
+import { readReplicas } from '../cluster/read-replicas.js';
+import { acknowledgedValues } from '../checks/replicas.js';
 import { watchWithClients, type WatchedCluster } from '../cluster/watched-cluster.js';
 import type { RehearsalCloud } from '../cloud/rehearsal-cloud.js';
 import type { Evidence } from '../checks/evidence.js';
@@ -101,7 +103,13 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
   const { played, watched } = await playWatched(parts, stage, cluster, clients);
   const run = played.run ?? noRun(created, to.name);
   show.phase('read everything back');
-  const held = await readEverything(targets, [...values.keys()], prefix);
+  const { replicas } = service;
+  const copies =
+    replicas &&
+    (await readReplicas(replicas, reach, acknowledgedValues({ ...watched.record, loaded: values })));
+  const held = copies
+    ? { traffic: copies, loaded: copies }
+    : await readEverything(targets, [...values.keys()], prefix);
   const orNothing = openQuestions(session, stage.say);
   const after = await orNothing('the nodes', () => seeNodes(questions));
   return {
@@ -114,18 +122,22 @@ export async function runScenario(parts: ScenarioParts, throwaway: Throwaway): P
     terraform,
     leadership: scenario.leadership ?? 'disturbed',
     readBack: held.traffic,
+    ...(replicas && { replicationFactor: replicas.factor }),
     loaded: { values, readBack: held.loaded },
     detaches: detachesIn(place),
     expected: scenario.expected,
     releaseBefore: service.from.name,
     images,
-    maxOutageMs:
-      request.maxOutage === undefined
-        ? (scenario.maxOutageMs ?? service.maxOutageMs)
-        : request.maxOutage * 1000,
+    maxOutageMs: maxOutageMsOf(parts),
     asked: { outage: request.maxOutage !== undefined, rest: request.speedDecides },
     environment: await environmentOf(request, session, place),
   };
+}
+
+function maxOutageMsOf({ request, scenario, service }: ScenarioParts): number {
+  return request.maxOutage === undefined
+    ? (scenario.maxOutageMs ?? service.maxOutageMs)
+    : request.maxOutage * 1000;
 }
 
 async function createCluster({ service, show }: ScenarioParts, session: ClusterSession): Promise<RunRead> {

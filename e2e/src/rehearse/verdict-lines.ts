@@ -57,6 +57,10 @@ function figureLine(name: string, figure: Headline['writePause']): readonly stri
 function quorumLine(quorum: QuorumSeen | null): readonly string[] {
   if (quorum === null) return [];
   const { fewestVoters, members, leaderChanges, termIncrements } = quorum;
+  if (quorum.leaderless === true)
+    return [
+      `availability: never fewer than ${fewestVoters.voters} of ${members} nodes answered within a second`,
+    ];
   const count = (many: number, noun: string): string => `${many} ${noun}${many === 1 ? '' : 's'}`;
   const elections = `${count(leaderChanges, 'leader change')}, ${count(termIncrements, 'new term')}`;
   return [`quorum: never fewer than ${fewestVoters.voters} of ${members} voters; ${elections}`];

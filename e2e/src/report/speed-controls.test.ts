@@ -69,7 +69,7 @@ test('a second leader change is red where leadership is handed over, and nobody 
     seen.watched.samples.slice(-3).map((one) => {
       const answer =
         one.answer.kind === 'answered'
-          ? { ...one.answer, term: one.answer.term + step, leader: step === 1 ? 'kv-1' : 'kv-2' }
+          ? { ...one.answer, term: Number(one.answer.term) + step, leader: step === 1 ? 'kv-1' : 'kv-2' }
           : one.answer;
       return { ...one, asked: at + step * 100, answered: at + step * 100 + 1, answer };
     }),

@@ -1,5 +1,7 @@
 import { packageCommand } from '@moult/aws';
+import { nodeCountSchema } from '@moult/cluster-stack';
 import { z } from 'zod';
+import { rehearsals } from '../service/built-in.js';
 import { defaultRehearsal, rehearsalNames } from '../service/rehearsals.js';
 import type { RehearsalResult } from '../report/result.js';
 import type { RehearsedService } from '../rehearsed-service.js';
@@ -10,7 +12,7 @@ import { scenarios } from '../scenario/scenarios.js';
 export interface RehearsalRequest {
   readonly service: string;
   readonly scenario: string;
-  readonly nodes: 3 | 5;
+  readonly nodes: number;
   readonly strategy: 'swap' | 'replace';
   readonly latency: 'fast' | 'ec2';
   readonly seed: number;
@@ -60,7 +62,7 @@ const numberElse = (message: string): z.ZodType<number> =>
 const schema = z.object({
   service: oneOf(rehearsalNames).default(defaultRehearsal),
   scenario: oneOf(scenarios.map(({ name }) => name)).default('upgrade'),
-  nodes: z.enum(['3', '5'], 'must be 3 or 5').optional(),
+  nodes: numberElse('must be a number').pipe(nodeCountSchema).optional(),
   strategy: z.enum(['swap', 'replace'], 'must be swap or replace').optional(),
   latency: z.enum(['fast', 'ec2'], 'must be fast or ec2').default('fast'),
   seed: numberElse('must be a whole number')
@@ -123,6 +125,17 @@ function readFlags(flags: Readonly<Record<string, unknown>>, from: RequestDefaul
   const given = parsed.data;
   const scenario = scenarios.find(({ name }) => name === given.scenario);
   if (scenario === undefined) return { kind: 'refused', because: [] };
+  // A rehearsal between two versions gets its size from a definition, which checks it.
+  const isRelease = rehearsals.some(({ name }) => name === given.service);
+  if (isRelease && ![3, 5].includes(given.nodes ?? scenario.nodes))
+    return {
+      kind: 'refused',
+      because: [
+        given.nodes === undefined
+          ? `--scenario ${scenario.name} needs a service without a leader`
+          : '--nodes must be 3 or 5',
+      ],
+    };
   const because = misplaced(given.cloud, {
     scenario,
     latency: flags['latency'],
@@ -134,7 +147,7 @@ function readFlags(flags: Readonly<Record<string, unknown>>, from: RequestDefaul
     kind: 'request',
     request: {
       ...given,
-      nodes: countOf(given.nodes) ?? scenario.nodes,
+      nodes: given.nodes ?? scenario.nodes,
       strategy: given.strategy ?? scenario.strategy,
       seed: given.seed ?? from.seed,
       region: given.region ?? regionOf(given.cloud, from),
@@ -166,10 +179,6 @@ function misplaced(
     ...(latency === undefined ? [] : ['--latency is for the local cloud; AWS takes the time that it takes']),
     ...(cleanUp && json ? ['--clean-up has no outcome that --json could print'] : []),
   ];
-}
-
-function countOf(nodes: '3' | '5' | undefined): 3 | 5 | undefined {
-  return nodes === undefined ? undefined : nodes === '3' ? 3 : 5;
 }
 
 /** The local cloud ignores the environment's AWS region. */

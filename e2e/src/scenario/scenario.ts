@@ -47,7 +47,9 @@ export interface Scenario {
   readonly name: string;
   /** What happens and what must hold, in a sentence. */
   readonly says: string;
-  readonly nodes: 3 | 5;
+  readonly nodes: number;
+  /** Only a service without a leader can play it. */
+  readonly leaderless?: true;
   readonly strategy: 'swap' | 'replace';
   /** Instead of the service's own limit, where the scenario itself takes members away. */
   readonly maxOutageMs?: number;

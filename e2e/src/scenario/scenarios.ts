@@ -3,13 +3,17 @@ import { badImage } from './bad-image.js';
 import { crashRunner } from './crash-runner.js';
 import { loseAMember } from './lose-a-member.js';
 import type { Scenario } from './scenario.js';
-import { fiveNodes, plainUpgrade, replaceUpgrade } from './upgrade.js';
+import { fiveNodes, plainUpgrade, replaceUpgrade, waves } from './upgrade.js';
 
 /** Every scenario that can be rehearsed; the first is the default. */
 export const scenarios: readonly Scenario[] = [
   ...[plainUpgrade, replaceUpgrade, fiveNodes, badImage, crashRunner, loseAMember],
   ...[...apiFaults, staleReads],
+  waves,
 ];
+
+/** The scenarios that a service with a leader can play. */
+export const quorumScenarios: readonly Scenario[] = scenarios.filter(({ leaderless }) => leaderless !== true);
 
 /** The scenario with a name that a request has validated. */
 export function scenarioNamed(name: string): Scenario {

@@ -42,3 +42,14 @@ export const fiveNodes: Scenario = {
   strategy: 'swap',
   says: 'five nodes are replaced, one at a time, although a quorum would survive the loss of two',
 };
+
+/** Six nodes of a service without a leader, a zone at a time. */
+export const waves: Scenario = {
+  ...plain,
+  name: 'waves',
+  nodes: 6,
+  leaderless: true,
+  strategy: 'swap',
+  settings: { maxUnavailable: 2 },
+  says: 'six nodes of a service without a leader are replaced: a canary, then a zone at a time',
+};

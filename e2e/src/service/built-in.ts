@@ -51,5 +51,6 @@ export const rehearsals: readonly Rehearsal[] = [
 
 /** The rehearsals that services without releases declare. */
 export const versionRehearsals: readonly VersionRehearsal[] = [
+  { name: 'cassandra', from: '5.0.8', to: '5.0.9' },
   { name: 'mongodb', from: '7.0.34', to: '8.0.23' },
 ];

@@ -33,6 +33,9 @@ export function summariseQuorum(samples: readonly QuorumSample[], run: SampledRu
   );
   return {
     ...window,
+    ...(samples.some(({ answer }) => answer.kind === 'answered' && answer.role === 'replica')
+      ? { leaderless: true }
+      : {}),
     everyMs: run.everyMs,
     members: run.nodes.length,
     samples: samples.filter(({ answer }) => answer.kind !== 'not-sampled').length,
@@ -96,7 +99,8 @@ function leaderTerms(samples: readonly QuorumSample[], window: Stretch): readonl
   const answers = samples
     .flatMap(({ answered, answer }) => (answer.kind === 'answered' ? [{ ...answer, at: answered }] : []))
     .sort((a, b) => a.at - b.at);
-  for (const { at, term, leader } of answers) {
+  for (const { at, term, leader = null } of answers) {
+    if (term === undefined) continue;
     const last = reigns.at(-1);
     if (last === undefined || term > last.term) {
       if (last !== undefined) last.to = at;

@@ -4,6 +4,8 @@ export interface TrafficSettings {
   /** Names the keys; a run has a prefix of its own, so that every key is absent when it begins. */
   readonly prefix: string;
   readonly keys: number;
+  /** Every write has a key of its own, and none is a compare-and-set. For a service that is not linearizable. */
+  readonly writesOnce?: boolean;
   /** Clients that ask members which are not being replaced, and clients that ask every member. */
   readonly clients: { readonly inPlace: number; readonly all: number };
   /** Between two writes of all clients together. */
@@ -70,10 +72,13 @@ export function slotOf(settings: TrafficSettings, track: 'read' | 'write', numbe
   const clients = clientsOf(settings);
   const client = clients[number % clients.length];
   if (client === undefined) throw new Error('traffic needs a client');
-  const key = Math.floor(scatter(settings.seed + (track === 'read' ? 1 : 0), number) * settings.keys);
+  const isOnce = settings.writesOnce === true && track === 'write';
+  const key = isOnce
+    ? number
+    : Math.floor(scatter(settings.seed + (track === 'read' ? 1 : 0), number) * settings.keys);
   // By turns of all clients, so that every client makes every kind of write.
   const turn = Math.floor(number / clients.length);
-  const kind = track === 'read' ? 'read' : turn % casEvery === casEvery - 1 ? 'compare-and-set' : 'write';
+  const kind = track === 'write' && !isOnce && turn % casEvery === casEvery - 1 ? 'compare-and-set' : track;
   return {
     number,
     turn,

@@ -31,7 +31,7 @@ export interface ClusterSpec extends StackExtras {
   readonly cidr: string;
   /** Absent: the cluster gets a VPC of its own. */
   readonly network?: ExistingNetwork;
-  readonly nodes: 3 | 5;
+  readonly nodes: number;
   readonly instanceType: string;
   readonly imageId: string;
   readonly keyPair: string;
@@ -74,6 +74,14 @@ export const boundarySchema: z.ZodType<string, string> = z
     'must be the ARN of a policy like arn:aws:iam::123456789012:policy/boundary',
   );
 
+/** The sizes of a stack. Each of its three zones reserves 16 service addresses. */
+export const nodeCountSchema: z.ZodType<number, number> = z
+  .number('must be a number')
+  .refine(
+    (count) => Number.isInteger(count) && count >= 3 && count <= 48,
+    'must be a whole number from 3 to 48',
+  );
+
 const block = z
   .string()
   .refine((text) => ipaddr.IPv4.isValidCIDR(text), { error: 'must be an IPv4 block like 10.77.0.0/16' });
@@ -111,9 +119,7 @@ const fields = z.strictObject({
     .refine((zones) => new Set(zones).size === zones.length, { error: 'must be three different zones' }),
   cidr: block,
   network: networkSchema.exactOptional(),
-  nodes: z.union([z.literal(3), z.literal(5)], {
-    error: 'must be 3 or 5: an even number tolerates no more losses than the odd one below it',
-  }),
+  nodes: nodeCountSchema,
   instanceType: z.string().min(1),
   imageId: z.string().regex(/^ami-[0-9a-f]{8,17}$/, 'must be an image id like ami-0123456789abcdef0'),
   keyPair: z.string().min(1),

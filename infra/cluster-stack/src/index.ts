@@ -12,6 +12,7 @@ export {
   type ClusterSpec,
   clusterSpecSchema,
   type Lifetime,
+  nodeCountSchema,
   operatorBlock,
 } from './cluster-spec.js';
 export type { ClusterChoices, DescribedChoices } from './cluster-choices.js';

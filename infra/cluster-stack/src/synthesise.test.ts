@@ -162,7 +162,7 @@ describe('the synthesised stack', () => {
 describe('a wrong spec is refused, naming the field', () => {
   test.each<[keyof ClusterSpec, unknown, RegExp]>([
     ['environment', 'Prod', /lower-case/],
-    ['nodes', 4, /3 or 5/],
+    ['nodes', 49, /from 3 to 48/],
     ['cidr', '10.77.0.0/24', /between \/16 and \/22/],
     ['cidr', '10.77.1.0/16', /first address/],
     ['cidr', '8.8.0.0/16', /private/],

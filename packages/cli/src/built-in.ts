@@ -9,6 +9,11 @@ export const builtInServices: readonly {
   readonly images?: () => Promise<ServiceImages>;
 }[] = [
   {
+    name: 'cassandra',
+    load: async () => (await import('@moult/cassandra-probe/service')).service,
+    images: async () => (await import('@moult/cassandra-images/cluster')).images,
+  },
+  {
     name: 'consul',
     load: async () => (await import('@moult/consul-probe/service')).service,
     images: async () => (await import('@moult/consul-images/cluster')).images,

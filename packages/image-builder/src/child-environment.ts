@@ -1,5 +1,5 @@
 /** Programs of this machine that a build starts. */
-export type ChildProgram = 'docker' | 'apt' | 'micromamba' | 'ssh';
+export type ChildProgram = 'docker' | 'apt' | 'micromamba' | 'mvn' | 'ssh';
 
 /** Where programs are, who runs them, where their files may lie. No language: their last words stand in English sentences. */
 const everybody = /^(PATH|HOME|USER|LOGNAME|TMPDIR|XDG_\w+)$/;
@@ -24,6 +24,9 @@ const apt = /^APT_CONFIG$/;
 /** The user's configuration of micromamba: its file, a mirror of the channels, and trusted CAs. */
 const micromamba = /^((CONDA|MAMBA)(RC|_CHANNEL_ALIAS|_SSL_VERIFY)|(CURL|REQUESTS)_CA_BUNDLE)$/;
 
+/** The user's Java and options of Maven. Mirrors and proxies are in `~/.m2/settings.xml`. */
+const maven = /^(JAVA_HOME|M2_HOME|MAVEN_(OPTS|ARGS))$/;
+
 /** By which a `ProxyCommand` is run. */
 const shell = /^SHELL$/;
 
@@ -31,6 +34,7 @@ const needs: Readonly<Record<ChildProgram, readonly RegExp[]>> = {
   docker: [everybody, network, engine, registryLogin],
   apt: [everybody, network, apt],
   micromamba: [everybody, network, micromamba],
+  mvn: [everybody, network, maven],
   // Its `ProxyCommand` may be anything that leads into a network: `aws ssm start-session`, `nc`.
   ssh: [everybody, network, engine, registryLogin, shell],
 };

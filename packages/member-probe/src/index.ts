@@ -1,4 +1,5 @@
 export { type Address, type AddressRead, printAddress, readAddress } from './transport/address.js';
+export { type Bridge, openBridge } from './transport/bridge.js';
 export { type Dial, open, type Tls, type ConnectionOptions } from './transport/dial.js';
 export { httpTransport, type HttpTransportOptions, connectionOptions } from './transport/http-transport.js';
 export type { Transport, TransportAnswer, TransportRequest } from './transport/transport.js';

@@ -2,6 +2,7 @@
 
 /** The product names that are spelled differently from their service's name. */
 export const serviceTitles: Readonly<Partial<Record<string, string>>> = {
+  cassandra: 'Cassandra',
   consul: 'Consul',
   mongodb: 'MongoDB',
   postgres: 'PostgreSQL',

@@ -62,7 +62,7 @@ function systemChange(from: ImageFacts | null, to: ImageFacts): string | null {
 const readBackCheck = 'no acknowledged write was lost';
 const historyCheck = 'the history is linearizable';
 
-function lostWrites({ checks, traffic }: RunReport): LostWrites {
+function lostWrites({ checks, traffic, quorum }: RunReport): LostWrites {
   const result = (name: string) => checks.find((check) => check.name === name)?.held;
   const other = (kind: LostWrites['kind'], value: string, note: string): LostWrites => ({
     kind,
@@ -75,8 +75,8 @@ function lostWrites({ checks, traffic }: RunReport): LostWrites {
   const acknowledged = traffic?.writes.acknowledged ?? 0;
   if (acknowledged === 0) return other('unknown', 'not checked', 'no writes to read back');
   if (readBack !== 'yes') return other('unknown', 'not checked', 'not read back from every member');
-  // Reading back finds only the last write of each key. An earlier loss shows in the history.
-  if (result(historyCheck) !== 'yes')
+  // Reading back finds only the last write of each key. An earlier loss shows in the history. Without a leader, every key is written once.
+  if (result(historyCheck) !== 'yes' && quorum?.leaderless !== true)
     return other('unknown', 'not confirmed', 'the history was not shown to be linearizable');
   const value = `0 of ${grouped(acknowledged)}`;
   const sentence = `${value} acknowledged write${acknowledged === 1 ? '' : 's'} lost`;

@@ -41,12 +41,23 @@ export function short(digest: string): string {
 const origins: Readonly<Record<string, string>> = {
   conda: 'a package of conda-forge',
   debian: 'a package of Debian',
+  maven: 'artifacts of Maven Central',
   url: 'the URL in the definition',
 };
 
 /** Where software came from: an image's tag has only the kind of source. */
 export function originInWords(from: string): string {
   return origins[from] ?? from;
+}
+
+/** The terms for members that take part, and for one that does not. */
+export function memberWords({ quorum }: Pick<RunReport, 'quorum'>): {
+  readonly present: string;
+  readonly out: string;
+} {
+  return quorum?.leaderless === true
+    ? { present: 'nodes answering', out: 'not answering' }
+    : { present: 'voters', out: 'out of the voters' };
 }
 
 /** What is not known, in a table. */

@@ -47,6 +47,7 @@ export type {
   MemberIdentity,
   QuorumAnswer,
   QuorumProbe,
+  Replicas,
   Workload,
   WorkloadConnection,
 } from './workload.js';

@@ -27,13 +27,14 @@ export interface KvTarget {
 
 /** One member's view of itself and its cluster, from its local state. */
 export interface QuorumAnswer {
-  readonly term: number;
+  /** A service without a leader omits `term`, `leader` and `lastIndex`, and has the role `replica`. */
+  readonly term?: number;
   /** The node that it follows as leader. */
-  readonly leader: string | null;
-  readonly role: 'voter' | 'learner';
+  readonly leader?: string | null;
+  readonly role: 'voter' | 'learner' | 'replica';
   /** If a separate store elects the leader: whether this node's member of that store has a leader. */
   readonly votes?: boolean;
-  readonly lastIndex: number;
+  readonly lastIndex?: number;
   /** The sorted ids of the members in its configuration; null if this answer lacks them. */
   readonly configuration: readonly string[] | null;
   /** The version that the member runs. */
@@ -75,6 +76,14 @@ export interface WorkloadConnection extends ClusterConnection {
   };
 }
 
+/** The replicas of the rehearsal's keys, in a service without a leader. */
+export interface Replicas {
+  /** How many nodes hold each key. */
+  readonly factor: number;
+  /** The rehearsal's keys and values that this node itself holds. It must repair nothing, and rejects if it cannot tell. */
+  readonly copyOf: (node: string, connection: WorkloadConnection) => Promise<ReadonlyMap<string, string>>;
+}
+
 /** The capability to be rehearsed: client traffic, probes, and the limits by which an upgrade is judged. */
 export interface Workload {
   /** The default limit on the time without an acknowledged write (ms). */
@@ -85,6 +94,11 @@ export interface Workload {
   readonly takeoverMs?: number;
   /** Creates what clients need in a new cluster, such as a table and a user. With it, clients always connect as an application. */
   readonly prepare?: (connection: ClusterConnection) => Promise<ClientCredentials>;
+  /**
+   * Required without a leader. Clients then write every key once and never call `cas`, and an operation must be `failed` only if too few
+   * replicas were up.
+   */
+  readonly replicas?: Replicas;
   /** All keys begin with `rehearsal/`. */
   readonly target: (node: string, connection: WorkloadConnection) => KvTarget;
   readonly quorumProbe: (node: string, connection: ClusterConnection) => QuorumProbe;

@@ -91,7 +91,10 @@ async function emptiedDirectory(cluster: Cluster): Promise<void> {
   await team.moult(`${fromGuide('replace prod etcd-2', node)} --yes`);
 }
 
-test.each(builtInServices.map((one) => [one.name, one] as const))(
+const definitions = await Promise.all(builtInServices.map((one) => one.load()));
+const rebuilding = builtInServices.filter((_, at) => definitions[at]?.rebuild !== undefined);
+
+test.each(rebuilding.map((one) => [one.name, one] as const))(
   '%s loses two machines, a volume and a data directory, and no acknowledged write',
   async (_, builtIn) => {
     const service = await builtIn.load();

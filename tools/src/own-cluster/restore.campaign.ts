@@ -108,7 +108,10 @@ async function intoOtherEnvironment(place: Place): Promise<void> {
   expect(copy?.filter((one) => original?.includes(one))).toEqual([]);
 }
 
-test.each(builtInServices.map((one) => [one.name, one] as const))(
+const definitions = await Promise.all(builtInServices.map((one) => one.load()));
+const restorable = builtInServices.filter((_, at) => definitions[at]?.backup !== undefined);
+
+test.each(restorable.map((one) => [one.name, one] as const))(
   '%s is restored after total loss, from the copy of a run, and into another environment',
   async (_, builtIn) => {
     const service = await builtIn.load();

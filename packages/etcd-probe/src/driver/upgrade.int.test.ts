@@ -38,7 +38,7 @@ describe('an upgrade of a real cluster from 3.4.23 to 3.5.16, member by member',
 
   const digests = async (): Promise<readonly string[]> =>
     (await driver.look(nodes)).members.map(({ answer }) =>
-      answer.kind === 'answered' ? answer.digest : answer.because,
+      answer.kind === 'answered' ? (answer.digest ?? '') : answer.because,
     );
   const term = async (): Promise<number> => (await (await cluster.leader()).client.status()).term;
 

@@ -54,7 +54,12 @@ function buildCommands(program: Command, context: ImageCommandContext, ec2: () =
     .option('--set <name=value...>', 'set parameters of the definition')
     .option('--service-version <version>', serviceVersion)
     .addOption(
-      new Option('--source <kind>', 'take sources of this kind only').choices(['url', 'debian', 'conda']),
+      new Option('--source <kind>', 'take sources of this kind only').choices([
+        'url',
+        'debian',
+        'conda',
+        'maven',
+      ]),
     )
     .option('--subnet <id>', 'public subnet to build in; default: one of the default VPC')
     .option('--admit <cidr>', 'address that may open SSH connections to the build machine')
@@ -68,7 +73,12 @@ function buildCommands(program: Command, context: ImageCommandContext, ec2: () =
     .description('build a definition as a container image for tests, from a container image of its base')
     .option('--service-version <version>', serviceVersion)
     .addOption(
-      new Option('--source <kind>', 'take sources of this kind only').choices(['url', 'debian', 'conda']),
+      new Option('--source <kind>', 'take sources of this kind only').choices([
+        'url',
+        'debian',
+        'conda',
+        'maven',
+      ]),
     )
     .option('--verbose', 'show the output of scripts')
     .action(async (folder: string, base: string, tag: string, flags: BuildFlags) => {

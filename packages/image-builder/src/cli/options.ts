@@ -12,7 +12,7 @@ export interface BuildFlags {
   readonly verbose?: true;
   readonly set?: readonly string[];
   readonly serviceVersion?: string;
-  readonly source?: 'url' | 'debian' | 'conda';
+  readonly source?: 'url' | 'debian' | 'conda' | 'maven';
   readonly subnet?: string;
   readonly admit?: string;
 }

@@ -25,7 +25,15 @@ export type SourceVariant =
       readonly kind: 'conda';
       /** Obtained only if this variant is used, each as a source with the name of its package. */
       readonly dependencies?: readonly CondaBuild[] | undefined;
-    });
+    })
+  | {
+      readonly kind: 'maven';
+      readonly version: string;
+      /** The SHA-256 of each jar, by `GROUP:ARTIFACT:VERSION` or `GROUP:ARTIFACT:VERSION:CLASSIFIER`. No dependency is resolved. */
+      readonly artifacts: Readonly<Record<string, string>>;
+      /** Of the tar archive of all jars, which the machine gets. */
+      readonly sha256: string;
+    };
 
 /**
  * A file of a publisher's release. Its checksum is read from the publisher's list when it is downloaded, and locked beside the
@@ -55,6 +63,8 @@ export interface FileSignature {
   readonly keyUrl: string;
   /** 40 upper-case hexadecimal digits. */
   readonly fingerprint: string;
+  /** Further accepted keys at `keyUrl`, for a project with several release managers. */
+  readonly otherFingerprints?: readonly string[] | undefined;
 }
 
 /**
@@ -75,6 +85,9 @@ const condaWord = z.string().regex(/^\w[\w.+-]*$/, 'must be a plain word');
 const condaBuild = z.strictObject({ version: condaWord, package: condaWord, build: condaWord, sha256 });
 const sourceName = z.string().regex(/^[a-z][a-z0-9-]*$/, 'must be lower case');
 
+const fingerprint = z.string().regex(/^[0-9A-F]{40}$/, 'must be 40 upper-case hexadecimal digits');
+const coordinates = z.string().regex(/^\w[\w.-]*(:\w[\w.-]*){2,3}$/, 'must be GROUP:ARTIFACT:VERSION');
+
 const url = z.url({ protocol: /^https$/ });
 
 const releaseSchema: z.ZodType<PublishedRelease> = z.strictObject({
@@ -93,7 +106,8 @@ const releaseSchema: z.ZodType<PublishedRelease> = z.strictObject({
     .strictObject({
       url,
       keyUrl: url,
-      fingerprint: z.string().regex(/^[0-9A-F]{40}$/, 'must be 40 upper-case hexadecimal digits'),
+      fingerprint,
+      otherFingerprints: z.array(fingerprint).optional(),
     })
     .optional(),
 });
@@ -112,6 +126,12 @@ export const sourceSchema: z.ZodType<Source> = z
           package: word,
           packageVersion: word,
           architecture: word,
+          sha256,
+        }),
+        z.strictObject({
+          kind: z.literal('maven'),
+          version: word,
+          artifacts: z.record(coordinates, sha256),
           sha256,
         }),
         condaBuild.extend({

@@ -100,3 +100,9 @@ test('another version of the service keeps the signature check', () => {
     url: 'https://releases.example/tool-2.1.1.tgz.sig',
   });
 });
+
+test('a bare checksum and a KEYS file with several keys are accepted, as Apache publishes them', async () => {
+  const keys = `pub rsa4096\n${newPublisher().key}\npub rsa4096\n${key}`;
+  const { obtain } = await publisherWith({ 'key.asc': keys, [`${archive}.sha256`]: `${sha256(content)}\n` });
+  expect(await obtain()).toMatchObject([{ content }]);
+});

@@ -7,6 +7,7 @@ import { nameOf, originOf } from './describe.js';
 import { fromDownloadCache, keepDownload } from './download-cache.js';
 import { fetchConda } from './fetch-conda.js';
 import { fetchDebian } from './fetch-debian.js';
+import { fetchMaven } from './fetch-maven.js';
 import { fetchUrl } from './fetch-url.js';
 import { checksumOf, verifyFileSignature } from './release.js';
 import { Unreachable } from './unreachable.js';
@@ -37,6 +38,7 @@ export type Fetcher = (variant: SourceVariant, context: FetchContext) => Promise
 
 const fetchVariant: Fetcher = (variant, context) => {
   if (variant.kind === 'url') return fetchUrl(variant, context.signal);
+  if (variant.kind === 'maven') return fetchMaven(variant, context);
   return variant.kind === 'debian' ? fetchDebian(variant, context) : fetchConda(variant, context);
 };
 

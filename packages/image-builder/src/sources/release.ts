@@ -20,7 +20,10 @@ export async function checksumOf(
   const refused = (field: string, why: string): BuildRefused =>
     new BuildRefused('source', `${place}.${field}: ${why}: not used.`);
   const list = await fetchUrl({ url: checksums }, signal, limits);
-  let signer = fileSignature === undefined ? 'not signed' : `file signed with ${fileSignature.fingerprint}`;
+  let signer =
+    fileSignature === undefined
+      ? 'not signed'
+      : `file signed with ${[fileSignature.fingerprint, ...(fileSignature.otherFingerprints ?? [])].join(' or ')}`;
   if (signature !== undefined) {
     const key = readPublisherKey(signature.key);
     if (key === undefined) throw refused('signature.key', 'it is no RSA public key');
@@ -42,18 +45,26 @@ export async function checksumOf(
 /** Verifies the signature of a downloaded file. Throws {@link BuildRefused} with a sentence that begins with `place`, or `Unreachable`. */
 export async function verifyFileSignature(
   content: Buffer,
-  { url, keyUrl, fingerprint }: FileSignature,
+  { url, keyUrl, fingerprint, otherFingerprints = [] }: FileSignature,
   { place, signal }: { readonly place: string; readonly signal?: AbortSignal | undefined },
 ): Promise<void> {
   const refused = (why: string): BuildRefused => new BuildRefused('source', `${place}: ${why}: not used.`);
-  const key = readPinnedKey(await fetchUrl({ url: keyUrl }, signal, limits), fingerprint);
-  if (key === undefined) throw refused(`${keyUrl} has no RSA key with the fingerprint ${fingerprint}`);
+  const downloaded = await fetchUrl({ url: keyUrl }, signal, limits);
+  // A project's KEYS file has one armoured block for each key.
+  const blocks = downloaded.toString('latin1').split(/(?=-----BEGIN PGP PUBLIC KEY BLOCK-----)/);
+  const keys = [fingerprint, ...otherFingerprints].flatMap((one) =>
+    blocks.flatMap((block) => readPinnedKey(Buffer.from(block, 'latin1'), one)?.keys ?? []),
+  );
+  const key = { fingerprint, keys };
+  if (keys.length === 0) throw refused(`${keyUrl} has no RSA key with the fingerprint ${fingerprint}`);
   if (!isSignedBy(key, content, await fetchUrl({ url }, signal, limits)))
     throw refused(`${url} is not a valid signature of the file by ${fingerprint}`);
 }
 
 /** The checksum of a file in the output of `sha256sum`, of text or binary files; undefined where it is not listed once. Pure. */
 export function checksumIn(list: string, name: string): string | undefined {
+  // Some publishers have a file for each download, with nothing but the checksum.
+  if (/^[0-9a-fA-F]{64}$/.test(list.trim())) return list.trim().toLowerCase();
   const found = list.split('\n').flatMap((line) => {
     const [, sha256, file] = /^([0-9a-fA-F]{64}) [ *](?:\.\/)?(.+?)\r?$/.exec(line) ?? [];
     return sha256 === undefined || file !== name ? [] : [sha256.toLowerCase()];

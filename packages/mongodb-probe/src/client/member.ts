@@ -1,14 +1,15 @@
 import {
   aboutToSend,
   type Asked,
+  type Bridge,
   type CallOptions,
   type ConnectionOptions,
   MemberUnreadable,
+  openBridge,
   withinDeadline,
 } from '@moult/member-probe';
 import type { Document, MongoClient } from 'mongodb';
 import { z } from 'zod';
-import { type Bridge, openBridge } from './bridge.js';
 import { MongoRefused } from './refusal.js';
 
 /** A user and its password. */
@@ -103,7 +104,7 @@ export class MongoMember {
       if (this.#session === session) this.#session = undefined;
       for (const each of [reject, ...running]) each(error);
     };
-    const bridge = openBridge(this.#options.route, end);
+    const bridge = openBridge(this.#options.route, end, 'mongodb');
     const created = createClient(bridge, this.#options);
     // Without `connect`, a client whose first connection has failed rejects every later command.
     const client = created.then((one) => Promise.race([ended, one.connect()]));

@@ -5,6 +5,7 @@ import {
   clientSourceSchema,
   domainSchema,
   hostedZoneSchema,
+  nodeCountSchema,
   operatorBlock,
   regionSchema,
 } from '@moult/cluster-stack';
@@ -21,7 +22,7 @@ export interface Config {
   /** Default: the first three zones of the region. */
   readonly zones?: readonly string[];
   /** Like every property of a cluster, defaults to its current value, or to the default for a new cluster. */
-  readonly nodes?: 3 | 5;
+  readonly nodes?: number;
   readonly instanceType?: string;
   /** Default: a free block, allocated when the environment is created. */
   readonly cidr?: string;
@@ -133,14 +134,15 @@ const number = z
   .union([z.number(), z.string().trim().min(1).transform(Number)], 'must be a number')
   .pipe(z.number('must be a number'));
 
-const nodes = number.pipe(
-  z.literal([3, 5], {
-    error: ({ input }) =>
-      [2, 4, 6].includes(Number(input))
-        ? 'must be 3 or 5: an even number tolerates no more losses than the odd one below it'
-        : 'must be 3 or 5',
-  }),
-);
+const nodes = number.pipe(nodeCountSchema);
+
+/** Why a service with a leader cannot have this many nodes; null if it can. */
+export function quorumSizeProblem(count: number): string | null {
+  if (count === 3 || count === 5) return null;
+  return count % 2 === 0
+    ? 'must be 3 or 5: an even number tolerates no more losses than the odd one below it'
+    : 'must be 3 or 5';
+}
 
 const notATime = 'must be a time with a zone, like 2026-01-31T12:00:00Z or 2026-01-31T13:00:00+01:00';
 

@@ -76,7 +76,7 @@ export interface MonitoringPort {
 export interface ClusterOptions {
   readonly image?: ImageOptions;
   /** Default: 3. */
-  readonly nodes?: 3 | 5;
+  readonly nodes?: number;
   /** Default: `t3.small`, or `t4g.small` on arm64. */
   readonly instanceType?: string;
   /** Each node's data volume. Default: 8 GiB of `gp3`. `iops` is required for `io1` and `io2`. */

@@ -1,5 +1,5 @@
 import { savedValue } from '@moult/rolling-upgrade';
-import { type Config, configSchema } from './config.js';
+import { type Config, configSchema, quorumSizeProblem } from './config.js';
 import { sources } from './sources.js';
 
 /** The raw values of each configuration layer. `undefined` counts as a missing key. */
@@ -16,8 +16,27 @@ export type Merged =
 
 const keys = Object.keys(sources) as (keyof Config)[];
 
-/** Flags override environment variables, which override the file. Pure. */
-export function mergeConfig(layers: Layers): Merged {
+/** Flags override environment variables, which override the file. `any` allows the sizes of a service without a leader. Pure. */
+export function mergeConfig(layers: Layers, size: 'quorum' | 'any' = 'quorum'): Merged {
+  const chosen = chooseValues(layers);
+  const parsed = configSchema.safeParse(
+    Object.fromEntries([...chosen].map(([key, { value }]) => [key, value])),
+  );
+  const wrongSize = size === 'any' ? [] : sizeProblems(chosen.get('nodes'), parsed.error?.issues ?? []);
+  if (parsed.success && wrongSize.length === 0) return { kind: 'config', config: parsed.data };
+  const problems = (parsed.error?.issues ?? []).flatMap((issue) => {
+    if (issue.code === 'unrecognized_keys' && issue.path.length === 0)
+      return issue.keys.map((key) => `"${key}" in ${layers.file.name} is not a setting of Moult.`);
+    const key = issue.path[0] as keyof Config;
+    const { from, value } = chosen.get(key) ?? {};
+    if (value === null) return [`${String(from)} is null: give it a value, or remove it.`];
+    return [from === undefined ? missing(key) : `${from}: ${issue.message}.`];
+  });
+  return { kind: 'wrong', problems: [...problems, ...wrongSize] };
+}
+
+/** The value of each setting from the highest layer that has one, with the name of its source. */
+function chooseValues(layers: Layers): ReadonlyMap<string, { value: unknown; from: string }> {
   const chosen = new Map<string, { value: unknown; from: string }>();
   for (const [key, value] of Object.entries(layers.file.values)) {
     if (value !== undefined) chosen.set(key, { value, from: `"${key}" in ${layers.file.name}` });
@@ -30,19 +49,16 @@ export function mergeConfig(layers: Layers): Merged {
     const fromFlag = meant(key, layers.flags[key]);
     if (fromFlag !== undefined) chosen.set(key, { value: fromFlag, from: flag });
   }
-  const parsed = configSchema.safeParse(
-    Object.fromEntries([...chosen].map(([key, { value }]) => [key, value])),
-  );
-  if (parsed.success) return { kind: 'config', config: parsed.data };
-  const problems = parsed.error.issues.flatMap((issue) => {
-    if (issue.code === 'unrecognized_keys' && issue.path.length === 0)
-      return issue.keys.map((key) => `"${key}" in ${layers.file.name} is not a setting of Moult.`);
-    const key = issue.path[0] as keyof Config;
-    const { from, value } = chosen.get(key) ?? {};
-    if (value === null) return [`${String(from)} is null: give it a value, or remove it.`];
-    return [from === undefined ? missing(key) : `${from}: ${issue.message}.`];
-  });
-  return { kind: 'wrong', problems };
+  return chosen;
+}
+
+function sizeProblems(
+  nodes: { readonly value: unknown; readonly from: string } | undefined,
+  issues: readonly { readonly path: readonly PropertyKey[] }[],
+): readonly string[] {
+  if (nodes === undefined || issues.some(({ path }) => path[0] === 'nodes')) return [];
+  const problem = quorumSizeProblem(Number(nodes.value));
+  return problem === null ? [] : [`${nodes.from}: ${problem}.`];
 }
 
 /** Cleans up a string value. A path keeps its trailing spaces. */

@@ -1,10 +1,11 @@
 import { resolve } from 'node:path';
 import { pathVariable } from '@moult/aws';
 import type { ServiceImages } from '@moult/image-builder';
+import { hasLeader } from '@moult/rolling-upgrade';
 import { CommandFailed, type ServiceDefinition } from '@moult/service';
 import { hintsFor } from '../adopted/adopted-command-hints.js';
 import type { ServiceEntry } from '../adopted/cluster/services.js';
-import type { Config } from '../config/config.js';
+import { type Config, quorumSizeProblem } from '../config/config.js';
 import type { ClusterDefinition } from '../config/define-cluster.js';
 import { accessKeys, configFlags } from '../config/flags.js';
 import { configFileName } from '../config/load.js';
@@ -15,6 +16,7 @@ import { type ClusterTarget, resolveAccess, resolveCluster } from '../definition
 import type { ResolvedCluster } from '../definition/resolved.js';
 import { accessSettings, settingsOf } from '../definition/settings.js';
 import type { CommandHints } from '../render/command-hints.js';
+import { noMembersSeen } from '../rollout/members.js';
 import { type CommandLine, definedHints } from './hints.js';
 
 /** A command for defined clusters. */
@@ -101,7 +103,12 @@ async function checkedImages(
       { key: 'service.name', message: 'has no image recipe, so its clusters can only be adopted' },
     ]);
   const images = await entry.images();
-  const problems = images.problems({ ...service, architecture: image.architecture, base: image.base });
+  const { traits } = (await entry.load()).rules(noMembersSeen, service.version);
+  const size = hasLeader(traits) ? quorumSizeProblem(definition.nodes) : null;
+  const problems = [
+    ...(size === null ? [] : [{ key: 'nodes', message: size }]),
+    ...images.problems({ ...service, architecture: image.architecture, base: image.base }),
+  ];
   if (problems.length === 0) return images;
   throw invalidDefinition(environment === null ? name : `${name} in ${environment}`, problems);
 }
@@ -124,7 +131,7 @@ export function definedConfig(
   const environment = Object.fromEntries(variables.map((name) => [name, invocation.environment[name]]));
   const own = settingsOf(definition, cluster.environment ?? 'default');
   const values = { operatorCidr: 'auto', ...fallbacks, ...declared, ...own };
-  const merged = mergeConfig({ flags, environment, file: { name: configFileName, values } });
+  const merged = mergeConfig({ flags, environment, file: { name: configFileName, values } }, 'any');
   if (merged.kind === 'config') return merged.config;
   throw CommandFailed.of('invalid-input', 1, merged.problems);
 }

@@ -58,7 +58,7 @@ describe('the configuration file', () => {
 
 test.each([
   [{ node: 5 }, /orders: has no key node; its keys are name, service, image, nodes/],
-  [{ environments: { prod: { nodes: 4 } } }, /environments\.prod\.nodes: must be 3 or 5/],
+  [{ environments: { prod: { nodes: '3' } } }, /environments\.prod\.nodes: must be a number/],
   [{ environments: {} }, /environments: must name at least one/],
   [{ service: { name: 'etcd', version: 'latest' } }, /service\.version: must be an exact version/],
   [{ tags: { 'cost center': 'a' } }, /tags\.cost center: .*without spaces or slashes/],

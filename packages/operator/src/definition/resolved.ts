@@ -31,7 +31,7 @@ export interface ResolvedCluster {
     readonly settings: Readonly<Record<string, SettingValue>>;
   };
   readonly image: ResolvedImage;
-  readonly nodes: 3 | 5;
+  readonly nodes: number;
   readonly instanceType: string;
   readonly volume: {
     readonly sizeGiB: number;
@@ -92,7 +92,7 @@ export const resolvedSchema: z.ZodType<ResolvedCluster> = z.object({
     refreshed: z.string().exactOptional(),
     id: z.string().exactOptional(),
   }),
-  nodes: z.literal([3, 5]),
+  nodes: z.int().min(3),
   instanceType: z.string(),
   volume: z.object({
     sizeGiB: z.int(),

@@ -66,7 +66,7 @@ const options = {
     folder: path.exactOptional(),
     id: text.regex(/^ami-[0-9a-f]{8,17}$/, 'must be an image id like ami-0123456789abcdef0').exactOptional(),
   }).exactOptional(),
-  nodes: z.literal([3, 5], 'must be 3 or 5').exactOptional(),
+  nodes: z.number('must be a number').exactOptional(),
   instanceType: text.toLowerCase().exactOptional(),
   volume: keys({
     sizeGiB: z.int('must be a whole number').min(1).max(16_384).exactOptional(),

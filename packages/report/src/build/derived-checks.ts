@@ -87,7 +87,7 @@ function versions({ serviceVersion, service }: Plan, rows: readonly NodeRow[]): 
 }
 
 function quorumHeld(quorum: QuorumSeen | null): readonly Check[] {
-  if (quorum === null) return [];
+  if (quorum === null || quorum.leaderless === true) return [];
   const { fewestVoters, members, samples } = quorum;
   const needed = quorumOf(members);
   const evidence = `never fewer than ${fewestVoters.voters} of ${members} voters, ${needed} needed, in ${samples} samples`;

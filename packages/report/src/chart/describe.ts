@@ -1,6 +1,6 @@
 import type { RunReport } from '../model/report.js';
 import type { Lane } from '../model/timeline.js';
-import { duration, plural, sinceStart } from '../words.js';
+import { duration, memberWords, plural, sinceStart } from '../words.js';
 
 /** What the picture shows, in sentences: the text alternative for those who do not see it. */
 export function describeTimeline(report: RunReport): string {
@@ -11,7 +11,7 @@ export function describeTimeline(report: RunReport): string {
     ...(quorum === null
       ? []
       : [
-          `${plural(quorum.leaderChanges, 'change')} of leader, ${plural(quorum.termIncrements, 'term')} begun, never fewer than ${quorum.fewestVoters.voters} of ${quorum.members} voters.`,
+          `${quorum.leaderless === true ? 'Never' : `${plural(quorum.leaderChanges, 'change')} of leader, ${plural(quorum.termIncrements, 'term')} begun, never`} fewer than ${quorum.fewestVoters.voters} of ${quorum.members} ${memberWords(report).present}.`,
         ]),
     ...(traffic === null ? [] : [gapSays(report, traffic.gaps[0])]),
     ...(timeline.marks.length === 0 ? [] : [`${plural(timeline.marks.length, 'mark')}, listed below.`]),

@@ -2,7 +2,7 @@ import type { NodeSampled } from '../model/quorum.js';
 import type { RunReport } from '../model/report.js';
 import type { Lane, Span } from '../model/timeline.js';
 import { html, type Markup } from '../markup.js';
-import { duration, sinceStart } from '../words.js';
+import { duration, memberWords, sinceStart } from '../words.js';
 import { at, extent, fitted, type Frame, labelWidth, textWidth, type Track } from './frame.js';
 import { phaseWord, segmentWord } from './phase-words.js';
 import { inRows, type Placed } from './rows.js';
@@ -59,7 +59,7 @@ function titleOf(report: RunReport, { step, phase, from, to, state, says, attemp
 function outBars(report: RunReport, frame: Frame, { node, out }: NodeSampled): readonly Markup[] {
   return out.map((stretch) => {
     const { x, width } = extent(frame, stretch, 2);
-    const says = `${node} out of the voters for ${duration(stretch.to - stretch.from)} from ${sinceStart(report, stretch.from)}`;
+    const says = `${node} ${memberWords(report).out} for ${duration(stretch.to - stretch.from)} from ${sinceStart(report, stretch.from)}`;
     return html`<rect class="out" x="${at(x)}" y="${outTop}" width="${at(width)}" height="${outHeight}"
       ><title>${says}</title></rect
     >`;

@@ -1,7 +1,7 @@
 import type { QuorumSeen, LeaderTerm } from '../model/quorum.js';
 import type { RunReport } from '../model/report.js';
 import { html, type Markup } from '../markup.js';
-import { duration, sinceStart } from '../words.js';
+import { duration, memberWords, sinceStart } from '../words.js';
 import { at, extent, type Frame, textWidth, type Track } from './frame.js';
 
 const termHeight = 22;
@@ -11,7 +11,7 @@ const votersHeight = 30;
 export function quorumTracks(report: RunReport, frame: Frame): readonly Track[] {
   const { quorum } = report;
   if (quorum === null) return [];
-  return [
+  const tracks = [
     {
       label: 'leader, term',
       note: `${quorum.termIncrements} begun`,
@@ -21,12 +21,13 @@ export function quorumTracks(report: RunReport, frame: Frame): readonly Track[] 
       >`,
     },
     {
-      label: 'voters',
+      label: memberWords(report).present,
       note: `fewest ${quorum.fewestVoters.voters} of ${quorum.members}`,
       height: votersHeight + 6,
       drawn: drawVoters(report, frame, quorum),
     },
   ];
+  return quorum.leaderless === true ? tracks.slice(1) : tracks;
 }
 
 function drawLeaderTerm(report: RunReport, frame: Frame, reign: LeaderTerm, index: number): Markup {
@@ -48,7 +49,7 @@ function drawVoters(report: RunReport, frame: Frame, { voters, members }: Quorum
     >${voters.map((stretch) => {
       const { x, width } = extent(frame, stretch, 1);
       const height = (votersHeight * stretch.voters) / members;
-      const says = `${stretch.voters} of ${members} voters from ${sinceStart(report, stretch.from)} for ${duration(stretch.to - stretch.from)}`;
+      const says = `${stretch.voters} of ${members} ${memberWords(report).present} from ${sinceStart(report, stretch.from)} for ${duration(stretch.to - stretch.from)}`;
       return html`<rect
         class="voters ${stretch.voters < members ? 'few' : 'all'}"
         x="${at(x)}"

@@ -33,6 +33,8 @@ export interface NodeSampled {
 
 /** What the members said of themselves, asked many times a second, each asked itself. */
 export interface QuorumSeen extends Stretch {
+  /** Set if the service has no leader. Voters are then the nodes that were up, and `reigns` is empty. */
+  readonly leaderless?: true;
   readonly everyMs: number;
   readonly samples: number;
   readonly members: number;
@@ -49,6 +51,7 @@ const voterCount: z.ZodType<VoterCount> = z.strictObject({ ...stretch, voters: c
 /** Reads what was sampled. */
 export const quorumSchema: z.ZodType<QuorumSeen> = z.strictObject({
   ...stretch,
+  leaderless: z.literal(true).exactOptional(),
   everyMs: length,
   samples: count,
   members: z.int().positive(),

@@ -59,10 +59,13 @@ function latency({ traffic }: RunReport): readonly Tile[] {
 
 function quorum({ quorum: seen }: RunReport): readonly Tile[] {
   if (seen === null) return [];
+  const value = `${seen.fewestVoters.voters} of ${seen.members}`;
+  if (seen.leaderless === true)
+    return [{ name: 'Fewest nodes answering', value, note: 'within a second', tone: 'plain' }];
   return [
     {
       name: 'Fewest voters',
-      value: `${seen.fewestVoters.voters} of ${seen.members}`,
+      value,
       note: `${plural(seen.leaderChanges, 'leader change')}, ${plural(seen.termIncrements, 'new term')}`,
       tone: 'plain',
     },

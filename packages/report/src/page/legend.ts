@@ -1,6 +1,7 @@
 import { html, type Markup } from '../markup.js';
 import type { RunReport } from '../model/report.js';
 import type { Phase } from '../model/timeline.js';
+import { memberWords } from '../words.js';
 
 /** The CSS classes of a swatch, and its label. */
 type Item = readonly [classes: string, label: string];
@@ -27,7 +28,7 @@ export function legend({ timeline, quorum, traffic }: RunReport): Markup {
   const lanes = stages
     .filter(([phases]) => phases.some((phase) => used.has(phase)))
     .map(([[phase], label]): Item => [`span ${phase}`, label]);
-  if (quorum !== null) lanes.push(['out', 'out of the voters']);
+  if (quorum !== null) lanes.push(['out', memberWords({ quorum }).out]);
   return html`${row('Nodes', lanes)}${row('Writes', traffic === null ? [] : writes)}`;
 }
 

@@ -6,7 +6,8 @@ import { table } from './table.js';
 import { duration, unknown } from '../words.js';
 
 /** Two tables with a row per node: its identity before and after, and the cost of its replacement. */
-export function nodesSection({ nodes, plan }: RunReport): Section {
+export function nodesSection({ nodes, plan, quorum }: RunReport): Section {
+  const hasLeader = quorum?.leaderless !== true;
   const identity = table({
     caption: 'Every node, before and after',
     head: ['Node', 'Zone', 'Instance', 'Volume', 'Address', 'Node id', 'Version'],
@@ -22,14 +23,18 @@ export function nodesSection({ nodes, plan }: RunReport): Section {
   });
   const cost = table({
     caption: 'The replacement of each node',
-    head: ['Node', 'Role before', 'Replaced in', 'Out of the voters', 'New terms', 'Leader changes'],
+    head: [
+      'Node',
+      'Role before',
+      'Replaced in',
+      ...(hasLeader ? ['Out of the voters', 'New terms', 'Leader changes'] : ['Not answering']),
+    ],
     rows: nodes.map((node) => [
       whole(node.node),
       plan.moves.find((move) => move.node === node.node)?.place ?? '–',
       replaced(node),
       node.outMs === null ? 'not sampled' : duration(node.outMs),
-      node.termIncrements ?? unsampled(node),
-      node.leaderChanges ?? unsampled(node),
+      ...(hasLeader ? [node.termIncrements ?? unsampled(node), node.leaderChanges ?? unsampled(node)] : []),
     ]),
     figures: [2, 3, 4, 5],
   });

@@ -52,7 +52,7 @@ function lanesTable(report: RunReport): Markup {
 }
 
 function leaderTermsTable(report: RunReport): Markup | null {
-  if (report.quorum === null) return null;
+  if (report.quorum === null || report.quorum.leaderless === true) return null;
   const rows = report.quorum.reigns.map(({ leader, term, from, to }) => [
     ...[leader ?? 'no leader', String(term), sinceStart(report, from)],
     duration(to - from),

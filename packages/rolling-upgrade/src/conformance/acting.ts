@@ -1,7 +1,7 @@
 import { answersOf, followersOf, leaderOf } from './seeing.js';
 import type { Outcome } from '../perform/outcome.js';
 import { hasLeader } from '../plan/traits.js';
-import { callFor, type Row } from './subject.js';
+import { callFor, type Row, type Subject } from './subject.js';
 
 /** Longer than a service that drops absent members takes to do so (Consul 1.8: 8 s). */
 const longAbsenceMs = 15_000;
@@ -55,13 +55,7 @@ export const acting: readonly Row[] = [
       const isOfVolume = subject.driver.rules.traits.snapshot === 'volume';
       const problems = isInspected || isOfVolume ? [] : ['the snapshot was not inspected'];
       if (!(Number(outcome.result['index']) > 0)) problems.push('the snapshot has no index');
-      for (const [node, answer] of await answersOf(subject)) {
-        // Without a leader, only the node that is about to stop gets one.
-        const holdsIt = hasLeader(subject.driver.rules.traits) || node === subject.nodes[0];
-        if (holdsIt && answer?.sentinel !== 'readable')
-          problems.push(`${node}: the sentinel is ${answer?.sentinel ?? 'unread'}`);
-      }
-      return problems;
+      return [...problems, ...(await unreadSentinels(subject))];
     },
   },
   {
@@ -113,3 +107,13 @@ export const acting: readonly Row[] = [
     },
   },
 ];
+
+/** Without a leader, only the node that is about to stop gets a sentinel. */
+async function unreadSentinels(subject: Subject): Promise<readonly string[]> {
+  const holders = hasLeader(subject.driver.rules.traits) ? subject.nodes : subject.nodes.slice(0, 1);
+  const answers = await answersOf(subject);
+  return holders.flatMap((node) => {
+    const sentinel = answers.get(node)?.sentinel ?? 'unread';
+    return sentinel === 'readable' ? [] : `${node}: the sentinel is ${sentinel}`;
+  });
+}

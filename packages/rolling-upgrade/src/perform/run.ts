@@ -209,6 +209,11 @@ class Run {
     if (outcome.kind === 'refused')
       return yield* this.#record(factOf(acted.refused(this.#recorder.progress, observation)));
     this.#lastAnswer = { subject, step, verdict: notYet(effect.kind, outcome.because) };
+    return this.#beforeRepeating(subject, observation);
+  }
+
+  /** A call has to be repeated: the other nodes of a wave go first, and a single node waits. */
+  async #beforeRepeating(subject: string, observation: Observation): Promise<'again' | 'goes-on'> {
     if (this.#turns.giveWay(this.#plan(), subject)) return 'goes-on';
     await this.#pause({ plan: this.#plan(), progress: this.#recorder.progress, observation });
     return 'again';

@@ -37,7 +37,10 @@ export class Sampler {
     if (!wasUp || this.#service.voters.length === 0) return;
     this.#ours.add(node);
     this.mostOut = Math.max(this.mostOut, this.#ours.size);
-    if (this.#ring !== null) return this.#checkGroups(this.#ring, node);
+    if (this.#ring !== null) {
+      this.#checkGroups(this.#ring, node);
+      return;
+    }
     const others = this.#service.voters.filter((name) => name !== node);
     const away = others.filter((name) => !this.#service.isUp(name) && this.#awayMs(name) > unknowableMs);
     const needed = quorumOf(this.#service.voters.length);

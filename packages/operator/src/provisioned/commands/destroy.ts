@@ -189,7 +189,7 @@ function currentSpec(
     imageId,
     stateBucket,
     zones: zonesOf(description),
-    nodes: nodes.length === 5 ? 5 : 3,
+    nodes: Math.max(3, nodes.length),
     instanceType: choices?.instanceType ?? defaults.instanceType,
     keyPair: choices?.keyPair ?? config.keyPair,
     operatorCidr: choices?.operatorCidr ?? cidr,

@@ -32,7 +32,7 @@ export async function choosePlacement(
     has,
     kept,
     nodes,
-  }: { readonly has: ClusterDescription | null; readonly kept: KnownPlacement; readonly nodes: 3 | 5 },
+  }: { readonly has: ClusterDescription | null; readonly kept: KnownPlacement; readonly nodes: number },
   { cloud, ...needs }: RouteNeeds & { readonly cloud: CloudAccess['kind'] },
 ): Promise<Place> {
   const { config, hints } = context;

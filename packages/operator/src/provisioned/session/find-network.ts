@@ -28,7 +28,7 @@ export interface PlacementContext {
 export interface NetworkRequest {
   readonly has: ClusterDescription | null;
   readonly kept: NodePlacements | null;
-  readonly nodes: 3 | 5;
+  readonly nodes: number;
 }
 
 /**

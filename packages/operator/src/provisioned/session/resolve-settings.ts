@@ -15,7 +15,7 @@ export const defaults: Pick<ResolvedSettings, 'nodes' | 'instanceType' | 'strate
 
 /** A cluster's effective settings: the requested value, else the current one, else the default. */
 export interface ResolvedSettings {
-  readonly nodes: 3 | 5;
+  readonly nodes: number;
   readonly instanceType: string;
   readonly keyPair: string;
   readonly dataVolumeGiB: number;
@@ -99,8 +99,8 @@ export function zonesOf({ nodes }: ClusterDescription): readonly string[] {
   return [...new Set(nodes.map(({ zone }) => zone))];
 }
 
-function countOf({ nodes }: ClusterDescription): 3 | 5 {
-  return nodes.length === 5 ? 5 : 3;
+function countOf({ nodes }: ClusterDescription): number {
+  return Math.max(3, nodes.length);
 }
 
 function operatorOf(asked: Config, { has, seenFrom }: ExistingCluster): ResolvedSettings['operator'] {

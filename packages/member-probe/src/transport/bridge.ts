@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type ConnectionOptions, open } from '@moult/member-probe';
+import { type ConnectionOptions, open } from './dial.js';
 
 /** A Unix socket that leads to one member. */
 export interface Bridge {
@@ -17,24 +17,25 @@ let folder: string | undefined;
 /** Only the owner can enter the folder, so no other local user can reach a member's loopback interface through it. */
 function privateFolder(): string {
   if (folder !== undefined) return folder;
-  const created = mkdtempSync(join(tmpdir(), 'moult-mongodb-'));
+  const created = mkdtempSync(join(tmpdir(), 'moult-bridge-'));
   process.once('exit', () => rmSync(created, { recursive: true, force: true }));
   return (folder = created);
 }
 
 /**
- * Listens on a Unix socket, because the `mongodb` library accepts no stream. The bridge does the TLS handshake, so that the certificate is
+ * Listens on a Unix socket, for client libraries that accept no stream. The bridge does the TLS handshake, so that the certificate is
  * verified against the member's name. `onLost` is called when a connection fails or the member closes it.
  */
 export async function openBridge(
   route: () => Promise<ConnectionOptions>,
   onLost: (error: unknown) => void,
+  protocol: string,
 ): Promise<Bridge> {
   const path = join(privateFolder(), `${randomBytes(6).toString('hex')}.sock`);
   const closed = new AbortController();
   const sockets = new Set<Socket>();
   const forward = async (socket: Socket): Promise<void> => {
-    const member = await open(await route(), closed.signal, 'mongodb');
+    const member = await open(await route(), closed.signal, protocol);
     member.on('error', onLost);
     if (socket.destroyed) return void member.destroy();
     const lose = (): void => {

@@ -1,0 +1,27 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { errorMessage } from '@moult/rolling-upgrade';
+import type { Replicas, WorkloadConnection } from '@moult/service';
+import { underReplicated } from '../checks/replicas.js';
+import type { ReadBack } from '../traffic/read-back.js';
+
+/** A replica that timed out gets the write later from its coordinator, which takes up to half a minute. */
+const patience = { tries: 12, everyMs: 5_000 };
+
+/** Reads every node's own copy, until each of `values` is on all of its replicas or the time is up. */
+export async function readReplicas(
+  { copyOf, factor }: Replicas,
+  connection: WorkloadConnection,
+  values: ReadonlyMap<string, string>,
+): Promise<ReadBack> {
+  for (let tries = 1; ; tries += 1) {
+    const members = new Map<string, Map<string, { value: string }>>();
+    for (const member of connection.nodes) {
+      const copy = await copyOf(member, connection).catch(errorMessage);
+      if (typeof copy === 'string') return { kind: 'unreadable', member, key: 'its copy', because: copy };
+      members.set(member, new Map([...copy].map(([key, value]) => [key, { value }])));
+    }
+    if (tries === patience.tries || underReplicated(values, members, factor).length === 0)
+      return { kind: 'read', members };
+    await sleep(patience.everyMs);
+  }
+}

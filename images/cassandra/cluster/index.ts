@@ -1,0 +1,123 @@
+import {
+  baseName,
+  clusterImage,
+  type Problem,
+  type ReservedSettings,
+  settingProblems,
+} from '@moult/guest-files/cluster';
+import {
+  guestFiles,
+  guestFolders,
+  guestMasked,
+  guestPackages,
+  guestUnits,
+} from '@moult/guest-files/edition-1';
+import {
+  type ImageDefinitionInput,
+  recipeFolder,
+  type ServiceImageRequest,
+  type ServiceImages,
+} from '@moult/image-builder';
+import { cassandraSource } from './sources.js';
+
+const folder = recipeFolder(import.meta.dirname);
+
+const defaultVersion = '5.0.9';
+
+const reserved: readonly ReservedSettings[] = [
+  {
+    keys: [
+      'cluster_name',
+      'partitioner',
+      '*_tokens',
+      'initial_token',
+      'allocate_tokens_*',
+      'auto_bootstrap',
+      'seed_provider',
+      'endpoint_snitch',
+    ],
+    message: 'is set by Moult, which lays out the ring: remove it',
+  },
+  {
+    keys: [
+      'listen_*',
+      'rpc_address',
+      'rpc_interface*',
+      'broadcast_*',
+      '*storage_port',
+      'native_transport_port*',
+      'start_native_transport',
+    ],
+    message: 'is set by Moult, which assigns the addresses: remove it',
+  },
+  {
+    keys: ['*_directory', 'data_file_directories'],
+    message: 'is set by Moult, which keeps all data on the data volume: remove it, and use volume',
+  },
+  {
+    keys: ['authenticator', 'authorizer', 'role_manager', '*_encryption_options'],
+    message: 'is set by Moult, which manages the certificates and the roles: remove it',
+  },
+  {
+    keys: ['storage_compatibility_mode'],
+    message: `is part of service.version: use ${defaultVersion}+cassandra-4, ${defaultVersion}+upgrading or ${defaultVersion}`,
+  },
+];
+
+function versionProblems(version: string): readonly Problem[] {
+  if (/^(4\.1\.\d+|5\.0\.\d+(\+(cassandra-4|upgrading))?)$/.test(version)) return [];
+  const message = `must be an exact version of 4.1 or 5.0, such as ${defaultVersion}; a version of 5.0 may end with +cassandra-4 or +upgrading`;
+  return [{ key: 'service.version', message }];
+}
+
+function recipeOf(request: ServiceImageRequest): ImageDefinitionInput {
+  // 4.1 needs Java 11, which only Debian 11 has.
+  const [debian, java] = request.version.startsWith('4.') ? [11, 11] : [12, 17];
+  const base = baseName(request, debian);
+  const programs = ['cassandra-configure', 'cassandra-run', 'cassandra-stopped'];
+  return {
+    name: 'cassandra',
+    version: request.version.replace('+', '-'),
+    // Debian's AWS account (https://wiki.debian.org/Cloud/AmazonEC2Image), and the local cloud's.
+    base: { name: base, owners: ['136693071363', 'amazon'] },
+    parameters: {
+      PACKAGES: [...guestPackages, `openjdk-${String(java)}-jre-headless`].join(' '),
+      UNITS: guestUnits.join(' '),
+      MASKED: guestMasked.join(' '),
+    },
+    sources: [cassandraSource(request.version)],
+    folders: { ...guestFolders, service: folder },
+    files: [
+      ...guestFiles({ base }),
+      ...programs.map((name) => ({
+        from: `service/files/${name}`,
+        to: `/usr/lib/moult/${name}`,
+        mode: 0o755,
+      })),
+      { from: 'service/files/service.sh', to: '/usr/lib/moult/service.sh' },
+      { from: 'service/files/nodetool', to: '/usr/local/bin/nodetool', mode: 0o755 },
+      { from: 'service/files/logback.xml', to: '/etc/cassandra/logback.xml' },
+      { from: 'service/files/cassandra.service', to: '/etc/systemd/system/cassandra.service' },
+    ],
+    provision: [{ script: 'service/install.sh' }],
+    tests: [{ script: 'service/test-node.sh' }],
+    testUserData:
+      '#!/bin/sh\n# moult environment=image-test\n# moult cluster=cassandra\n# moult node=cassandra-0\n',
+  };
+}
+
+/** The image recipe for Cassandra clusters. */
+export const images: ServiceImages = {
+  defaultVersion,
+  problems: ({ version, settings }) => [...versionProblems(version), ...settingProblems(settings, reserved)],
+  image: (request) => {
+    const recipe = recipeOf(request);
+    // The jars are the same for every architecture.
+    return {
+      ...clusterImage(recipe, request, { folder, arm64: {} }),
+      sources: [cassandraSource(request.version)],
+      // The trial start also shows that Cassandra runs on the base, so it runs even without settings.
+      tests: [...recipe.tests, { script: 'service/test-settings.sh' }],
+    };
+  },
+};

@@ -1,0 +1,3 @@
+import { imageDefinitions } from '../../eslint.config.mjs';
+
+export default imageDefinitions();

@@ -1,0 +1,136 @@
+import type { CallOptions } from '@moult/member-probe';
+import { z } from 'zod';
+import type { NodeNamer } from './connect.js';
+import { asText, type CqlMember, literal, type Statement } from './member.js';
+
+/** A member's own row of `system.local`. */
+export interface Identity {
+  readonly node: string;
+  readonly hostId: string;
+  readonly cluster: string;
+  readonly release: string;
+  readonly datacenter: string;
+  readonly rack: string;
+  readonly tokens: readonly string[];
+  readonly schema: string;
+}
+
+/** One member's view of itself and its peers. */
+export interface MemberFacts extends Identity {
+  /** The release, followed by the storage compatibility mode unless that is `NONE`: `5.0.9+upgrading`. */
+  readonly version: string;
+  /** By node: `NORMAL`, `shutdown`, `BOOT`, `LEAVING` and so on. A member that has crashed stays `NORMAL`. */
+  readonly statuses: ReadonlyMap<string, string>;
+  /** The nodes that it holds hints for. */
+  readonly hintsFor: readonly string[];
+  /** A file of hints is not listed while it is being sent. */
+  readonly isSendingHints: boolean;
+  readonly isStreaming: boolean;
+  readonly isRepairing: boolean;
+  readonly settings: ReadonlyMap<string, string>;
+}
+
+const localRow = z.object({
+  broadcast_address: asText,
+  host_id: asText,
+  cluster_name: z.string(),
+  release_version: z.string(),
+  data_center: z.string(),
+  rack: z.string(),
+  tokens: z.array(z.string()),
+  schema_version: asText,
+});
+
+const settingNames = [
+  'authenticator',
+  'authenticator.class_name',
+  'dynamic_snitch',
+  'hinted_handoff_enabled',
+  'max_hint_window',
+  'storage_compatibility_mode',
+];
+
+const optionalText = z.string().nullable();
+
+/** Selects the columns of a schema. */
+export function select<Shape extends z.ZodRawShape>(
+  table: string,
+  row: z.ZodObject<Shape>,
+  where = '',
+): Statement<z.infer<z.ZodObject<Shape>>> {
+  return { name: table, cql: `SELECT ${Object.keys(row.shape).join(', ')} FROM ${table} ${where}`, row };
+}
+
+/** Reads who the member is. */
+export async function readIdentity(
+  member: CqlMember,
+  nameOf: NodeNamer,
+  limits?: CallOptions,
+): Promise<Identity> {
+  const [local] = await member.run(select('system.local', localRow, "WHERE key = 'local'"), limits);
+  if (local === undefined) throw new Error('system.local is empty');
+  return {
+    node: nameOf(local.broadcast_address),
+    hostId: local.host_id,
+    cluster: local.cluster_name,
+    release: local.release_version,
+    datacenter: local.data_center,
+    rack: local.rack,
+    tokens: local.tokens,
+    schema: local.schema_version,
+  };
+}
+
+/** Reads the settings that Moult depends on. */
+export async function readSettings(
+  member: CqlMember,
+  limits?: CallOptions,
+): Promise<ReadonlyMap<string, string>> {
+  const row = z.object({ name: z.string(), value: optionalText });
+  const where = `WHERE name IN (${settingNames.map(literal).join(', ')})`;
+  const rows = await member.run(select('system_views.settings', row, where), limits);
+  return new Map(rows.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])));
+}
+
+/** The version that Moult plans with. Without a setting, 5.0 runs in the mode `CASSANDRA_4`. */
+export function versionOf(release: string, settings: ReadonlyMap<string, string>): string {
+  const mode = settings.get('storage_compatibility_mode') ?? 'CASSANDRA_4';
+  return release.startsWith('4.') || mode === 'NONE'
+    ? release
+    : `${release}+${mode.toLowerCase().replace('_', '-')}`;
+}
+
+/** Reads everything that health is judged by from one member. */
+export async function readFacts(
+  member: CqlMember,
+  nameOf: NodeNamer,
+  limits?: CallOptions,
+): Promise<MemberFacts> {
+  const view = <Shape extends z.ZodRawShape>(
+    table: string,
+    shape: Shape,
+    where?: string,
+  ): Promise<readonly z.infer<z.ZodObject<Shape>>[]> =>
+    member.run(select(`system_views.${table}`, z.object(shape), where), limits);
+  const [identity, settings, gossip, hints, pools, streams, repairs] = await Promise.all([
+    readIdentity(member, nameOf, limits),
+    readSettings(member, limits),
+    view('gossip_info', { address: asText, status_with_port: optionalText }),
+    view('pending_hints', { address: asText.nullable() }),
+    view('thread_pools', { active_tasks: z.number() }, "WHERE name = 'HintsDispatcher'"),
+    view('streaming', { status: optionalText }),
+    view('repair_participates', { completed: z.boolean().nullable() }),
+  ]);
+  return {
+    ...identity,
+    version: versionOf(identity.release, settings),
+    statuses: new Map(
+      gossip.map((row) => [nameOf(row.address), row.status_with_port?.split(',')[0] ?? 'starting']),
+    ),
+    hintsFor: hints.flatMap(({ address }) => (address === null ? [] : nameOf(address))),
+    isSendingHints: pools.some((pool) => pool.active_tasks > 0),
+    isStreaming: streams.some(({ status }) => status === 'init' || status === 'start'),
+    isRepairing: repairs.some(({ completed }) => completed === false),
+    settings,
+  };
+}

@@ -1,0 +1,106 @@
+import { type CallOptions, leaseEnded, outcomeOfError, silenceOf } from '@moult/member-probe';
+import {
+  done,
+  type MemberAnswer,
+  type MemberSeen,
+  type ServiceDriver,
+  type ServiceSeen,
+} from '@moult/rolling-upgrade';
+import type { ClusterConnection, DriverInput } from '@moult/service';
+import { memberOf, namerOf } from '../client/connect.js';
+import { type MemberFacts, readFacts, readIdentity } from '../client/facts.js';
+import { isTransient } from '../client/refusal.js';
+import { readRing, type Ring } from '../client/ring.js';
+import { answerOf, clusterFindings } from './health.js';
+import { probesOf, seenUpBy } from './liveness.js';
+import { replicaGroups } from './placement.js';
+import { Sentinels } from './sentinels.js';
+
+/** The limit of one query. An observation has up to four rounds, of which a member that hangs delays only the first. */
+const limits: CallOptions = { deadlineMs: 2_000 };
+
+/** The driver of a Cassandra cluster. It uses CQL only, and changes nothing but its sentinels. */
+export function cassandraDriver({
+  connection,
+  rules,
+}: Pick<DriverInput, 'connection' | 'rules'>): ServiceDriver {
+  const sentinels = new Sentinels();
+  return {
+    rules,
+    look: (nodes) => observe(connection, sentinels, nodes),
+    transferLeadership: () => Promise.resolve({ kind: 'refused', because: 'Cassandra has no leader' }),
+    saveSnapshot: async (plan, node, { notAfter }) => {
+      const beforeSend = (): void => {
+        if (connection.now() >= notAfter) throw leaseEnded;
+      };
+      try {
+        const [member, nameOf] = [memberOf(connection, node), await namerOf(connection)];
+        const ring = await readRing(member, await readIdentity(member, nameOf, limits), nameOf, limits);
+        await sentinels.write(member, ring, plan, { ...limits, beforeSend });
+        return done({ index: Math.round(connection.now()) });
+      } catch (error) {
+        return outcomeOfError(error, isTransient);
+      }
+    },
+    // Cassandra never removes an absent member by itself.
+    setGuard: () => Promise.resolve(done()),
+    restoreGuard: () => Promise.resolve(done()),
+  };
+}
+
+async function observe(
+  connection: ClusterConnection,
+  sentinels: Sentinels,
+  nodes: readonly string[],
+): Promise<ServiceSeen> {
+  const at = connection.now();
+  const replies = await Promise.allSettled(nodes.map((node) => queryNode(connection, node)));
+  const all = replies.flatMap((reply) => (reply.status === 'fulfilled' ? reply.value : []));
+  const ring = await anyRing(connection, all);
+  const probes = ring === null ? [] : probesOf(ring);
+  const answer = async (reply: PromiseSettledResult<MemberFacts>): Promise<MemberAnswer> => {
+    if (reply.status === 'rejected') throw reply.reason;
+    if (ring === null) throw new Error('its ring could not be read');
+    const facts = reply.value;
+    const member = memberOf(connection, facts.node);
+    const candidates = all.map(({ node }) => node).filter((node) => facts.statuses.get(node) === 'NORMAL');
+    const [up, plan] = await Promise.all([
+      seenUpBy(member, { probes, candidates }, limits),
+      sentinels.read(member, ring, limits).catch(() => undefined),
+    ]);
+    const sentinel = plan === undefined ? 'unread' : plan === null ? 'missing' : 'readable';
+    return { ...answerOf(facts, up, all), sentinel, ...(plan == null ? {} : { sentinelOf: plan }) };
+  };
+  const members = replies.map(async (reply, index): Promise<MemberSeen> => ({
+    node: nodes[index] ?? '',
+    at,
+    answer: await answer(reply).catch(silenceOf),
+  }));
+  return {
+    members: await Promise.all(members),
+    guard: { kind: 'not-needed' },
+    ...clusterFindings(all),
+    ...(ring === null ? {} : { groups: replicaGroups(ring) }),
+  };
+}
+
+async function queryNode(connection: ClusterConnection, node: string): Promise<MemberFacts> {
+  const facts = await readFacts(memberOf(connection, node), await namerOf(connection), limits);
+  // The tunnel leads to the wrong machine, so nothing is known about this node.
+  if (facts.node !== node) throw new Error(`${facts.node} answers in its place`);
+  return facts;
+}
+
+/** The ring as the member with the most peers knows it. The gates compare the members' lists of peers and their schemas. */
+async function anyRing(connection: ClusterConnection, all: readonly MemberFacts[]): Promise<Ring | null> {
+  for (const facts of all.toSorted((one, other) => other.statuses.size - one.statuses.size).slice(0, 2)) {
+    const ring = await readRing(
+      memberOf(connection, facts.node),
+      facts,
+      await namerOf(connection),
+      limits,
+    ).catch(() => null);
+    if (ring !== null) return ring;
+  }
+  return null;
+}

@@ -1,0 +1,87 @@
+import { createHash } from 'node:crypto';
+import { goDurationMs } from '@moult/member-probe';
+import type { MemberAnswer, ServiceSeen, UnsafeSetting } from '@moult/rolling-upgrade';
+import type { Identity, MemberFacts } from '../client/facts.js';
+
+/** Gossip states of nodes that are no longer members. */
+const departed: ReadonlySet<string> = new Set(['LEFT', 'removed']);
+
+/** Gossip states in which a member's ranges stay where they are. */
+const stationary: ReadonlySet<string> = new Set(['NORMAL', 'shutdown', 'starting', ...departed]);
+
+/** The host id, and a digest of everything else that decides which data a node holds. */
+export function memberId({ hostId, cluster, datacenter, rack, tokens }: Identity): string {
+  const placement = JSON.stringify([cluster, datacenter, rack, tokens.toSorted()]);
+  return `${hostId}/${createHash('sha256').update(placement).digest('hex').slice(0, 8)}`;
+}
+
+/** One member's answer, without its sentinel. `up` are the nodes that it considers up, and `all` the members that responded. */
+export function answerOf(
+  facts: MemberFacts,
+  up: ReadonlySet<string>,
+  all: readonly MemberFacts[],
+): Omit<MemberAnswer, 'sentinel'> {
+  const { node, statuses, version } = facts;
+  const members = [...statuses].flatMap(([name, status]) => (departed.has(status) ? [] : name)).toSorted();
+  const sees = members.filter((name) => up.has(name));
+  return {
+    kind: 'answered',
+    // An isolated member is the unhealthy one, not all the others that it sees down.
+    healthy: statuses.get(node) === 'NORMAL' && sees.length > 1,
+    version,
+    voters: members,
+    sees,
+    waitsFor: all.flatMap((peer) => {
+      if (peer.hintsFor.includes(node)) return `${peer.node} holds hints for it`;
+      return peer.isSendingHints && peer !== facts ? `${peer.node} is sending hints` : [];
+    }),
+    member: memberId(facts),
+  };
+}
+
+/** The findings about the cluster as a whole. */
+export function clusterFindings(
+  all: readonly MemberFacts[],
+): Pick<ServiceSeen, 'catchUp' | 'unsafe' | 'waitsFor'> {
+  const windows = all.flatMap(({ node, settings }) => {
+    const windowMs = durationMs(settings.get('max_hint_window') ?? '');
+    return windowMs === null ? [] : [{ node, setting: 'max_hint_window', windowMs, remedy: 'Raise it' }];
+  });
+  const [catchUp] = windows.toSorted((one, other) => one.windowMs - other.windowMs);
+  return {
+    unsafe: all.flatMap(unsafeOf),
+    waitsFor: [...new Set([...schemaDisagreements(all), ...all.flatMap(activityOf)])],
+    ...(catchUp === undefined ? {} : { catchUp }),
+  };
+}
+
+/** Cassandra writes one number and one unit, which may be days. */
+function durationMs(text: string): number | null {
+  const [, days] = /^(\d+)d$/.exec(text) ?? [];
+  return days === undefined ? goDurationMs(text) : Number(days) * 86_400_000;
+}
+
+function unsafeOf({ node, settings }: MemberFacts): readonly UnsafeSetting[] {
+  if (settings.get('hinted_handoff_enabled') !== 'false') return [];
+  const because = 'a returning node would lack the writes that it missed';
+  return [{ node, setting: 'hinted_handoff_enabled', value: 'false', because, by: 'image' }];
+}
+
+function activityOf({ node, isStreaming, isRepairing, statuses }: MemberFacts): readonly string[] {
+  return [
+    ...(isStreaming ? [`${node} is streaming data`] : []),
+    ...(isRepairing ? [`a repair runs on ${node}`] : []),
+    ...[...statuses].flatMap(([name, status]) =>
+      stationary.has(status) ? [] : `${name} is in the state ${status}`,
+    ),
+  ];
+}
+
+/** Members exchange no schema across major versions, so it only has to agree within each. */
+function schemaDisagreements(all: readonly MemberFacts[]): readonly string[] {
+  const majorOf = ({ release }: MemberFacts): string => release.split('.')[0] ?? '';
+  return all.flatMap((one) => {
+    const first = all.find((other) => majorOf(other) === majorOf(one)) ?? one;
+    return first.schema === one.schema ? [] : `${one.node} and ${first.node} disagree on the schema`;
+  });
+}

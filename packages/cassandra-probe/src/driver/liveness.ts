@@ -1,0 +1,69 @@
+import type { CallOptions } from '@moult/member-probe';
+import { anyRow, type CqlMember, levels } from '../client/member.js';
+import { codes, hasCode } from '../client/refusal.js';
+import type { Ring } from '../client/ring.js';
+import { replicasOf } from './placement.js';
+
+/** A token of `system_traces`, and its replicas. */
+export interface Probe {
+  readonly token: bigint;
+  readonly replicas: readonly string[];
+}
+
+/** The levels that need an exact number of replicas. */
+const exactly = [undefined, levels.one, levels.two, levels.three] as const;
+
+/** One probe for each distinct replica set of `system_traces`, a keyspace that every cluster has. */
+export function probesOf({ entries, keyspaces }: Ring): readonly Probe[] {
+  const replication = keyspaces.get('system_traces') ?? {};
+  const probes = entries.map(({ token }, at) => ({
+    token,
+    replicas: replicasOf(entries, at, replication).flat(),
+  }));
+  return [...new Map(probes.map((probe) => [probe.replicas.toSorted().join(), probe])).values()];
+}
+
+/**
+ * The nodes among `candidates` that a member's failure detector considers up. No table shows that, but a coordinator answers `Unavailable`
+ * unless it considers enough replicas up. So each probe reads one token at the level that needs all of its candidates.
+ */
+export async function seenUpBy(
+  member: Pick<CqlMember, 'node' | 'run'>,
+  { probes, candidates }: { readonly probes: readonly Probe[]; readonly candidates: readonly string[] },
+  limits: CallOptions,
+): Promise<ReadonlySet<string>> {
+  const up = new Set([member.node]);
+  const send = async ({ token, replicas }: Probe): Promise<void> => {
+    const expected = replicas.filter((node) => candidates.includes(node));
+    const cql = `SELECT session_id FROM system_traces.sessions WHERE token(session_id) = ${String(token)} LIMIT 1`;
+    try {
+      await member.run(
+        { name: 'liveness', cql, level: exactly[expected.length] ?? levels.all, row: anyRow },
+        limits,
+      );
+      for (const node of expected) up.add(node);
+    } catch (error) {
+      if (hasCode(error, codes.unauthorized)) throw error;
+    }
+  };
+  // A probe fails if any of its replicas is down, so the others are tried in a second round with the remaining probes.
+  const first = covering(
+    probes,
+    candidates.filter((node) => node !== member.node),
+  );
+  await Promise.all(first.map(send));
+  const unseen = candidates.filter((node) => !up.has(node));
+  await Promise.all(
+    covering(
+      probes.filter((probe) => !first.includes(probe)),
+      unseen,
+    ).map(send),
+  );
+  return up;
+}
+
+/** Few probes that together include each of these nodes. */
+function covering(probes: readonly Probe[], nodes: readonly string[]): readonly Probe[] {
+  const open = new Set(nodes);
+  return probes.filter(({ replicas }) => replicas.filter((node) => open.delete(node)).length > 0);
+}

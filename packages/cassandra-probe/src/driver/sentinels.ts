@@ -1,0 +1,63 @@
+import type { CallOptions } from '@moult/member-probe';
+import { z } from 'zod';
+import { anyRow, asText, type CqlMember } from '../client/member.js';
+import type { Ring } from '../client/ring.js';
+import { ownerOf, sentinelKeyspace } from './placement.js';
+
+const table = `${sentinelKeyspace}.sentinels`;
+
+/** Creates the sentinels' table. */
+export const sentinelSchema: readonly string[] = [
+  `CREATE KEYSPACE IF NOT EXISTS ${sentinelKeyspace} WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}`,
+  `CREATE TABLE IF NOT EXISTS ${table} (key text PRIMARY KEY, plan text)`,
+];
+
+const batch = 100;
+
+/** Enough to find a range of a thousandth of the ring, except once in 20,000 clusters. */
+const mostKeys = 10_000;
+
+/** Reads and writes one row for each node, under a key that only this node stores. */
+export class Sentinels {
+  /** The tokens of the keys `0`, `1`, `2` and so on. */
+  readonly #tokens: bigint[] = [];
+
+  async write(member: CqlMember, ring: Ring, plan: string, limits: CallOptions): Promise<void> {
+    const values = [await this.#keyOf(member, ring, limits), plan];
+    await member.run(
+      { name: table, cql: `INSERT INTO ${table} (key, plan) VALUES (?, ?)`, values, row: anyRow },
+      limits,
+    );
+  }
+
+  /** The plan that wrote the member's sentinel, or null if it has none. */
+  async read(member: CqlMember, ring: Ring, limits: CallOptions): Promise<string | null> {
+    const values = [await this.#keyOf(member, ring, limits)];
+    const row = z.object({ plan: z.string() });
+    const [found] = await member.run(
+      { name: table, cql: `SELECT plan FROM ${table} WHERE key = ?`, values, row },
+      limits,
+    );
+    return found?.plan ?? null;
+  }
+
+  async #keyOf(member: CqlMember, { entries }: Ring, limits: CallOptions): Promise<string> {
+    for (let from = 0; from < mostKeys; from += batch) {
+      if (this.#tokens.length === from)
+        this.#tokens.splice(from, batch, ...(await tokensOf(member, from, limits)));
+      const at = this.#tokens
+        .slice(from, from + batch)
+        .findIndex((token) => ownerOf(entries, token) === member.node);
+      if (at >= 0) return String(from + at);
+    }
+    throw new Error(`${member.node} owns too little of the ring to hold a sentinel`);
+  }
+}
+
+/** The server computes them: `system.local` has a partition key of the same type. */
+async function tokensOf(member: CqlMember, from: number, limits: CallOptions): Promise<readonly bigint[]> {
+  const calls = Array.from({ length: batch }, (_, at) => `token((text) '${String(from + at)}')`);
+  const cql = `SELECT [${calls.join(', ')}] AS tokens FROM system.local WHERE key = 'local'`;
+  const [row] = await member.run({ name: 'tokens', cql, row: z.object({ tokens: z.array(asText) }) }, limits);
+  return (row?.tokens ?? []).map(BigInt);
+}

@@ -1,0 +1,26 @@
+import type { ClientSupport } from '@moult/service';
+import { port, secretNames } from '../client/connect.js';
+
+/** Points `cqlsh` at one member. It reads its password only from a file, which `CQLSH_CREDENTIALS` names. */
+export const client: ClientSupport = {
+  port,
+  addresses: 'one',
+  settings: ([address = ''], secrets) => {
+    const { hostname, port: localPort } = new URL(`tcp://${address}`);
+    const password = secrets.get(secretNames.password('admin')) ?? '';
+    return {
+      variables: {
+        CQLSH_HOST: hostname,
+        CQLSH_PORT: localPort,
+        SSL_CERTFILE: { file: 'ca.pem', as: 'path' },
+        CQLSH_CREDENTIALS: { file: 'credentials', as: 'path' },
+      },
+      files: {
+        'ca.pem': secrets.get(secretNames.ca) ?? '',
+        credentials: `[PlainTextAuthProvider]\nusername = admin\npassword = ${password}\n`,
+      },
+    };
+  },
+  example: 'cqlsh --ssl --credentials "$CQLSH_CREDENTIALS"',
+  served: { port, authority: secretNames.ca },
+};

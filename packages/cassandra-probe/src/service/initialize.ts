@@ -1,0 +1,68 @@
+import type { ClusterConnection } from '@moult/service';
+import { memberOf, namerOf, type Role, secretNames, secretOf } from '../client/connect.js';
+import { readIdentity } from '../client/facts.js';
+import { probeKeyspace, probeSchema, replication } from '../client/keys.js';
+import { anyRow, type CqlMember, literal } from '../client/member.js';
+import { codes, hasCode } from '../client/refusal.js';
+import { readRing } from '../client/ring.js';
+import { sentinelKeyspace } from '../driver/placement.js';
+import { sentinelSchema } from '../driver/sentinels.js';
+
+/** The role `moult` cannot read the applications' data. */
+const privileges = [
+  'SELECT ON KEYSPACE system_views',
+  'SELECT ON KEYSPACE system_traces',
+  ...[sentinelKeyspace, probeKeyspace].flatMap((name) => [
+    `SELECT ON KEYSPACE ${name}`,
+    `MODIFY ON KEYSPACE ${name}`,
+  ]),
+];
+
+/** Runs statements in order. Messages show only their first two words, because a statement may contain a password. */
+export async function runAll(member: CqlMember, statements: readonly string[]): Promise<void> {
+  for (const cql of statements) await member.run({ name: cql.split(' ', 2).join(' '), cql, row: anyRow });
+}
+
+/** Replaces the default superuser with Moult's roles. It can be repeated after an interruption, and changes nothing once `moult` can log in. */
+export async function initialize(connection: ClusterConnection): Promise<void> {
+  const [node = ''] = connection.nodes;
+  if (await canLogIn(memberOf(connection, node))) return;
+  const password = async (role: Role): Promise<string> =>
+    literal(await secretOf(connection, secretNames.password(role)));
+  const admin = memberOf(connection, node, 'admin');
+  if (!(await canLogIn(admin))) {
+    const superuser = memberOf(connection, node, 'default');
+    await requireWholeRing(connection, superuser);
+    await runAll(superuser, [
+      `ALTER KEYSPACE system_auth WITH replication = ${replication}`,
+      `CREATE ROLE IF NOT EXISTS admin WITH SUPERUSER = true AND LOGIN = true AND PASSWORD = ${await password('admin')}`,
+    ]);
+  }
+  await runAll(admin, [
+    'ALTER ROLE cassandra WITH SUPERUSER = false AND LOGIN = false',
+    ...sentinelSchema,
+    ...probeSchema,
+    'CREATE ROLE IF NOT EXISTS moult',
+    ...privileges.map((privilege) => `GRANT ${privilege} TO moult`),
+    // Last, because the members count as healthy as soon as this role can log in.
+    `ALTER ROLE moult WITH LOGIN = true AND PASSWORD = ${await password('moult')}`,
+  ]);
+}
+
+async function canLogIn(member: CqlMember): Promise<boolean> {
+  try {
+    await runAll(member, ['SELECT key FROM system.local']);
+    return true;
+  } catch (error) {
+    if (hasCode(error, codes.badCredentials)) return false;
+    throw error;
+  }
+}
+
+/** Nodes join without streaming, so a role that is written before all have joined could end up on the wrong ones. */
+async function requireWholeRing(connection: ClusterConnection, member: CqlMember): Promise<void> {
+  const nameOf = await namerOf(connection);
+  const { entries } = await readRing(member, await readIdentity(member, nameOf), nameOf);
+  const missing = connection.nodes.filter((name) => !entries.some(({ node }) => node === name));
+  if (missing.length > 0) throw new Error(`${missing.join(', ')} has not joined the ring yet`);
+}

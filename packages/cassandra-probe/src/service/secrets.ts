@@ -1,0 +1,77 @@
+import { randomBytes } from 'node:crypto';
+import { newAuthority } from '@moult/member-probe/certificates';
+import { type ClusterLayout, CommandFailed, type SecretStore } from '@moult/service';
+import { roles, secretNames } from '../client/connect.js';
+
+/** Exists while the secrets are being created. */
+const unfinished = 'unfinished';
+
+/** Certificates are valid for ten years, and backdated by an hour for clock skew (ms). */
+const validity = { beforeMs: 3_600_000, afterMs: 10 * 365 * 86_400_000 } as const;
+
+/** Cassandra's default. */
+const tokensPerNode = 16;
+
+/** The secrets that Moult itself needs. */
+export const operatorSecrets: readonly string[] = [
+  secretNames.ca,
+  secretNames.addresses,
+  ...roles.map(secretNames.password),
+];
+
+/** A password that needs no escaping. */
+export function newPassword(): string {
+  return randomBytes(24).toString('base64url');
+}
+
+/** A node's place in the ring. Tokens are evenly spaced and go round the nodes, whose zones alternate. One node of each zone is a seed. Pure. */
+export function ringPlace({ environment, cluster, nodes }: ClusterLayout, index: number): string {
+  const step = 2n ** 64n / BigInt(tokensPerNode * nodes.length);
+  const tokens = Array.from({ length: tokensPerNode }, (_, round) =>
+    String(-(2n ** 63n) + step / 2n + step * BigInt(round * nodes.length + index)),
+  );
+  const seeds = nodes.filter(({ zone }, at) => nodes.findIndex((one) => one.zone === zone) === at);
+  return JSON.stringify({
+    cluster: `${environment}-${cluster}`,
+    rack: nodes[index]?.zone,
+    seeds: seeds.map(({ serviceAddress }) => serviceAddress),
+    tokens,
+  });
+}
+
+/**
+ * Creates the CA, the members' certificates and places, and the passwords as one set. A complete set is never changed, because the members
+ * and their data depend on it.
+ * @throws {CommandFailed} (4) if a secret of a complete set is missing.
+ */
+export async function ensureSecrets(store: SecretStore, layout: ClusterLayout, now: number): Promise<void> {
+  const { nodes } = layout;
+  const present = await store.list();
+  if (present.length > 0 && !present.includes(unfinished)) {
+    const ofNodes = nodes.flatMap(({ name }) => [secretNames.server(name), secretNames.ring(name)]);
+    const missing = [...operatorSecrets, ...ofNodes].filter((name) => !present.includes(name));
+    if (missing.length === 0) return;
+    const because = `${missing.join(', ')} below ${store.path} cannot be generated again, and Moult cannot add nodes to a Cassandra cluster. Store lost secrets again: a running node has its own in /run/cassandra/secrets.`;
+    throw CommandFailed.of('secret-missing', 4, because);
+  }
+  const authority = await newAuthority('moult cassandra', {
+    notBefore: new Date(now - validity.beforeMs),
+    notAfter: new Date(now + validity.afterMs),
+  });
+  await store.replace(unfinished, 'yes');
+  await store.replace(secretNames.ca, authority.certificate);
+  await store.replace(
+    secretNames.addresses,
+    nodes.map(({ name, serviceAddress }) => `${serviceAddress} ${name}`).join('\n'),
+  );
+  for (const role of roles) await store.replace(secretNames.password(role), newPassword());
+  for (const [index, { name, serviceAddress }] of nodes.entries()) {
+    const names = { name, dns: [name, 'localhost'], ips: [serviceAddress, '127.0.0.1'] };
+    await store.replace(
+      secretNames.server(name),
+      await authority.issue({ ...names, uses: ['server', 'client'] }),
+    );
+    await store.replace(secretNames.ring(name), ringPlace(layout, index));
+  }
+  await store.delete([unfinished]);
+}

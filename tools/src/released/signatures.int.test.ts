@@ -10,7 +10,11 @@ import { incompatibleExports } from './signatures.js';
 /** Exports whose type changed in a way that the compiler rejects but that breaks no running program. An exhaustive `switch` may need a new case. Each entry needs its reason. */
 const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
   '8a8bce09': [
-    // Sources have the further kind `conda`. A result contains it only if the caller's definition does.
+    // `nodes` may be any number from 3 to 48. A result has another one than 3 or 5 only if the caller's input does.
+    '@moult/cluster-stack: clusterSpecSchema',
+    '@moult/consul-stack: clusterSpecSchema',
+    '@moult/cli/program: releaseProgram',
+    // Sources have the further kinds `conda` and `maven`. A result contains them only if the caller's definition does.
     '@moult/image-builder: build',
     '@moult/image-builder: buildDockerImage',
     '@moult/image-builder: defineImage',
@@ -22,6 +26,8 @@ const acceptedChanges: Readonly<Record<string, readonly string[]>> = {
     '@moult/rolling-upgrade/simulator: launchesOf',
     '@moult/rolling-upgrade/simulator: Hands',
     '@moult/rolling-upgrade/simulator: Scenario',
+    // Traits may describe a service without a leader. Those of the result do only if the caller's do.
+    '@moult/rolling-upgrade/simulator: simRules',
     '@moult/rolling-upgrade/simulator: World',
     '@moult/rolling-upgrade/testing: MemoryJournal',
   ],

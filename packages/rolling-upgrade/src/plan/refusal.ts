@@ -93,8 +93,10 @@ const sentences: { readonly [Kind in Refusal['kind']]: Sentence<Kind> } = {
     `Going back from ${refusal.from} to ${refusal.to} is not possible: ${refusal.because}.`,
   'even-count': (refusal) =>
     `${String(refusal.count)} nodes survive no more losses (${String(refusal.tolerance)}) than ${String(refusal.count - 1)}: choose an odd count.`,
-  'too-many-at-once': (refusal) =>
-    `maxUnavailable ${String(refusal.asked)} is refused for ${refusal.strategy === undefined ? 'a quorum service' : `the strategy ${refusal.strategy}`}: at most ${String(refusal.allowed)} node may be out.`,
+  'too-many-at-once': ({ asked, allowed, strategy }) =>
+    strategy === undefined
+      ? `maxUnavailable ${String(asked)} is refused for a quorum service: at most ${String(allowed)} node may be out.`
+      : `maxUnavailable ${String(asked)} is refused for the strategy ${strategy}, which has no waves.`,
   'replica-group': (refusal) =>
     `Stopping ${refusal.node} would make data unavailable (${describeTally(refusal)}): ${refusal.unavailable.length === 0 || refusal.of <= refusal.needs ? 'add replicas first' : `bring ${refusal.unavailable.join(', ')} back first`}.`,
   'image-not-releasable': (refusal) =>

@@ -73,3 +73,13 @@ test.each([
   await expect(init(invocation(folder, options), service)).rejects.toThrow(message);
   expect(existsSync(join(folder, 'moult.config.ts'))).toBe(false);
 });
+
+test('only a service without a leader may have another size than 3 or 5', async () => {
+  const folder = await emptyFolder();
+  const define = (service: { name: string; version: string }, nodes: number) =>
+    definedCluster(invocation(folder), { name: 'shop', service, nodes, environments: {} }, null);
+  const cassandra = { name: 'cassandra', version: '5.0.9' };
+  expect((await define(cassandra, 4)).definition.nodes).toBe(4);
+  await expect(define(cassandra, 49)).rejects.toThrow(/nodes: must be a whole number from 3 to 48/);
+  await expect(define({ name: 'etcd', version: '3.5.30' }, 4)).rejects.toThrow(/nodes: must be 3 or 5/);
+});

@@ -99,9 +99,8 @@ export class BackupAccount {
   #ssh(): SshPool {
     const exec = (instance: string, command: string, input: unknown): object => {
       const text = `${command} ${typeof input === 'string' ? input : ''}`;
-      const step = /#(verify|load)|systemctl (stop) moult-await|systemctl (start) --no-block "\$service/.exec(
-        text,
-      );
+      const step =
+        /#(verify|load)|systemctl (stop) \S+ moult-await|systemctl (start) --no-block "\$service/.exec(text);
       const isOk = step === null || this.#step(`${step.slice(1).join('')} ${instance}`);
       const status = {
         imageTest: 'passed',

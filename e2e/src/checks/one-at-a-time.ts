@@ -22,7 +22,10 @@ export function oneAtATime({ entries, samples, plan }: TakenDown): Check {
   const waves = new Map(
     plan.moves.flatMap(({ node, wave }) => (wave === undefined ? [] : [[node, wave] as const])),
   );
-  const name = `no node was taken down while ${waves.size === 0 ? 'another' : 'one of another wave'} was out`;
+  const name =
+    waves.size === 0
+      ? 'no node was taken down while another was out'
+      : 'no node was taken down while one of another wave was out';
   const areApart = (one: string, other: string): boolean =>
     (waves.get(one) ?? one) !== (waves.get(other) ?? other);
   const unproved = takenDownTooSoon(entries, areApart);

@@ -16,7 +16,7 @@ variable "public_key" {}
 variable "token" {}
 
 locals {
-  ports = { etcd = [22, 2379, 2380], consul = [22, 8300, 8301, 8500], mongodb = [22, 27017] }
+  ports = { etcd = [22, 2379, 2380], consul = [22, 8300, 8301, 8500], mongodb = [22, 27017], cassandra = [22, 7000, 9042] }
   nodes = {
     "${var.service}-a" = { zone = "a", host = 11 }
     "${var.service}-b" = { zone = "b", host = 12 }

@@ -60,7 +60,7 @@ export class OwnersCluster implements AsyncDisposable {
    * else in one of its own.
    */
   static async make(
-    service: 'consul' | 'etcd' | 'mongodb',
+    service: 'cassandra' | 'consul' | 'etcd' | 'mongodb',
     say: (line: string) => void,
     beside: RehearsalCloud | null = null,
   ): Promise<OwnersCluster> {

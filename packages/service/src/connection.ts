@@ -26,11 +26,29 @@ export interface AdoptedConnection {
   readonly login?: { readonly user?: string; readonly secret: string };
 }
 
+/** A script for `sh`, which runs as root on a node. */
+export interface NodeScript {
+  /** Sent on standard input, so it may contain secrets. */
+  readonly text: string;
+  /** `$1`, `$2` and so on. They show in the node's process list. */
+  readonly arguments?: readonly string[];
+  readonly deadlineMs: number;
+}
+
+/** The exit code of a script, and the last 64 KiB of each output. */
+export interface ScriptResult {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
 /** Connects a service's clients to the members of a cluster. */
 export interface ClusterConnection {
   readonly nodes: readonly string[];
   /** Tunnels through SSH to a port on the loopback interface of the node's current instance. */
   forward(node: string, port: number): Promise<Dial>;
+  /** Rejects if the script did not exit, in which case it may still be running. Absent if the members do not run on machines of their own. */
+  readonly run?: (node: string, script: NodeScript) => Promise<ScriptResult>;
   /** The secrets that `Provisioning.operatorSecrets` names, read once. Never log or store them. */
   secrets(): Promise<ReadonlyMap<string, string>>;
   /** Those of `Provisioning.operatorOnlySecrets` that exist, read once. Absent if members need no authentication. */

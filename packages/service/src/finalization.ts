@@ -13,6 +13,8 @@ export interface PendingFinalization {
 
 /** The capability to finalize an upgrade. It is never part of the upgrade itself. */
 export interface Finalization {
+  /** How long the command waits for the change (ms). Default: five minutes. */
+  readonly deadlineMs?: number;
   /** What remains to be done for the newest version that a member runs. Null once every member that responded is finalized. Pure. */
   pending(seen: ServiceSeen): PendingFinalization | null;
   /**

@@ -22,7 +22,15 @@ export { type Capability, requireCapability } from './capability.js';
 export type { ClientSettings, ClientSupport, ClientValue, KeyValueClient, RequestLimits } from './client.js';
 export type { ClusterLayout, SecretStore } from './cluster.js';
 export { CommandFailed, type ExitCode } from './command-failed.js';
-export type { AdoptedConnection, ClientTls, ClusterConnection, Dial, MemberEndpoint } from './connection.js';
+export type {
+  AdoptedConnection,
+  ClientTls,
+  ClusterConnection,
+  Dial,
+  MemberEndpoint,
+  NodeScript,
+  ScriptResult,
+} from './connection.js';
 export type { DriverInput, ServiceDefinition } from './definition.js';
 export type { Finalization, PendingFinalization } from './finalization.js';
 export { DeadlinePassed, poll, type PollOptions, type PollResult } from './poll.js';

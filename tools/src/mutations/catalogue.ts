@@ -2,6 +2,7 @@ import { addressInvariants } from './data/addresses.js';
 import { adoptionInvariants } from './data/adoption.js';
 import { backupInvariants } from './data/backups.js';
 import { clusterNameInvariants } from './data/cluster-names.js';
+import { cassandraInvariants } from './data/cassandra.js';
 import { definitionInvariants } from './data/definitions.js';
 import { emptyStartInvariants } from './data/empty-start.js';
 import { leaseInvariants } from './data/leases.js';
@@ -52,6 +53,7 @@ export const dataInvariants: readonly DataInvariant[] = [
   ...postgresInvariants,
   ...emptyStartInvariants,
   ...mongodbInvariants,
+  ...cassandraInvariants,
   ...clusterNameInvariants,
   ...backupInvariants,
 ];

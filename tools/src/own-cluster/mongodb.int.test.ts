@@ -4,6 +4,7 @@ import { clusterInstances, listResources } from '@moult/aws';
 import { asService, builtInServices } from '@moult/cli';
 import { bakerySubnet, expectReason, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { terraformVariables } from './small-cluster.js';
 import { TeamFolder } from './team-folder.js';
 
 // The tests are the steps of one story, in order.
@@ -57,12 +58,6 @@ export default defineCluster({
 afterAll(async () => {
   for (const step of cleanUp.toReversed()) await step();
 }, stepMs);
-
-/** The Terraform that bootstrap found. */
-function terraformVariables(): Record<string, string> {
-  const found = Object.entries(process.env).filter(([name]) => /^MOULT_(TERRAFORM|TF_)/.test(name));
-  return Object.fromEntries(found.map(([name, value = '']) => [name, value]));
-}
 
 async function instances(): Promise<readonly string[]> {
   const found = await clusterInstances(lab.clients.ec2Reads, { environment: 'prod', cluster: 'catalog' });

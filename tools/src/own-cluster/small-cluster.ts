@@ -4,6 +4,12 @@ import { bakerySubnet, type Laboratory, takeBlock } from '@moult/laboratory';
 import { expect } from 'vitest';
 import type { TeamFolder } from './team-folder.js';
 
+/** The Terraform that bootstrap found. */
+export function terraformVariables(): Record<string, string> {
+  const found = Object.entries(process.env).filter(([name]) => /^MOULT_(TERRAFORM|TF_)/.test(name));
+  return Object.fromEntries(found.map(([name, value = '']) => [name, value]));
+}
+
 /** Defines a small cluster of a service for these environments, builds its image, and creates `dev`. */
 export async function createSmallCluster(
   team: TeamFolder,
@@ -11,9 +17,7 @@ export async function createSmallCluster(
   name: string,
   others: readonly string[] = [],
 ): Promise<void> {
-  const terraform = Object.entries(process.env).filter(([key]) => /^MOULT_(TERRAFORM|TF_)/.test(key));
-  const found = Object.fromEntries(terraform.map(([key, value = '']) => [key, value]));
-  team.variables = { ...lab.env('dev'), ...found, MOULT_HOME: '' };
+  team.variables = { ...lab.env('dev'), ...terraformVariables(), MOULT_HOME: '' };
   // No package repository has Consul's default version.
   await team.moult(`init ${name} --name ${name}${name === 'consul' ? ' --service-version 1.8.7' : ''}`);
   const text = await readFile(resolve(team.path, 'moult.config.ts'), 'utf8');

@@ -1,3 +1,4 @@
+import type { NodeScript, ScriptResult } from '@moult/service';
 import type { z } from 'zod';
 import type { SshSession } from '../ssh/session.js';
 import { quoted } from '../ssh/upload.js';
@@ -10,6 +11,16 @@ export interface GuestQuery<Answer> {
   readonly deadlineMs: number;
 }
 
+/** Runs a script as root. Rejects if it did not exit. */
+export async function runScript(session: SshSession, script: NodeScript): Promise<ScriptResult> {
+  const { text: input, arguments: words = [], deadlineMs } = script;
+  // "-s" reads the script from standard input; the words after it are its arguments.
+  const command = ['sudo -n sh -s --', ...words.map(quoted)].join(' ');
+  const { ended, stdout, stderr } = await session.exec(command, { input, deadlineMs });
+  if (ended.kind === 'exited') return { code: ended.code, stdout, stderr };
+  throw new Error(`${session.target.name} did not answer (${ended.kind}): ${lastLine(stderr)}`);
+}
+
 /**
  * Runs a script as root and reads what it prints. Throws an Error with the machine's own words when there was no proper
  * answer: then nobody knows how far the script came.
@@ -17,13 +28,12 @@ export interface GuestQuery<Answer> {
 export async function queryGuest<Answer>(session: SshSession, question: GuestQuery<Answer>): Promise<Answer> {
   const { script, schema, deadlineMs } = question;
   const { name } = session.target;
-  // "-s" reads the script from standard input; the words after it are its arguments.
-  const command = ['sudo -n sh -s --', ...question.arguments.map(quoted)].join(' ');
-  const { ended, stdout, stderr } = await session.exec(command, { input: script, deadlineMs });
-  if (ended.kind !== 'exited' || ended.code !== 0) {
-    const how = ended.kind === 'exited' ? `exit code ${ended.code}` : ended.kind;
-    throw new Error(`${name} did not answer (${how}): ${lastLine(stderr)}`);
-  }
+  const { code, stdout, stderr } = await runScript(session, {
+    text: script,
+    arguments: question.arguments,
+    deadlineMs,
+  });
+  if (code !== 0) throw new Error(`${name} did not answer (exit code ${code}): ${lastLine(stderr)}`);
   let raw: unknown;
   try {
     raw = JSON.parse(stdout);

@@ -26,7 +26,7 @@ const defaultLogin: Login = { username: 'cassandra', password: 'cassandra' };
 
 const members = new WeakMap<ClusterConnection, Map<string, CqlMember>>();
 
-/** The client of a node's member. */
+/** The client of a node's member. In an adopted cluster, the operator's own login stands for each of Moult's roles. */
 export function memberOf(
   connection: ClusterConnection,
   node: string,
@@ -38,17 +38,25 @@ export function memberOf(
     known.get(`${role} ${node}`) ??
     new CqlMember({
       node,
-      route: async () => routeOver(connection, node, await connection.forward(node, port)),
-      login: async () =>
-        role === 'default'
-          ? defaultLogin
-          : { username: role, password: await secretOf(connection, secretNames.password(role)) },
+      route: async () =>
+        connection.adopted?.endpoint(node).then(({ address, dial, tls = {} }) => ({ address, dial, tls })) ??
+        routeOver(connection, node, await connection.forward(node, port)),
+      login: () => loginOf(connection, role),
     });
   known.set(`${role} ${node}`, member);
   return member;
 }
 
-/** A TLS connection to a member. The certificate must name the node. */
+async function loginOf(connection: ClusterConnection, role: Role | 'default'): Promise<Login | undefined> {
+  if (connection.adopted !== undefined) {
+    const { login } = connection.adopted;
+    return login?.user === undefined ? undefined : { username: login.user, password: login.secret };
+  }
+  if (role === 'default') return defaultLogin;
+  return { username: role, password: await secretOf(connection, secretNames.password(role)) };
+}
+
+/** A TLS connection to a member of a cluster that Moult created. The certificate must name the node. */
 export async function routeOver(
   connection: ClusterConnection,
   node: string,
@@ -68,8 +76,9 @@ export async function secretOf(connection: ClusterConnection, name: string): Pro
 /** Names the node that has an address. An address outside the cluster stays as it is. */
 export type NodeNamer = (address: string) => string;
 
-/** Cassandra knows its members only by address. */
+/** Cassandra knows its members only by address, so the nodes of an adopted cluster are named `ip-10-0-1-5`. */
 export async function namerOf(connection: ClusterConnection): Promise<NodeNamer> {
+  if (connection.adopted !== undefined) return (address) => `ip-${address.replaceAll(/[^\da-f]/g, '-')}`;
   const lines = (await secretOf(connection, secretNames.addresses)).split('\n');
   const names = new Map(lines.map((line) => line.split(' ') as [string, string]));
   return (address) => names.get(address) ?? address;

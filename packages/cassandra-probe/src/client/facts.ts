@@ -44,8 +44,14 @@ const localRow = z.object({
 const settingNames = [
   'authenticator',
   'authenticator.class_name',
+  'cdc_enabled',
+  'cdc_raw_directory',
+  'commitlog_directory',
+  'data_file_directories',
   'dynamic_snitch',
   'hinted_handoff_enabled',
+  'hints_directory',
+  'local_system_data_file_directory',
   'max_hint_window',
   'storage_compatibility_mode',
 ];
@@ -90,6 +96,12 @@ export async function readSettings(
   const where = `WHERE name IN (${settingNames.map(literal).join(', ')})`;
   const rows = await member.run(select('system_views.settings', row, where), limits);
   return new Map(rows.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])));
+}
+
+/** Whether clients need no login, in which case `system_auth` is never read. */
+export function allowsAnonymous({ settings }: Pick<MemberFacts, 'settings'>): boolean {
+  const authenticator = settings.get('authenticator.class_name') ?? settings.get('authenticator') ?? '';
+  return authenticator.endsWith('AllowAllAuthenticator');
 }
 
 /** The version that Moult plans with. Without a setting, 5.0 runs in the mode `CASSANDRA_4`. */

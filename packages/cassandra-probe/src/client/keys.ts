@@ -1,23 +1,14 @@
-import type { KeyValueClient } from '@moult/service';
+import type { ClusterConnection, KeyValueClient } from '@moult/service';
 import { z } from 'zod';
-import { anyRow, type CqlMember, levels } from './member.js';
-
-/** One replica in each zone. */
-export const replication = "{'class': 'NetworkTopologyStrategy', 'dc1': 3}";
-
-/** The keyspace of the write probe and the smoke test. */
-export const probeKeyspace = 'moult_probe';
+import { memberOf } from './connect.js';
+import { anyRow, levels } from './member.js';
+import { ensureOwnSchema, mixedVersions, probeKeyspace } from './schema.js';
 
 const table = `${probeKeyspace}.keys`;
 
-/** Creates their table. */
-export const probeSchema: readonly string[] = [
-  `CREATE KEYSPACE IF NOT EXISTS ${probeKeyspace} WITH replication = ${replication}`,
-  `CREATE TABLE IF NOT EXISTS ${table} (key text PRIMARY KEY, value text)`,
-];
-
 /** Writes at QUORUM through one member. It reads at ONE, which is the member's own copy if it is a replica of the key. */
-export function keyValueOf(member: CqlMember): KeyValueClient {
+export function keyValueOf(connection: ClusterConnection, node: string): KeyValueClient {
+  const member = memberOf(connection, node);
   const change = { name: table, level: levels.quorum, row: anyRow };
   const read = {
     name: table,
@@ -26,6 +17,7 @@ export function keyValueOf(member: CqlMember): KeyValueClient {
   };
   return {
     write: async (key, value, limits) => {
+      if (!(await ensureOwnSchema(connection, node))) throw new Error(mixedVersions);
       await member.run(
         { ...change, cql: `INSERT INTO ${table} (key, value) VALUES (?, ?)`, values: [key, value] },
         limits,

@@ -8,9 +8,10 @@ import {
 } from '@moult/rolling-upgrade';
 import type { ClusterConnection, DriverInput } from '@moult/service';
 import { memberOf, namerOf } from '../client/connect.js';
-import { type MemberFacts, readFacts, readIdentity } from '../client/facts.js';
+import { allowsAnonymous, type MemberFacts, readFacts, readIdentity } from '../client/facts.js';
 import { isTransient } from '../client/refusal.js';
 import { readRing, type Ring } from '../client/ring.js';
+import { ensureOwnSchema, mixedVersions } from '../client/schema.js';
 import { answerOf, clusterFindings } from './health.js';
 import { probesOf, seenUpBy } from './liveness.js';
 import { replicaGroups } from './placement.js';
@@ -19,7 +20,7 @@ import { Sentinels } from './sentinels.js';
 /** The limit of one query. An observation has up to four rounds, of which a member that hangs delays only the first. */
 const limits: CallOptions = { deadlineMs: 2_000 };
 
-/** The driver of a Cassandra cluster. It uses CQL only, and changes nothing but its sentinels. */
+/** The driver of a Cassandra cluster. It uses CQL only, and changes nothing but Moult's own keyspaces. */
 export function cassandraDriver({
   connection,
   rules,
@@ -34,6 +35,9 @@ export function cassandraDriver({
         if (connection.now() >= notAfter) throw leaseEnded;
       };
       try {
+        beforeSend();
+        if (!(await ensureOwnSchema(connection, node)))
+          return { kind: 'refused', because: `the sentinels need a table, and ${mixedVersions}` };
         const [member, nameOf] = [memberOf(connection, node), await namerOf(connection)];
         const ring = await readRing(member, await readIdentity(member, nameOf, limits), nameOf, limits);
         await sentinels.write(member, ring, plan, { ...limits, beforeSend });
@@ -48,7 +52,8 @@ export function cassandraDriver({
   };
 }
 
-async function observe(
+/** Observes the members. */
+export async function observe(
   connection: ClusterConnection,
   sentinels: Sentinels,
   nodes: readonly string[],
@@ -80,7 +85,7 @@ async function observe(
     members: await Promise.all(members),
     guard: { kind: 'not-needed' },
     ...clusterFindings(all),
-    ...(ring === null ? {} : { groups: replicaGroups(ring) }),
+    ...(ring === null ? {} : { groups: replicaGroups(ring, { needsLogin: !all.every(allowsAnonymous) }) }),
   };
 }
 

@@ -2,7 +2,7 @@ import type { CallOptions } from '@moult/member-probe';
 import { anyRow, type CqlMember, levels } from '../client/member.js';
 import { codes, hasCode } from '../client/refusal.js';
 import type { Ring } from '../client/ring.js';
-import { replicasOf } from './placement.js';
+import { replicasByRange } from './placement.js';
 
 /** A token of `system_traces`, and its replicas. */
 export interface Probe {
@@ -15,11 +15,8 @@ const exactly = [undefined, levels.one, levels.two, levels.three] as const;
 
 /** One probe for each distinct replica set of `system_traces`, a keyspace that every cluster has. */
 export function probesOf({ entries, keyspaces }: Ring): readonly Probe[] {
-  const replication = keyspaces.get('system_traces') ?? {};
-  const probes = entries.map(({ token }, at) => ({
-    token,
-    replicas: replicasOf(entries, at, replication).flat(),
-  }));
+  const replicas = replicasByRange(entries, keyspaces.get('system_traces') ?? {});
+  const probes = entries.map(({ token }, at) => ({ token, replicas: replicas[at]?.flat() ?? [] }));
   return [...new Map(probes.map((probe) => [probe.replicas.toSorted().join(), probe])).values()];
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Replication } from '../client/ring.js';
-import { ownerOf, replicaGroups, replicasOf } from './placement.js';
+import { ownerOf, replicaGroups, replicasByRange } from './placement.js';
 
 /** One token for each node. The letter of a name is its rack; upper case is the second data centre. */
 function ringOf(names: string) {
@@ -45,7 +45,7 @@ test.each([
   ],
   ['a local keyspace has none', 'a1 b1', 0, { class: 'x.LocalStrategy' }, []],
 ] as const)('%s', (...[, names, at, replication, expected]) => {
-  expect(replicasOf(ringOf(names), at, replication).map((nodes) => nodes.join(' '))).toEqual(expected);
+  expect(replicasByRange(ringOf(names), replication)[at]?.map((nodes) => nodes.join(' '))).toEqual(expected);
 });
 
 test('groups include system_auth, need a quorum of the factor, and omit the keyspaces that applications do not use', () => {
@@ -59,6 +59,11 @@ test('groups include system_auth, need a quorum of the factor, and omit the keys
     ...['a1', 'b1', 'c1'].map((node) => ({ name: 'keyspace system_auth', members: [node], needs: 1 })),
     { name: 'keyspace orders', members: ['a1', 'b1', 'c1'], needs: 3 },
   ]);
+});
+
+test('system_auth does not count if clients need no login', () => {
+  const ring = { entries: ringOf('a1 b1 c1'), keyspaces: new Map([['system_auth', simple(1)]]) };
+  expect(replicaGroups(ring, { needsLogin: false })).toEqual([]);
 });
 
 test('a range includes its last token, and the first one wraps around', () => {

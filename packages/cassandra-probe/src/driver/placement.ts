@@ -1,64 +1,77 @@
 import { quorumOf, type ReplicaGroup } from '@moult/rolling-upgrade';
 import type { Replication, Ring, RingEntry } from '../client/ring.js';
-
-/** Moult's own keyspace. It has one replica, so that a node's sentinel is on that node alone. */
-export const sentinelKeyspace = 'moult';
+import { probeKeyspace, sentinelKeyspace } from '../client/schema.js';
 
 /** Keyspaces whose unavailability fails no request of an application. */
-const dispensable: ReadonlySet<string> = new Set([sentinelKeyspace, 'system_distributed', 'system_traces']);
+const dispensable: readonly string[] = [
+  sentinelKeyspace,
+  probeKeyspace,
+  'system_distributed',
+  'system_traces',
+];
 
-/** The replicas of the range that ends with `entries[at]`, as one list for each data centre. Empty for a keyspace that is local to each node. */
-export function replicasOf(
+/** For each entry, the replicas of the range that ends with it, as one list for each data centre. A keyspace that is local to each node has no list. */
+export function replicasByRange(
   entries: readonly RingEntry[],
-  at: number,
   replication: Replication,
-): readonly (readonly string[])[] {
+): readonly (readonly (readonly string[])[])[] {
   const { class: strategy = '', ...factors } = replication;
-  const clockwise = [...entries.slice(at), ...entries.slice(0, at)];
-  if (strategy.endsWith('SimpleStrategy'))
-    return [firstNodes(clockwise, parseInt(factors['replication_factor'] ?? ''))];
-  if (!strategy.endsWith('NetworkTopologyStrategy')) return [];
-  return Object.entries(factors)
-    .map(([name, factor]) =>
-      acrossRacks(
-        clockwise.filter(({ datacenter }) => datacenter === name),
+  const isSimple = strategy.endsWith('SimpleStrategy');
+  const placers = Object.entries(isSimple || strategy.endsWith('NetworkTopologyStrategy') ? factors : {}).map(
+    ([name, factor]) =>
+      // SimpleStrategy places replicas as if all nodes were in one rack of one data centre.
+      placerOf(
+        isSimple ? entries.map((one) => ({ ...one, datacenter: name, rack: '' })) : entries,
+        name,
         parseInt(factor),
       ),
-    )
-    .filter((nodes) => nodes.length > 0);
+  );
+  return entries.map((_, at) => placers.map((place) => place(at)).filter((nodes) => nodes.length > 0));
 }
 
-function firstNodes(clockwise: readonly RingEntry[], factor: number): readonly string[] {
-  const nodes = new Set<string>();
-  for (const { node } of clockwise) if (nodes.size < factor) nodes.add(node);
-  return [...nodes];
+/** Walks clockwise from an entry. A rack is used a second time only as often as the factor exceeds the number of racks. */
+function placerOf(
+  entries: readonly RingEntry[],
+  datacenter: string,
+  factor: number,
+): (at: number) => readonly string[] {
+  const local = entries.filter((one) => one.datacenter === datacenter);
+  const wanted = Math.min(factor, new Set(local.map(({ node }) => node)).size);
+  const rackCount = new Set(local.map(({ rack }) => rack)).size;
+  return (at) => {
+    let repeats = factor - rackCount;
+    const [nodes, racks] = [new Set<string>(), new Set<string>()];
+    for (let step = 0; step < entries.length && nodes.size < wanted; step += 1) {
+      const entry = entries[(at + step) % entries.length];
+      if (entry?.datacenter !== datacenter) continue;
+      const { node, rack } = entry;
+      if (nodes.has(node) || (racks.has(rack) && repeats <= 0)) continue;
+      if (racks.has(rack)) repeats -= 1;
+      racks.add(rack);
+      nodes.add(node);
+    }
+    return [...nodes];
+  };
 }
 
-/** A rack is used a second time only as often as the factor exceeds the number of racks. */
-function acrossRacks(clockwise: readonly RingEntry[], factor: number): readonly string[] {
-  let repeats = factor - new Set(clockwise.map(({ rack }) => rack)).size;
-  const [nodes, racks] = [new Set<string>(), new Set<string>()];
-  for (const { node, rack } of clockwise) {
-    if (nodes.size >= factor) break;
-    if (nodes.has(node) || (racks.has(rack) && repeats <= 0)) continue;
-    if (racks.has(rack)) repeats -= 1;
-    racks.add(rack);
-    nodes.add(node);
-  }
-  return [...nodes];
-}
-
-/** The distinct replica sets of every keyspace that applications depend on. Each needs a quorum of its replication factor. */
-export function replicaGroups({ entries, keyspaces }: Ring): readonly ReplicaGroup[] {
+/**
+ * The distinct replica sets of every keyspace that applications depend on. Each needs a quorum of its replication factor. `system_auth` counts
+ * unless clients need no login.
+ */
+export function replicaGroups(
+  { entries, keyspaces }: Ring,
+  { needsLogin }: { readonly needsLogin: boolean } = { needsLogin: true },
+): readonly ReplicaGroup[] {
+  const datacenters = new Map(entries.map(({ node, datacenter }) => [node, datacenter]));
   return [...keyspaces].flatMap(([keyspace, replication]) => {
-    if (dispensable.has(keyspace)) return [];
-    const sets = entries
-      .flatMap((_, at) => replicasOf(entries, at, replication))
+    if (dispensable.includes(keyspace) || (keyspace === 'system_auth' && !needsLogin)) return [];
+    const sets = replicasByRange(entries, replication)
+      .flat()
       .map((nodes) => nodes.toSorted());
     const distinct = new Map(sets.map((members) => [members.join(), members]));
     return [...distinct.values()].map((members) => {
       // The factor may exceed the number of nodes, and QUORUM counts by the factor.
-      const datacenter = entries.find(({ node }) => node === members[0])?.datacenter ?? '';
+      const datacenter = datacenters.get(members[0] ?? '') ?? '';
       const factor = parseInt(replication['replication_factor'] ?? replication[datacenter] ?? '');
       return { name: `keyspace ${keyspace}`, members, needs: quorumOf(factor) };
     });

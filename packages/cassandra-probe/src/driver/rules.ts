@@ -52,10 +52,12 @@ function ruling(from: string, to: string, rule: (from: Staged, to: Staged) => Ru
 function upgrade(from: Staged, to: Staged): Ruling {
   if (to.stage <= from.stage) return downgrade(from, to);
   if (to.stage > from.stage + 1) {
-    const next = `${to.version.split('+')[0] ?? ''}${suffixes[from.stage + 1] ?? ''}`;
+    const inStage = (stage: number): string => `${to.version.split('+')[0] ?? ''}${suffixes[stage] ?? ''}`;
+    const next = inStage(from.stage + 1);
+    const unchanged = from.stage === 0 ? '' : `, or keep the mode with ${inStage(from.stage)}`;
     return {
       kind: 'refused',
-      because: `a storage compatibility mode would be skipped: upgrade to ${next} first`,
+      because: `a storage compatibility mode would be skipped: upgrade to ${next} first${unchanged}`,
       next,
     };
   }

@@ -2,15 +2,10 @@ import type { CallOptions } from '@moult/member-probe';
 import { z } from 'zod';
 import { anyRow, asText, type CqlMember } from '../client/member.js';
 import type { Ring } from '../client/ring.js';
-import { ownerOf, sentinelKeyspace } from './placement.js';
+import { sentinelKeyspace } from '../client/schema.js';
+import { ownerOf } from './placement.js';
 
 const table = `${sentinelKeyspace}.sentinels`;
-
-/** Creates the sentinels' table. */
-export const sentinelSchema: readonly string[] = [
-  `CREATE KEYSPACE IF NOT EXISTS ${sentinelKeyspace} WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}`,
-  `CREATE TABLE IF NOT EXISTS ${table} (key text PRIMARY KEY, plan text)`,
-];
 
 const batch = 100;
 
@@ -32,6 +27,7 @@ export class Sentinels {
 
   /** The plan that wrote the member's sentinel, or null if it has none. */
   async read(member: CqlMember, ring: Ring, limits: CallOptions): Promise<string | null> {
+    if (!ring.keyspaces.has(sentinelKeyspace)) return null;
     const values = [await this.#keyOf(member, ring, limits)];
     const row = z.object({ plan: z.string() });
     const [found] = await member.run(

@@ -1,5 +1,11 @@
 import type { ClientSupport } from '@moult/service';
 import { port, secretNames } from '../client/connect.js';
+import type { Login } from '../client/member.js';
+
+/** The file for `cqlsh --credentials`. */
+export function credentialsFile({ username, password }: Login): string {
+  return `[PlainTextAuthProvider]\nusername = ${username}\npassword = ${password}\n`;
+}
 
 /** Points `cqlsh` at one member. It reads its password only from a file, which `CQLSH_CREDENTIALS` names. */
 export const client: ClientSupport = {
@@ -17,7 +23,7 @@ export const client: ClientSupport = {
       },
       files: {
         'ca.pem': secrets.get(secretNames.ca) ?? '',
-        credentials: `[PlainTextAuthProvider]\nusername = admin\npassword = ${password}\n`,
+        credentials: credentialsFile({ username: 'admin', password }),
       },
     };
   },

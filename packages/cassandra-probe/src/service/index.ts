@@ -1,18 +1,23 @@
 import type { ServiceDefinition } from '@moult/service';
-import { memberOf, port } from '../client/connect.js';
+import { port } from '../client/connect.js';
 import { keyValueOf } from '../client/keys.js';
 import { cassandraDriver } from '../driver/driver.js';
+import { observer } from '../driver/files.js';
 import { cassandraRules } from '../driver/rules.js';
+import { access } from './access.js';
+import { adoption } from './adoption.js';
 import { client } from './client.js';
+import { finalization } from './finalization.js';
 import { initialize } from './initialize.js';
 import { ensureSecrets, operatorSecrets } from './secrets.js';
 
-/** Apache Cassandra in one data centre, whose racks are availability zones. */
+/** Apache Cassandra. A cluster that Moult creates has one data centre, whose racks are availability zones. */
 export const cassandra: ServiceDefinition = {
   contractVersion: 1,
   name: 'cassandra',
   rules: () => cassandraRules,
   driver: cassandraDriver,
+  observer,
   provisioning: {
     loginUser: 'admin',
     peerPorts: [{ name: 'internode', port: 7000, protocol: 'tcp' }],
@@ -24,8 +29,11 @@ export const cassandra: ServiceDefinition = {
     operatorSecrets,
     inspectCommand: { anonymous: 'sudo nodetool status' },
   },
+  adoption,
+  finalization,
+  access,
   client,
-  keyValue: (connection, node) => Promise.resolve(keyValueOf(memberOf(connection, node))),
+  keyValue: (connection, node) => Promise.resolve(keyValueOf(connection, node)),
   workload: async () => (await import('./workload.js')).workload,
 };
 

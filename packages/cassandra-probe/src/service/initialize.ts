@@ -1,12 +1,10 @@
 import type { ClusterConnection } from '@moult/service';
 import { memberOf, namerOf, type Role, secretNames, secretOf } from '../client/connect.js';
 import { readIdentity } from '../client/facts.js';
-import { probeKeyspace, probeSchema, replication } from '../client/keys.js';
-import { anyRow, type CqlMember, literal } from '../client/member.js';
+import { type CqlMember, literal } from '../client/member.js';
 import { codes, hasCode } from '../client/refusal.js';
 import { readRing } from '../client/ring.js';
-import { sentinelKeyspace } from '../driver/placement.js';
-import { sentinelSchema } from '../driver/sentinels.js';
+import { ownSchema, probeKeyspace, replication, runAll, sentinelKeyspace } from '../client/schema.js';
 
 /** The role `moult` cannot read the applications' data. */
 const privileges = [
@@ -17,11 +15,6 @@ const privileges = [
     `MODIFY ON KEYSPACE ${name}`,
   ]),
 ];
-
-/** Runs statements in order. Messages show only their first two words, because a statement may contain a password. */
-export async function runAll(member: CqlMember, statements: readonly string[]): Promise<void> {
-  for (const cql of statements) await member.run({ name: cql.split(' ', 2).join(' '), cql, row: anyRow });
-}
 
 /** Replaces the default superuser with Moult's roles. It can be repeated after an interruption, and changes nothing once `moult` can log in. */
 export async function initialize(connection: ClusterConnection): Promise<void> {
@@ -40,8 +33,7 @@ export async function initialize(connection: ClusterConnection): Promise<void> {
   }
   await runAll(admin, [
     'ALTER ROLE cassandra WITH SUPERUSER = false AND LOGIN = false',
-    ...sentinelSchema,
-    ...probeSchema,
+    ...ownSchema,
     'CREATE ROLE IF NOT EXISTS moult',
     ...privileges.map((privilege) => `GRANT ${privilege} TO moult`),
     // Last, because the members count as healthy as soon as this role can log in.

@@ -3,14 +3,13 @@ import type { Answer, KvTarget, Workload, WorkloadConnection } from '@moult/serv
 import { z } from 'zod';
 import { memberOf, namerOf, port, routeOver } from '../client/connect.js';
 import { readIdentity, readSettings, versionOf } from '../client/facts.js';
-import { replication } from '../client/keys.js';
 import { anyRow, CqlMember, levels, literal } from '../client/member.js';
 import { codes, hasCode } from '../client/refusal.js';
 import { readRing } from '../client/ring.js';
+import { replication, runAll } from '../client/schema.js';
 import { memberId } from '../driver/health.js';
-import { replicasOf } from '../driver/placement.js';
+import { replicasByRange } from '../driver/placement.js';
 import { minBakeMs } from '../driver/rules.js';
-import { runAll } from './initialize.js';
 import { newPassword } from './secrets.js';
 
 const keyspace = 'rehearsal';
@@ -63,13 +62,9 @@ async function copyOf(node: string, connection: WorkloadConnection): Promise<Rea
     throw new Error('with dynamic_snitch, another replica may answer in its place');
   const { entries, keyspaces } = await readRing(member, await readIdentity(member, nameOf), nameOf);
   const copy = new Map<string, string>();
+  const replicas = replicasByRange(entries, keyspaces.get(keyspace) ?? {});
   for (const [at, { token }] of entries.entries()) {
-    if (
-      !replicasOf(entries, at, keyspaces.get(keyspace) ?? {})
-        .flat()
-        .includes(node)
-    )
-      continue;
+    if (replicas[at]?.flat().includes(node) !== true) continue;
     const bounds = [`token(key) > ${String(entries.at(at - 1)?.token)}`, `token(key) <= ${String(token)}`];
     // The first range wraps around the end of the ring.
     for (const where of at === 0 ? bounds : [bounds.join(' AND ')]) {

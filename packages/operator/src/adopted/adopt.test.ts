@@ -105,10 +105,14 @@ test('a name that is taken, and instances of another adopted cluster, are refuse
   expect(lines).toContain('✗ i-a, i-b, i-c belong to the adopted cluster kv.');
 });
 
-test('an even number of nodes is refused, as every upgrade would be', async () => {
+test('an even number of nodes is refused unless the service has no leader', async () => {
   const two = { ...found, nodes: found.nodes.slice(0, 2) };
   const { code } = await adopted({ survey: () => Promise.resolve({ ...healthy, found: two }) });
   expect(code).toBe(4);
+  const leaderless = await adopted({
+    survey: () => Promise.resolve({ ...healthy, found: two, isLeaderless: true }),
+  });
+  expect(leaderless.code).toBe(0);
 });
 
 test('a name that is none is said before anything is looked at', async () => {

@@ -149,7 +149,7 @@ async function freeName({ clients, stateBucket, typed }: Account, text: string):
 /** Findings from other sources than the machines and EC2: other records, the node count and Terraform's state. */
 async function furtherFindings(
   { clients, stateBucket }: Account,
-  { instances, found }: ClusterSurvey,
+  { instances, found, isLeaderless }: ClusterSurvey,
   state: TerraformSeen | null,
   volumes: readonly string[] = (found?.nodes ?? []).map(({ volume }) => volume),
 ): Promise<readonly Finding[]> {
@@ -162,7 +162,7 @@ async function furtherFindings(
         instances.map(({ id }) => id),
       ),
     ),
-    ...evenCount(found?.nodes.length ?? 0),
+    ...(isLeaderless === true ? [] : evenCount(found?.nodes.length ?? 0)),
     ...(state === null || found === null ? [] : judgeTerraform(state, instances, volumes)),
   ];
 }

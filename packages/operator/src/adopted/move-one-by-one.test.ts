@@ -14,7 +14,13 @@ function cluster(answers: (node: string, at: number, moved: readonly string[]) =
     const answer =
       says === 'silent'
         ? { kind: 'silent', because: 'refused' }
-        : { kind: 'answered', healthy: says !== 'ill', member: says === 'untold' ? undefined : says };
+        : {
+            kind: 'answered',
+            healthy: says !== 'ill',
+            member: says === 'untold' ? undefined : says,
+            ...(says === 'behind' ? { waitsFor: ['hints'] } : {}),
+            ...(says === 'unseen' ? { sees: ['b', 'c'] } : {}),
+          };
     return { node, at: now, answer } as MemberSeen;
   };
   const turns = {
@@ -48,11 +54,14 @@ test('data moves in the given order, and every member is waited for', async () =
 });
 
 // Safety rule: a second member that is out would cost a cluster of three its quorum.
-test.each(['silent', 'ill'])('while a member is %s no other one is stopped', async (state) => {
-  const { turns, moved } = cluster((node, _, done) => (done.includes(node) ? state : own(node)));
-  await expect(moveOneByOne(['a', 'b'], turns)).rejects.toThrow('a are not healthy');
-  expect(moved).toEqual(['a']);
-});
+test.each(['silent', 'ill', 'behind', 'unseen'])(
+  'while a member is %s no other one is stopped',
+  async (state) => {
+    const { turns, moved } = cluster((node, _, done) => (done.includes(node) ? state : own(node)));
+    await expect(moveOneByOne(['a', 'b'], turns)).rejects.toThrow('a are not healthy');
+    expect(moved).toEqual(['a']);
+  },
+);
 
 test('a member that was ill before anything moved keeps everybody where they are', async () => {
   const { turns, moved } = cluster((node) => (node === 'c' ? 'ill' : own(node)));

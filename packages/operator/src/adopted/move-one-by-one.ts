@@ -1,4 +1,4 @@
-import type { LookPorts, MemberSeen } from '@moult/rolling-upgrade';
+import type { LookPorts, MemberSeen, ServiceSeen } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import { lastAnswer } from '../program/last-answer.js';
 
@@ -50,7 +50,7 @@ async function allHealthy({ look, all, stop }: MoveSteps): Promise<readonly Memb
   const { members, unhealthy } = await lastAnswer(
     async () => {
       const seen = await driver.look(all);
-      const notWell = seen.members.filter(({ answer }) => answer.kind === 'silent' || !answer.healthy);
+      const notWell = seen.members.filter((member) => !isReady(member, seen));
       row = notWell.length === 0 ? row + 1 : 0;
       return { members: seen.members, unhealthy: notWell.map(({ node }) => node) };
     },
@@ -68,6 +68,16 @@ async function allHealthy({ look, all, stop }: MoveSteps): Promise<readonly Memb
   const because =
     row > 0 ? 'Members have only just become healthy' : `${unhealthy.join(', ')} are not healthy`;
   throw CommandFailed.of('member-unhealthy', 3, `${because}, so no other member is stopped.`);
+}
+
+/** Without a leader, a member must also be up in the view of every peer, and have caught up. */
+function isReady({ node, answer }: MemberSeen, { members, waitsFor = [] }: ServiceSeen): boolean {
+  if (answer.kind === 'silent' || !answer.healthy) return false;
+  const views = members.map((peer) => (peer.answer.kind === 'answered' ? peer.answer.sees : undefined));
+  return (
+    views.every((sees) => sees?.includes(node) ?? true) &&
+    [...waitsFor, ...(answer.waitsFor ?? [])].length === 0
+  );
 }
 
 function memberOf(members: readonly MemberSeen[], name: string): string | undefined {

@@ -5,9 +5,11 @@ import {
   Ec2Attachments,
   Ec2Roots,
   type RootSshPool,
+  runScript,
   S3Lease,
   S3Pins,
   siteOf,
+  type SshSession,
 } from '@moult/aws';
 import type { LookPorts, Machines, Outcome, Ports, ServiceRules, ServiceSeen } from '@moult/rolling-upgrade';
 import { journalOf } from '../rollout/current-run.js';
@@ -60,16 +62,18 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
     machineSessions(account, cluster, pins),
     memberAccess(adoption, account),
   ]);
+  const sessionOf = (node: string): Promise<SshSession> =>
+    sshPool.open(nodes.find((one) => one.name === node)?.instance ?? '', sshTimeoutMs);
   const reach: MemberReach = {
     nodes,
     access,
     now,
     forward: async (node, { host, port }) => {
-      const instance = nodes.find((one) => one.name === node)?.instance ?? '';
-      await sshPool.open(instance, sshTimeoutMs);
+      await sessionOf(node);
       // Reopens a session that has ended in the meantime.
-      return async () => (await sshPool.open(instance, sshTimeoutMs)).forward(host, port);
+      return async () => (await sessionOf(node)).forward(host, port);
     },
+    run: async (node, script) => runScript(await sessionOf(node), script),
   };
   const connection = connectionOf(reach);
   const keyValue = service.keyValue?.bind(service, connection);

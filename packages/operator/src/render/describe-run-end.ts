@@ -107,7 +107,7 @@ function overtaker(by: string): string {
 function aborted(left: readonly string[], typed: CommandHints, wayOut: string): RunEnding {
   const lines =
     left.length === 0
-      ? ['aborted: every node is in the quorum.', `next: ${typed.other('plan')}`]
+      ? ['aborted: every node is in service.', `next: ${typed.other('plan')}`]
       : [`aborted; still out: ${left.join(', ')}.`, `next: ${wayOut}`];
   return { lines, exitCode: 3 };
 }

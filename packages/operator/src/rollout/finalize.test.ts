@@ -222,6 +222,16 @@ test('an acknowledged change that the members do not report stays unfinished', a
   expect(await world.journal()).toEqual(['begun']);
 });
 
+test('a service may ask for more time than the default', async () => {
+  const world = await pending();
+  const { clock } = world.session.opened.look;
+  const [end, carryOut] = [clock.now() + 400_000, world.service.onRequest];
+  world.service.deadlineMs = 3_600_000;
+  world.service.onRequest = (target) =>
+    clock.now() < end ? Promise.resolve({ kind: 'again', because: 'rewriting' }) : carryOut(target);
+  expect(await world.finalize()).toBe(0);
+});
+
 test('a refusal ends a new finalization, but not one that may have had an effect', async () => {
   const world = await pending();
   world.service.onRequest = () => Promise.resolve({ kind: 'refused', because: 'not authorized' });

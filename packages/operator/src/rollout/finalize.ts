@@ -22,13 +22,14 @@ import {
 import type { ManagedCluster, Members } from './managed-cluster.js';
 import { describeRun } from './next-action.js';
 
-/** The time for the change to reach every member (ms). Afterwards the command stops, and can be run again. */
+/** The default time for the change to reach every member (ms). Afterwards the command stops, and can be run again. */
 const deadlineMs = 300_000;
 
 /** The time for one request (ms): less than a lease that was just renewed lasts. */
 const callMs = 30_000;
 
-const pollMs = 1_000;
+/** The polling interval grows with the time waited, within these bounds (ms). The longest is less than a lease lasts. */
+const pollMs = { least: 1_000, most: 15_000, share: 1 / 300 } as const;
 
 /** A cluster with open connections to its members. */
 interface Finalizing extends Pick<ManagedCluster, 'records' | 'runner'> {
@@ -233,7 +234,9 @@ async function applyAndVerify(
       .apply(connection, target, { token: `finalize-${target}`, notAfter: clock.now() + callMs })
       .catch((error: unknown) => ({ kind: 'unknown', because: errorMessage(error) }) as const);
   };
-  const deadline = clock.now() + deadlineMs;
+  const started = clock.now();
+  const deadline = started + (finalization.deadlineMs ?? deadlineMs);
+  let progress = '';
   let outcome = await request();
   if (outcome.kind === 'refused') return outcome;
   for (;;) {
@@ -244,8 +247,9 @@ async function applyAndVerify(
       return { kind: 'verified' };
     if (clock.now() >= deadline) return { kind: 'unfinished', because: waitingFor(blocker, outcome) };
     runner.interrupts.first.throwIfAborted();
+    if (outcome.kind === 'again' && outcome.because !== progress) runner.say((progress = outcome.because));
     if (blocker === undefined && outcome.kind !== 'done') outcome = await request();
-    await clock.sleep(pollMs);
+    await clock.sleep(Math.min(pollMs.most, Math.max(pollMs.least, (clock.now() - started) * pollMs.share)));
   }
 }
 

@@ -19,6 +19,7 @@ interface TestService {
   readonly requests: string[];
   /** Handles a request. Default: it is carried out. */
   onRequest: (target: string) => Promise<Outcome>;
+  deadlineMs: number;
   /** Overrides in the answer of `kv-2`. */
   fault: Partial<MemberAnswer> | 'silent';
   unsafe: ServiceSeen['unsafe'];
@@ -48,6 +49,7 @@ export async function finalizableCluster(): Promise<FinalizableCluster> {
       service.format = target;
       return Promise.resolve(done());
     },
+    deadlineMs: 300_000,
     fault: {},
     unsafe: [],
   };
@@ -88,6 +90,9 @@ export async function finalizableCluster(): Promise<FinalizableCluster> {
 
 function finalizationOf(service: TestService): Finalization {
   return {
+    get deadlineMs() {
+      return service.deadlineMs;
+    },
     pending: ({ members }) => {
       const versions = members.flatMap(({ answer }) => (answer.kind === 'answered' ? [answer.version] : []));
       const target = versions.sort().at(-1) ?? service.format;

@@ -37,7 +37,7 @@ export function diffReports(a: RunReport, b: RunReport): ReportDiff {
       { title: 'Images', rows: imageRows(compare) },
       { title: 'Gates', rows: gateRows(a, b) },
       { title: 'Durations', rows: durationRows(a, b) },
-      { title: 'Clients and quorum', rows: figureRows(a, b) },
+      { title: isLeaderless(a, b) ? 'Clients and replicas' : 'Clients and quorum', rows: figureRows(a, b) },
       { title: 'Environment', rows: environmentRows(a, b, compare) },
     ],
   };
@@ -137,6 +137,10 @@ function longest(lengths: readonly number[]): number | null {
   return lengths.length === 0 ? null : Math.max(...lengths);
 }
 
+function isLeaderless(...reports: readonly RunReport[]): boolean {
+  return reports.some(({ quorum }) => quorum?.leaderless === true);
+}
+
 function figureRows(a: RunReport, b: RunReport): readonly DiffRow[] {
   const gap = ({ traffic }: RunReport): number | null => traffic?.gaps[0]?.ms ?? null;
   const p99 = ({ traffic }: RunReport): number | null => traffic?.latency?.p99 ?? null;
@@ -148,13 +152,17 @@ function figureRows(a: RunReport, b: RunReport): readonly DiffRow[] {
     b: say(b),
     kind: 'measured',
   });
+  const member = isLeaderless(a, b) ? 'node' : 'voter';
+  const terms = text('terms begun', ({ quorum }) =>
+    quorum === null ? unknown : String(quorum.termIncrements),
+  );
   return [
     measured('longest gap', gap(a), gap(b)),
     measured('write latency, 99 %', p99(a), p99(b)),
-    measured('longest absence of a voter', out(a), out(b)),
+    measured(`longest absence of a ${member}`, out(a), out(b)),
     text('acknowledged writes lost', (report) => headlineOf(report).lostWrites.value),
-    text('terms begun', ({ quorum }) => (quorum === null ? unknown : String(quorum.termIncrements))),
-    text('fewest voters', ({ quorum }) =>
+    ...(isLeaderless(a, b) ? [] : [terms]),
+    text(`fewest ${member}s`, ({ quorum }) =>
       quorum === null ? unknown : `${quorum.fewestVoters.voters} of ${quorum.members}`,
     ),
   ];

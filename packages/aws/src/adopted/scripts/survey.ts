@@ -31,7 +31,8 @@ servers=$(
       pid=\${comm#/proc/}
       pid=\${pid%/comm}
       database=$(open_files "$pid" "*/$3" | head -n 1)
-      [ -z "$database" ] || printf '%s %s %s\\n' "$1" "$pid" "\${database%/$3}"
+      folder=\${database%/$3}
+      [ -z "$database" ] || printf '%s %s %s\\n' "$1" "$pid" "\${folder:-/}"
     done
     shift 3
   done

@@ -7,6 +7,7 @@ export interface MemberReach {
   readonly nodes: readonly { readonly name: string; readonly api: MemberApi }[];
   /** Tunnels to an address as seen from the node's own machine. */
   forward(node: string, to: { readonly host: string; readonly port: number }): Promise<Dial>;
+  readonly run?: NonNullable<ClusterConnection['run']>;
   readonly access: MemberAccess;
   readonly now: () => number;
 }
@@ -18,6 +19,7 @@ export function connectionOf(reach: MemberReach): ClusterConnection {
     nodes: reach.nodes.map(({ name }) => name),
     now: reach.now,
     forward: (node, port) => reach.forward(node, { host: '127.0.0.1', port }),
+    ...(reach.run === undefined ? {} : { run: reach.run }),
     secrets: () => Promise.resolve(new Map()),
     adopted: {
       ...(login === undefined ? {} : { login }),

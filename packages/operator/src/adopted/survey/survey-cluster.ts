@@ -3,9 +3,13 @@ import {
   inspectMachine,
   type InstanceSelection,
   type InstanceSurvey,
+  runScript,
+  type SshSession,
   surveyInstances,
 } from '@moult/aws';
+import { hasLeader } from '@moult/rolling-upgrade';
 import type { AdoptionSupport, ClusterHealth } from '@moult/service';
+import { noMembersSeen } from '../../rollout/members.js';
 import type { Account } from '../cluster/account.js';
 import { memberAccess } from '../cluster/member-access.js';
 import type { MemberReach } from '../cluster/member-reach.js';
@@ -41,6 +45,8 @@ export interface ClusterSurvey {
   readonly members: ClusterHealth['members'];
   /** Absent if the members were not queried. */
   readonly readers?: Readers;
+  /** Set if the service has no leader, so that the number of nodes may be even. */
+  readonly isLeaderless?: boolean;
   /** The service's term for its credentials. */
   readonly loginTerm?: string | undefined;
   /** The verified host keys, by root volume. */
@@ -95,6 +101,7 @@ export async function surveyCluster(
       findings: [...findings, ...unhealthy],
       members,
       readers,
+      isLeaderless: !hasLeader(service.rules(noMembersSeen, '').traits),
       loginTerm: service.adoption.login?.term,
       hostKeys: new Map(
         open.flatMap(({ instance, session }) =>
@@ -179,15 +186,17 @@ async function reachOf(
   adoption: AdoptionSupport,
   { open, known }: { readonly open: readonly OpenMachine[]; readonly known: readonly NamedMachine[] },
 ): Promise<MemberReach> {
+  const sessionOf = (node: string): SshSession => {
+    const id = known.find(({ member }) => member.name === node)?.instance.id;
+    const session = open.find(({ instance }) => instance.id === id)?.session;
+    if (session === undefined) throw new Error(`${node} is not a node of this cluster`);
+    return session;
+  };
   return {
     nodes: known.map(({ member }) => member),
     access: await memberAccess(adoption, account),
     now: () => account.now().getTime(),
-    forward: (node, { host, port }) => {
-      const id = known.find(({ member }) => member.name === node)?.instance.id;
-      const session = open.find(({ instance }) => instance.id === id)?.session;
-      if (session === undefined) throw new Error(`${node} is not a node of this cluster`);
-      return Promise.resolve(() => session.forward(host, port));
-    },
+    forward: (node, { host, port }) => Promise.resolve(() => sessionOf(node).forward(host, port)),
+    run: (node, script) => runScript(sessionOf(node), script),
   };
 }

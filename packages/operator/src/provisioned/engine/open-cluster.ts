@@ -9,6 +9,7 @@ import {
   Ec2Machines,
   parameterFolders,
   type SshLogin,
+  runScript,
   S3Journal,
   S3Lease,
   S3Pins,
@@ -161,6 +162,8 @@ function connectCluster(way: ClusterTarget) {
     secrets: memoize(() => new ClusterSecrets(clients.ssm, description).read(provisioning.operatorSecrets)),
     operatorOnly: memoize(() => operatorOnly(way)),
     forward: async (node, port) => forwarding(sshPool, await observer.instanceOf(node, sameMomentMs), port),
+    run: async (node, script) =>
+      runScript(await sshPool.open(await observer.instanceOf(node, sameMomentMs), sshSessionMs), script),
     now,
   };
   const close = async (): Promise<void> => {

@@ -1,0 +1,77 @@
+import { randomBytes } from 'node:crypto';
+import { expectReason } from '@moult/laboratory';
+import cassandra from 'cassandra-driver';
+import { expect, onTestFinished, test } from 'vitest';
+import { type Ended, OwnersCluster } from './owners-cluster.js';
+
+const say = (line: string): void => void process.stdout.write(`${line}\n`);
+
+const threeReplicas = "replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 3}";
+
+/** The permissions that the README of the probe lists. */
+const grants = [
+  'SELECT ON KEYSPACE system_views',
+  'SELECT ON KEYSPACE system_traces',
+  'CREATE ON ALL KEYSPACES',
+];
+
+/** Connects as the default superuser, once the members have created it. */
+async function connect(contactPoints: string[]): Promise<cassandra.Client> {
+  const client = new cassandra.Client({
+    contactPoints,
+    localDataCenter: 'datacenter1',
+    credentials: { username: 'cassandra', password: 'cassandra' },
+    queryOptions: { consistency: cassandra.types.consistencies.quorum },
+  });
+  onTestFinished(() => client.shutdown());
+  await expect.poll(() => client.connect(), { timeout: 120_000, interval: 2_000 }).toBeUndefined();
+  return client;
+}
+
+test('a ring with authentication is adopted and upgraded', async () => {
+  await using owner = await OwnersCluster.make('cassandra', say);
+  await owner.onNodes("until journalctl -u cassandra | grep -q 'Startup complete'; do sleep 2; done");
+  const client = await connect(Object.values(await owner.nodes()).map(({ address }) => address));
+  const password = randomBytes(12).toString('hex');
+  const moult = async (line: string, expected = 0, user = 'upgrades'): Promise<Ended> => {
+    const login = { CASSANDRA_USERNAME: user, CASSANDRA_PASSWORD: user === 'cassandra' ? user : password };
+    const ended = await owner.moult(line.split(' '), say, login);
+    expect(ended.code, ended.said).toBe(expected);
+    return ended;
+  };
+  const adopt = 'adopt ring --tag Role=cassandra --reached-at private --terraform ignores-ami --yes';
+  expectReason(await moult(adopt, 4), 'not-let-in');
+  // The default of system_auth is one replica.
+  expect((await moult(adopt, 4, 'cassandra')).said).toContain('system_auth');
+
+  await client.execute(`ALTER KEYSPACE system_auth WITH ${threeReplicas}`);
+  await owner.onNodes(
+    `java -cp '/opt/cassandra/lib/*' org.apache.cassandra.tools.NodeTool repair -full system_auth`,
+    ['cassandra-a'],
+  );
+  for (const cql of [
+    `CREATE ROLE upgrades WITH LOGIN = true AND PASSWORD = '${password}'`,
+    ...grants.map((grant) => `GRANT ${grant} TO upgrades`),
+    `CREATE KEYSPACE shop WITH ${threeReplicas}`,
+    'CREATE TABLE shop.orders (id text PRIMARY KEY)',
+    "INSERT INTO shop.orders (id) VALUES ('tea')",
+  ])
+    await client.execute(cql);
+  const hints = '/var/lib/cassandra/hints';
+  await owner.onNodes(`mv ${hints} /var/tmp/hints && ln -s /var/tmp/hints ${hints}`, ['cassandra-b']);
+  expectReason(await moult(adopt, 4), 'unsafe-setting');
+  await owner.onNodes(`rm ${hints} && mv /var/tmp/hints ${hints}`, ['cassandra-b']);
+
+  await moult(adopt);
+  const upgrade = `cluster upgrade ring --image ${owner.images.v2} --service-version 5.0.9`;
+  // Without a setting, 5.0 runs in the mode CASSANDRA_4.
+  expectReason(await moult(upgrade, 4), 'version-path');
+  await moult(`${upgrade}+cassandra-4`);
+  const upgraded = { answer: { healthy: true, version: '5.0.9+cassandra-4' } };
+  expect(JSON.parse((await moult('cluster status ring --json')).data)).toMatchObject({
+    members: [upgraded, upgraded, upgraded],
+    finalization: { state: 'none' },
+  });
+  expect((await client.execute('SELECT id FROM shop.orders')).rows).toMatchObject([{ id: 'tea' }]);
+  expect(await owner.drift()).toBe('nothing');
+}, 2_400_000);

@@ -1,0 +1,2 @@
+set -eu
+java -cp '/opt/cassandra/lib/*' org.apache.cassandra.tools.GetVersion

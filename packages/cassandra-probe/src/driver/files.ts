@@ -1,0 +1,121 @@
+import { reasonOf } from '@moult/member-probe';
+import type { ServiceDriver, UnsafeSetting } from '@moult/rolling-upgrade';
+import type { ClusterConnection, ScriptResult } from '@moult/service';
+import { memberOf } from '../client/connect.js';
+import { readSettings } from '../client/facts.js';
+import { observe } from './driver.js';
+import { Sentinels } from './sentinels.js';
+
+type Settings = ReadonlyMap<string, string>;
+
+/** The fact that lists the nodes with SSTables of an older format, separated by commas. */
+export const oldFilesFact = 'nodesWithOldSSTables';
+
+/** Whether a version is 5.0 in the storage compatibility mode `NONE`. */
+export function isLastStage(version: string): boolean {
+  return /^5\.0\.\d+$/.test(version);
+}
+
+/** A shell function that prints one live SSTable of an older format below its arguments. 5.0 writes the formats `oa` and `da`. */
+export const oldFile: string = String.raw`old_file() {
+  find -H "$@" -ignore_readdir_race -mindepth 3 \( -name snapshots -o -name backups \) -prune -o -name '[mn][a-z]-*-Data.db' -print -quit
+}`;
+
+/** The server prints a list as `[a, b]`, or as JSON. */
+export function dataDirectories(settings: Settings): readonly string[] {
+  const listed = (settings.get('data_file_directories') ?? '').replaceAll(/^\[|"|]$/g, '').split(/, ?/);
+  return [...[settings.get('local_system_data_file_directory') ?? []].flat(), ...listed];
+}
+
+/** Runs a script on a node, with directories from its member's settings as the arguments. */
+export async function runOnDirectories(
+  connection: ClusterConnection,
+  node: string,
+  script: { readonly text: string; readonly directories: (settings: Settings) => readonly string[] },
+): Promise<ScriptResult> {
+  if (connection.run === undefined) throw new Error('the connection cannot run scripts');
+  const directories = script.directories(await readSettings(memberOf(connection, node)));
+  const relative = directories.find((one) => !one.startsWith('/'));
+  if (relative !== undefined) throw new Error(`the directory "${relative}" is not an absolute path`);
+  return connection.run(node, { text: script.text, arguments: directories, deadlineMs: 20_000 });
+}
+
+/**
+ * Prints why Moult could not keep the directories in its arguments. It keeps the parent of the first one, which `adopt` records as the data
+ * directory, and gives all of it to the service's user.
+ */
+export const layoutScript: string = String.raw`set -eu
+home=$(dirname "$(readlink -f "$1")")
+if [ "$home" = / ] || { ! mountpoint -q "$home" && [ "$(stat -c %u "$home")" != "$(stat -Lc %u "$1")" ]; }; then
+  echo "$1 is in $home, which does not belong to Cassandra alone"
+  exit 0
+fi
+for one; do
+  case $(readlink -f "$one")/ in
+    "$home"/*) [ "$(stat -Lc %d "$one")" = "$(stat -c %d "$home")" ] || echo "$one is on another file system than $home" ;;
+    *) echo "$one is outside $home" ;;
+  esac
+done`;
+
+function durableDirectories(settings: Settings): readonly string[] {
+  const cdc = settings.get('cdc_enabled') === 'true' ? ['cdc_raw_directory'] : [];
+  const others = ['commitlog_directory', 'hints_directory', ...cdc].map((name) => settings.get(name) ?? '');
+  return [...dataDirectories(settings), ...others];
+}
+
+/** Safety rule: a commit log or hints on the root volume would be lost with it. */
+async function layoutProblems(
+  connection: ClusterConnection,
+  node: string,
+): Promise<readonly UnsafeSetting[]> {
+  const problems = await runOnDirectories(connection, node, {
+    text: layoutScript,
+    directories: durableDirectories,
+  }).then(
+    ({ code, stdout, stderr }) => (code === 0 ? stdout.split('\n').filter(Boolean) : [stderr.trim()]),
+    (error: unknown) => [reasonOf(error)],
+  );
+  return problems.map((problem) => ({
+    node,
+    setting: 'the layout of the directories',
+    value: 'unsupported',
+    because: `${problem}; data, commit log and hints must share one folder on one volume`,
+    by: 'image',
+  }));
+}
+
+/** A node that cannot be searched counts as having old files. */
+function hasOldFiles(connection: ClusterConnection, node: string): Promise<boolean> {
+  return runOnDirectories(connection, node, {
+    text: `${oldFile}\nold_file "$@"`,
+    directories: dataDirectories,
+  }).then(
+    ({ code, stdout }) => code !== 0 || stdout !== '',
+    () => true,
+  );
+}
+
+/** Observes the members and also inspects their files, which is too slow for the polling of a run. */
+export function observer(connection: ClusterConnection): Pick<ServiceDriver, 'look'> {
+  const sentinels = new Sentinels();
+  return {
+    look: async (nodes) => {
+      const seen = await observe(connection, sentinels, nodes);
+      if (connection.run === undefined) return seen;
+      const answered = seen.members.flatMap(({ node, answer }) =>
+        answer.kind === 'answered' ? { node, version: answer.version } : [],
+      );
+      const inspections = answered.map(async ({ node, version }) => ({
+        unsafe: connection.adopted === undefined ? [] : await layoutProblems(connection, node),
+        old: isLastStage(version) && (await hasOldFiles(connection, node)) ? [node] : [],
+      }));
+      const found = await Promise.all(inspections);
+      const old = found.flatMap((one) => one.old);
+      return {
+        ...seen,
+        unsafe: [...seen.unsafe, ...found.flatMap((one) => one.unsafe)],
+        ...(old.length === 0 ? {} : { facts: { [oldFilesFact]: old.join(', ') } }),
+      };
+    },
+  };
+}

@@ -1,0 +1,113 @@
+import { randomBytes } from 'node:crypto';
+import type {
+  AccessGrant,
+  AccessRefused,
+  ApplicationAccess,
+  ClusterConnection,
+  SecretStore,
+} from '@moult/service';
+import { z } from 'zod';
+import { memberOf, port, secretNames, secretOf } from '../client/connect.js';
+import { select } from '../client/facts.js';
+import { type CqlMember, levels, literal } from '../client/member.js';
+import { mayChangeSchema, mixedVersions, replication, runAll } from '../client/schema.js';
+import { credentialsFile } from './client.js';
+import { newPassword } from './secrets.js';
+
+/** An operator-only secret `keyspace-NAME` holds the name of that application's keyspace. */
+const grantPrefix = 'keyspace-';
+
+/** Names that need no escaping, except those of Cassandra's and Moult's own keyspaces. */
+const usableKeyspace = /^(?!(system|moult)(_|$))[a-z][a-z\d_]{0,47}$/;
+
+/** Gives each application its own keyspace. `--prefix` names it; the default is the application's name, with underscores for dashes. */
+export const access: ApplicationAccess = {
+  isAsked: () => Promise.resolve(true),
+  enable: () => Promise.resolve({ kind: 'unchanged' }),
+  list: async (operators) => [...(await keyspaces(operators))].map(([name, one]) => grantOf(name, one)),
+  issue: async ({ reach, operators, description }, { name, prefix, daysSaid }) => {
+    const granted = (await keyspaces(operators)).get(name);
+    // CQL reads an unquoted name in lower case.
+    const keyspace = prefix?.toLowerCase() ?? granted ?? name.replaceAll('-', '_');
+    if (daysSaid === true) return refused('--days: a Cassandra password does not expire.');
+    if (!usableKeyspace.test(keyspace))
+      return refused(`An application cannot use the keyspace "${keyspace}": name another one with --prefix.`);
+    if (granted !== undefined && granted !== keyspace)
+      return refused(`${name} uses the keyspace ${granted}: revoke that first.`, {
+        command: 'access',
+        args: `end ${name}`,
+      });
+    const admin = await anyAdmin(reach);
+    if (!(await ensureKeyspace(admin, keyspace)))
+      return refused(`The keyspace ${keyspace} is new, and ${mixedVersions}.`);
+    // Recorded first, so that no role exists that `access list` does not show.
+    await operators.replace(grantPrefix + name, keyspace);
+    const login = { username: `${name}.${randomBytes(4).toString('hex')}`, password: newPassword() };
+    const role = literal(login.username);
+    await runAll(admin, [
+      `CREATE ROLE ${role} WITH LOGIN = true AND PASSWORD = ${literal(login.password)}`,
+      ...['CREATE', 'SELECT', 'MODIFY'].map((right) => `GRANT ${right} ON KEYSPACE "${keyspace}" TO ${role}`),
+    ]);
+    return {
+      kind: 'issued',
+      grant: grantOf(name, keyspace),
+      files: { 'ca.pem': await secretOf(reach, secretNames.ca), credentials: credentialsFile(login) },
+      addresses: description.nodes.map(({ serviceAddress }) => `${serviceAddress}:${String(port)}`),
+    };
+  },
+  end: async ({ reach, operators }, name) => {
+    if (!(await keyspaces(operators)).has(name))
+      return refused('Nothing was issued under this name.', { command: 'access', args: 'list' });
+    const admin = await anyAdmin(reach);
+    const roles = await admin.run({
+      ...select('system_auth.roles', z.object({ role: z.string() })),
+      level: levels.quorum,
+    });
+    const own = roles.filter(({ role }) => role.replace(/\.[\da-f]{8}$/, '.') === `${name}.`);
+    await runAll(
+      admin,
+      own.map(({ role }) => `DROP ROLE IF EXISTS ${literal(role)}`),
+    );
+    await operators.delete([grantPrefix + name]);
+    return { kind: 'ended' };
+  },
+};
+
+/** The superuser's client of the first member that responds. */
+async function anyAdmin(connection: ClusterConnection): Promise<CqlMember> {
+  const errors: unknown[] = [];
+  for (const node of connection.nodes) {
+    try {
+      await runAll(memberOf(connection, node, 'admin'), ['SELECT key FROM system.local']);
+      return memberOf(connection, node, 'admin');
+    } catch (error) {
+      errors.push(error);
+    }
+  }
+  throw errors[0];
+}
+
+/** Resolves to false if the keyspace is missing and the schema must not be changed now. */
+async function ensureKeyspace(admin: CqlMember, keyspace: string): Promise<boolean> {
+  const all = await admin.run(select('system_schema.keyspaces', z.object({ keyspace_name: z.string() })));
+  if (all.some((one) => one.keyspace_name === keyspace)) return true;
+  if (!(await mayChangeSchema(admin))) return false;
+  await runAll(admin, [`CREATE KEYSPACE IF NOT EXISTS "${keyspace}" WITH replication = ${replication}`]);
+  return true;
+}
+
+/** Keyspace names by application. */
+async function keyspaces(operators: SecretStore): Promise<ReadonlyMap<string, string>> {
+  const names = (await operators.list()).filter((name) => name.startsWith(grantPrefix));
+  return new Map(
+    [...(await operators.read(names))].map(([name, one]) => [name.slice(grantPrefix.length), one]),
+  );
+}
+
+function grantOf(name: string, keyspace: string): AccessGrant {
+  return { name, may: `create, read and write tables in the keyspace ${keyspace}`, ends: null };
+}
+
+function refused(because: string, next?: AccessRefused['next']): AccessRefused {
+  return { kind: 'refused', because, ...(next === undefined ? {} : { next }) };
+}

@@ -45,10 +45,7 @@ test('a ring with authentication is adopted and upgraded', async () => {
   expect((await moult(adopt, 4, 'cassandra')).said).toContain('system_auth');
 
   await client.execute(`ALTER KEYSPACE system_auth WITH ${threeReplicas}`);
-  await owner.onNodes(
-    `java -cp '/opt/cassandra/lib/*' org.apache.cassandra.tools.NodeTool repair -full system_auth`,
-    ['cassandra-a'],
-  );
+  await owner.onNodes('nodetool repair -full system_auth', ['cassandra-a']);
   for (const cql of [
     `CREATE ROLE upgrades WITH LOGIN = true AND PASSWORD = '${password}'`,
     ...grants.map((grant) => `GRANT ${grant} TO upgrades`),

@@ -25,3 +25,4 @@ until grep -q 'Startup complete' "$work/log"; do
   fi
   sleep 0.5
 done
+nodetool upgradesstables system

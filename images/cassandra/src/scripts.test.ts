@@ -64,7 +64,7 @@ test.each([
   ['without data is refused in an existing cluster', {}, 1],
   ['that was wiped is refused despite the tag', { ...newCluster, 'data/founded': '' }, 1],
   ['that drained goes from 4.1 to 5.0', step('4.1.10', '5.0.9+cassandra-4'), 0],
-  ['that did not drain stays on 4.1', { ...step('4.1.10', '5.0.9+cassandra-4'), 'data/undrained': '' }, 1],
+  ['does not skip a mode', step('4.1.10', '5.0.9+upgrading'), 1],
   ['that did not drain restarts within its series', { ...step('5.0.8', '5.0.9'), 'data/undrained': '' }, 0],
   ['returns from CASSANDRA_4 to 4.1', step('5.0.9+cassandra-4', '4.1.10'), 0],
   ['does not return from UPGRADING', step('5.0.9+upgrading', '5.0.9+cassandra-4'), 1],
@@ -101,6 +101,17 @@ test.each([
     expect(existsSync(join(folder, 'data/undrained'))).toBe(isMarked);
   },
 );
+
+test.each([
+  ['5.0.9+cassandra-4', { 'data/undrained': '' }, true],
+  ['5.0.9+cassandra-4', {}, false],
+  ['4.1.10', { 'data/undrained': '' }, false],
+])('after %s with %j, 4.1 skips unreadable entries of the commit log: %s', (from, files, skips) => {
+  const { folder } = run('cassandra-configure', { ...step(from, '4.1.10'), ...files });
+  expect(readFileSync(join(folder, 'cassandra/jvm.options'), 'utf8').includes('ignorereplayerrors')).toBe(
+    skips,
+  );
+});
 
 const scripts = readdirSync(recipe, { recursive: true, encoding: 'utf8' }).filter((name) =>
   /(\.sh|-settings|nodetool|cassandra-\w+)$/.test(name),

@@ -32,8 +32,8 @@ version_problem() {
   now=$(storage_stage "$2")
   if [ "$before" -ge 2 ] && [ "$now" -lt 2 ]; then
     echo "Cassandra $last has opened this data, and $2 cannot read it"
-  elif [ "$before" = 0 ] && [ "$now" != 0 ] && [ -e "$1/undrained" ]; then
-    echo "Cassandra $last did not drain: roll back, so that it replays its commit log, and upgrade again"
+  elif [ "$now" -gt $((before + 1)) ]; then
+    echo "Cassandra $last has opened this data, and $2 would skip a storage compatibility mode"
   fi
 }
 

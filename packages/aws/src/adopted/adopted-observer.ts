@@ -53,6 +53,7 @@ const statusSchema = z.object({
   dataWritten: z.enum(['yes', 'no']).exactOptional(),
   mountDependency: z.literal('missing').exactOptional(),
   crash: crashSchema.exactOptional(),
+  killed: z.literal(true).exactOptional(),
 });
 
 /** Sees an adopted cluster: its instances and volumes by their ids, its machines each by asking it. */

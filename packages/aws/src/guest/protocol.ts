@@ -37,6 +37,8 @@ export interface GuestStatus {
   readonly disks?: DisksSeen;
   /** Present while systemd waits to restart the service. */
   readonly crash?: ServiceCrash;
+  /** Present if the service is stopped because systemd killed it at its stop timeout. */
+  readonly killed?: true;
 }
 
 const disk = z.object({ bytes: z.number().positive(), freeBytes: z.number().nonnegative() });
@@ -66,6 +68,7 @@ export const guestStatusSchema: z.ZodType<GuestStatus> = z.object({
   // A figure that cannot be read is unknown; a machine is not silent for want of it.
   disks: z.object({ root: disk.exactOptional(), data: disk.exactOptional() }).catch({}).exactOptional(),
   crash: crashSchema.exactOptional(),
+  killed: z.literal(true).exactOptional(),
 });
 
 /** Reads what a changing script prints: what came of it, and why; of a success, what an operator has to know (`says`). */

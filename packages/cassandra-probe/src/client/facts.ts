@@ -49,10 +49,12 @@ const settingNames = [
   'commitlog_directory',
   'data_file_directories',
   'dynamic_snitch',
+  'hinted_handoff_disabled_datacenters',
   'hinted_handoff_enabled',
   'hints_directory',
   'local_system_data_file_directory',
   'max_hint_window',
+  'max_hints_size_per_host',
   'storage_compatibility_mode',
 ];
 
@@ -131,7 +133,8 @@ export async function readFacts(
     view('pending_hints', { address: asText.nullable() }),
     view('thread_pools', { active_tasks: z.number() }, "WHERE name = 'HintsDispatcher'"),
     view('streaming', { status: optionalText }),
-    view('repair_participates', { completed: z.boolean().nullable() }),
+    // The coordinator's table: after a failed repair, the rows of its participants stay incomplete for days.
+    view('repairs', { completed: z.boolean().nullable() }),
   ]);
   return {
     ...identity,

@@ -12,7 +12,7 @@ import { allowsAnonymous, type MemberFacts, readFacts, readIdentity } from '../c
 import { isTransient } from '../client/refusal.js';
 import { readRing, type Ring } from '../client/ring.js';
 import { ensureOwnSchema, mixedVersions } from '../client/schema.js';
-import { answerOf, clusterFindings } from './health.js';
+import { absenceCaution, answerOf, clusterFindings } from './health.js';
 import { probesOf, seenUpBy } from './liveness.js';
 import { replicaGroups } from './placement.js';
 import { Sentinels } from './sentinels.js';
@@ -81,10 +81,13 @@ export async function observe(
     at,
     answer: await answer(reply).catch(silenceOf),
   }));
+  const silent = nodes.filter((_, index) => replies[index]?.status === 'rejected');
   return {
     members: await Promise.all(members),
     guard: { kind: 'not-needed' },
     ...clusterFindings(all),
+    // If no member answers, the cluster is new or unreachable.
+    ...(all.length === 0 || silent.length === 0 ? {} : { cautions: silent.map(absenceCaution) }),
     ...(ring === null ? {} : { groups: replicaGroups(ring, { needsLogin: !all.every(allowsAnonymous) }) }),
   };
 }

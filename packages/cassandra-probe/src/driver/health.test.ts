@@ -89,3 +89,12 @@ test.each([
     version,
   );
 });
+
+test.each([
+  ['hinted_handoff_disabled_datacenters', '[]', '[dc1]'],
+  ['max_hints_size_per_host', '0B', '10MiB'],
+])('%s is safe as %s, and unsafe as %s', (setting, ...values) => {
+  const unsafe = (value: string) =>
+    clusterFindings([facts('a', { settings: new Map([[setting, value]]) })]).unsafe;
+  expect(values.map(unsafe)).toMatchObject([[], [{ setting }]]);
+});

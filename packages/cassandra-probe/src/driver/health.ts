@@ -61,10 +61,23 @@ function durationMs(text: string): number | null {
   return days === undefined ? goDurationMs(text) : Number(days) * 86_400_000;
 }
 
+/** The values with which a member stores every hint. */
+const keepsHints: Readonly<Record<string, RegExp>> = {
+  hinted_handoff_enabled: /^true$/,
+  hinted_handoff_disabled_datacenters: /^\[]$/,
+  max_hints_size_per_host: /^0\D*$/,
+};
+
 function unsafeOf({ node, settings }: MemberFacts): readonly UnsafeSetting[] {
-  if (settings.get('hinted_handoff_enabled') !== 'false') return [];
-  const because = 'a returning node would lack the writes that it missed';
-  return [{ node, setting: 'hinted_handoff_enabled', value: 'false', because, by: 'image' }];
+  const because = 'a returning node could lack writes that it missed';
+  return [...settings].flatMap(([setting, value]) =>
+    keepsHints[setting]?.test(value) === false ? { node, setting, value, because, by: 'image' } : [],
+  );
+}
+
+/** No table tells how long a member has been down. */
+export function absenceCaution(node: string): string {
+  return `${node} does not answer. If it has been down for longer than max_hint_window, run a repair once it is back. After gc_grace_seconds (10 days by default), starting it can bring deleted data back.`;
 }
 
 function activityOf({ node, isStreaming, isRepairing, statuses }: MemberFacts): readonly string[] {

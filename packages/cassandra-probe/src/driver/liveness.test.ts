@@ -6,7 +6,12 @@ import { probesOf, seenUpBy } from './liveness.js';
 const nodes = ['a', 'b', 'c', 'd', 'e', 'f'];
 
 /** What `a` is found to see if its failure detector considers `down` down, and gossip says that `drained` have shut down. */
-async function seen(factor: number, down: string[], drained: string[] = []): Promise<string> {
+async function seen(
+  factor: number,
+  down: string[],
+  drained: string[] = [],
+  unreachable = '',
+): Promise<string> {
   const entries = nodes.map((node, at) => ({ token: BigInt(at), node, rack: node, datacenter: 'dc1' }));
   const replication = { class: 'SimpleStrategy', replication_factor: String(factor) };
   const probes = probesOf({ entries, keyspaces: new Map([['system_traces', replication]]) });
@@ -16,7 +21,7 @@ async function seen(factor: number, down: string[], drained: string[] = []): Pro
     if (alive >= (level === levels.all ? replicas.length : level)) return Promise.resolve([]);
     return Promise.reject(new CqlRefused({ member: 'a', question: '' }, codes.unavailable, 'unavailable'));
   };
-  const candidates = nodes.filter((node) => !drained.includes(node));
+  const candidates = nodes.filter((node) => !drained.includes(node) && node !== unreachable);
   const up = await seenUpBy({ node: 'a', run }, { probes, candidates }, {});
   return [...up].toSorted().join('');
 }
@@ -28,3 +33,10 @@ test.each([2, 3])('with %i replicas, all peers are seen except drained ones', as
 test.each(nodes.slice(1))('%s is not seen while the member considers it down', async (node) => {
   for (const factor of [2, 3]) expect(await seen(factor, [node])).not.toContain(node);
 });
+
+test.each([2, 3])(
+  'with %i replicas, a live peer that Moult cannot query does not answer for one that is down',
+  async (factor) => {
+    expect(await seen(factor, ['c'], [], 'b')).not.toContain('c');
+  },
+);

@@ -26,10 +26,17 @@ export function probesOf({ entries, keyspaces }: Ring): readonly Probe[] {
  */
 export async function seenUpBy(
   member: Pick<CqlMember, 'node' | 'run'>,
-  { probes, candidates }: { readonly probes: readonly Probe[]; readonly candidates: readonly string[] },
+  { probes: all, candidates }: { readonly probes: readonly Probe[]; readonly candidates: readonly string[] },
   limits: CallOptions,
 ): Promise<ReadonlySet<string>> {
   const up = new Set([member.node]);
+  // A replica that is no candidate may still be up and answer in another's place, so such probes are only used for nodes that have no other.
+  const exact = all.filter(({ replicas }) => replicas.every((node) => candidates.includes(node)));
+  const covered = new Set(exact.flatMap(({ replicas }) => replicas));
+  const uncovered = candidates.filter((node) => !covered.has(node));
+  const probes = all.filter(
+    (probe) => exact.includes(probe) || probe.replicas.some((node) => uncovered.includes(node)),
+  );
   const send = async ({ token, replicas }: Probe): Promise<void> => {
     const expected = replicas.filter((node) => candidates.includes(node));
     const cql = `SELECT session_id FROM system_traces.sessions WHERE token(session_id) = ${String(token)} LIMIT 1`;
@@ -38,7 +45,8 @@ export async function seenUpBy(
         { name: 'liveness', cql, level: exactly[expected.length] ?? levels.all, row: anyRow },
         limits,
       );
-      for (const node of expected) up.add(node);
+      for (const node of expected)
+        if (expected.length === replicas.length || !covered.has(node)) up.add(node);
     } catch (error) {
       if (hasCode(error, codes.unauthorized)) throw error;
     }

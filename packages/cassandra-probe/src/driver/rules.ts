@@ -83,6 +83,6 @@ function downgrade(from: Staged, to: Staged): Ruling {
 function downgradeWhileMixed(from: Staged, to: Staged): Ruling {
   if (from.stage !== 1 || to.stage !== 0) return downgrade(from, to);
   const caution =
-    'Back on 4.1, a node logs errors for the compaction history that 5.0 wrote, and skips those files.';
+    'Back on 4.1, a node logs errors for the compaction history that 5.0 wrote, and skips it. If 5.0 did not drain, run a repair afterwards.';
   return { kind: 'allowed', caution };
 }

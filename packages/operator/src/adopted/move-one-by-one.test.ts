@@ -88,3 +88,9 @@ test('whoever has lost the lease stops nobody', async () => {
   await expect(moveOneByOne(['a'], lost)).rejects.toThrow('somebody else');
   expect(moved).toEqual([]);
 });
+
+test('members are watched for as long as the service needs to report pending writes', async () => {
+  const { turns, movedAt } = cluster(own);
+  await moveOneByOne(['a'], { ...turns, settleMs: 25_000 });
+  expect(movedAt[0]).toBeGreaterThanOrEqual(25_000);
+});

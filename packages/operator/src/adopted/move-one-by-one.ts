@@ -16,6 +16,8 @@ export interface MoveSteps {
   readonly look: Pick<LookPorts, 'clock' | 'driver'>;
   /** All nodes of the cluster, by name. */
   readonly all: readonly string[];
+  /** The shortest time for which all members must be healthy (ms), if the service is slow to report pending writes. */
+  readonly settleMs?: number | undefined;
   /** Rejects if the lease was lost. */
   readonly still: () => Promise<void>;
   /** Aborts the wait. A stopped member stays stopped until the command is run again. */
@@ -44,17 +46,19 @@ export async function moveOneByOne(order: readonly string[], turns: MoveSteps): 
 }
 
 /** Waits until every member is a healthy voter, several times in a row. */
-async function allHealthy({ look, all, stop }: MoveSteps): Promise<readonly MemberSeen[]> {
+async function allHealthy({ look, all, stop, settleMs = 0 }: MoveSteps): Promise<readonly MemberSeen[]> {
   const { clock, driver } = look;
-  let row = 0;
+  let [row, since] = [0, 0];
+  const isSettled = (): boolean => row >= passes && clock.now() - since >= settleMs;
   const { members, unhealthy } = await lastAnswer(
     async () => {
       const seen = await driver.look(all);
       const notWell = seen.members.filter((member) => !isReady(member, seen));
       row = notWell.length === 0 ? row + 1 : 0;
+      if (row === 1) since = clock.now();
       return { members: seen.members, unhealthy: notWell.map(({ node }) => node) };
     },
-    () => row === passes,
+    isSettled,
     {
       what: 'healthy members',
       everyMs,
@@ -64,7 +68,7 @@ async function allHealthy({ look, all, stop }: MoveSteps): Promise<readonly Memb
       sleep: (ms) => clock.sleep(ms),
     },
   );
-  if (row === passes) return members;
+  if (isSettled()) return members;
   const because =
     row > 0 ? 'Members have only just become healthy' : `${unhealthy.join(', ')} are not healthy`;
   throw CommandFailed.of('member-unhealthy', 3, `${because}, so no other member is stopped.`);

@@ -1,5 +1,6 @@
 import { pinHostKeys } from './adopt.js';
 import { type ExitCode, sayReasons } from '@moult/service';
+import { noMembersSeen } from '../rollout/members.js';
 import type { Account } from './cluster/account.js';
 import { resumeGroups, withGroupsSuspended } from './suspended-groups.js';
 import { moveOneByOne } from './move-one-by-one.js';
@@ -59,6 +60,7 @@ export async function moveRootData(
         {
           look: opened.look,
           all: cluster.nodes.map((node) => node.name),
+          settleMs: opened.rules(noMembersSeen, '').traits.minBakeMs,
           still,
           stop: account.interrupts.first,
           move: async (moving) => {

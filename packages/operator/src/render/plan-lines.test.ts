@@ -38,3 +38,12 @@ test('where no node would be replaced, the reasons and the warnings are said', (
     '  !  i-1 of kv-1 is protected against termination',
   ]);
 });
+
+test('a plan without a leader lists the gates of replicas', async () => {
+  const scenario = new Scenario({ seed: 1, nodes: 3 });
+  const plan = await scenario.mustPlan('upgrade', '2');
+  const leaderless = { ...plan, service: { ...plan.service, leadership: 'none' } } as const;
+  const gates = planLines(leaderless, await scenario.observe()).filter((line) => line.startsWith('before'));
+  expect(gates.join()).toContain('replica group');
+  expect(gates.join()).not.toMatch(/lead|voter|digest|quorum/);
+});

@@ -1,5 +1,5 @@
 import { terminalLine } from '@moult/image-builder';
-import { type Observation, type Plan, printPlan, spanText } from '@moult/rolling-upgrade';
+import { hasLeader, type Observation, type Plan, printPlan, spanText } from '@moult/rolling-upgrade';
 
 /** Formats a plan for approval: the order with its reasons, the changes, the gates before and after each node, and the bake times. Pure. */
 export function planLines(plan: Plan, seen: Observation): readonly string[] {
@@ -42,13 +42,21 @@ function changeLines({ moves, image, serviceVersion, service }: Plan, seen: Obse
   return [...nodes].map(([change, named]) => `${named.join(', ')}: ${change}`);
 }
 
+const replicaGates: readonly string[] = [
+  'before a node goes down: no node outside its wave is out; every replica group keeps enough members without it; all members see each other up; the cluster is settled; no setting is unsafe',
+  'before it counts as back: it is the same member, on the planned version; all members see it up; no writes are pending for it; the test key from before the upgrade is readable',
+];
+
 /** Gates do not apply while a cluster is being created. */
-function gateLines({ forms, moves, settings }: Plan): readonly string[] {
+function gateLines({ forms, moves, settings, service }: Plan): readonly string[] {
   if (forms === 'yes' || moves.length === 0) return [];
   const { passes, pollMs, bakeMs, canaryBakeMs, maxLag, deadlinesMs } = settings;
-  return [
+  const quorumGates = [
     'before a node goes down: no other node is out; the others hold the quorum without it; no setting is unsafe; the guard is on; the saved snapshot was inspected; it does not lead, or goes last',
     `before it counts as back: all are healthy voters, on every list; it runs the planned version; at most ${String(maxLag)} entries behind; one leader, one digest; the test key from before the upgrade is readable`,
+  ];
+  return [
+    ...(hasLeader(service) ? quorumGates : replicaGates),
     `for so long: ${String(passes)} looks in a row, about ${spanText(pollMs)} apart, over ${spanText(bakeMs)}, at the canary over ${spanText(canaryBakeMs)}; not proved within ${spanText(deadlinesMs.prove)}, the run halts`,
   ];
 }

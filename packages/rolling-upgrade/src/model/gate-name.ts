@@ -5,6 +5,7 @@ export const gateNames = [
   'begun',
   'caught-up',
   'cluster-settled',
+  'drained',
   'credentials-last',
   'data-checked',
   'data-converted',

@@ -124,6 +124,8 @@ export interface GuestSeen {
         readonly mountDependency?: 'missing';
         /** Present while the service is down after an unexpected exit. `service` is still `running` if systemd will restart it. */
         readonly crash?: ServiceCrash;
+        /** Present if the service is stopped because systemd killed it at its stop timeout. */
+        readonly killed?: true;
       };
 }
 

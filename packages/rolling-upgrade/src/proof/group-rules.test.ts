@@ -51,6 +51,17 @@ describe('before a node of a ring is taken down', () => {
   });
 });
 
+test.each(['swap', 'replace-root-volume'] as const)(
+  '%s halts if a replica was killed before it had drained',
+  async (strategy) => {
+    const decision = (await atStep('take-down', { ...setup, strategy })).decide((seen, plan) => {
+      const guest = seen.guests.find(({ instance }) => instance === plan.moves[0]?.from);
+      Object.assign(guest?.answer ?? {}, { service: 'stopped', volume: { kind: 'unmounted' }, killed: true });
+    });
+    expect(reasons(decision)).toEqual([expect.stringMatching(/^halt: .*drained/)]);
+  },
+);
+
 describe('a returned node of a ring', () => {
   const after = async (change: Parameters<Awaited<ReturnType<typeof atStep>>['decide']>[0]) => {
     const here = await atStep('prove', setup);

@@ -31,11 +31,11 @@ export const cassandraInvariants: readonly DataInvariant[] = [
         test: [tests, 'does not return from UPGRADING'],
       },
       {
-        rule: '5.0 never replays the commit log of 4.1',
+        rule: 'no storage compatibility mode is skipped',
         file: functions,
-        find: '[ -e "$1/undrained" ]',
+        find: '[ "$now" -gt $((before + 1)) ]',
         put: 'false',
-        test: [tests, 'did not drain stays on 4.1'],
+        test: [tests, 'does not skip a mode'],
       },
     ],
     callSites: [

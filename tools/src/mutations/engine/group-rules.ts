@@ -17,6 +17,13 @@ export const groupRules: readonly Mutation[] = [
     test: ['plan/waves.test.ts', 'while a peer sees a replica down'],
   },
   {
+    rule: 'a replica that was killed before it had drained halts the upgrade',
+    file: 'decide/steps/move-state.ts',
+    find: '[fenced, drained]',
+    put: '[fenced]',
+    test: ['proof/group-rules.test.ts', 'killed before it had drained'],
+  },
+  {
     rule: 'a wave is no larger than `maxUnavailable`',
     file: 'plan/waves.ts',
     find: 'wave.length < settings.maxUnavailable &&',

@@ -28,6 +28,11 @@ cat >/etc/cassandra/logback.xml <<'XML'
   <root level="INFO"><appender-ref ref="out" /></root>
 </configuration>
 XML
+cat >/usr/local/bin/nodetool <<'SH'
+#!/bin/sh
+exec java @/etc/cassandra/jvm.options -cp '/opt/cassandra/lib/*' org.apache.cassandra.tools.NodeTool "$@"
+SH
+chmod +x /usr/local/bin/nodetool
 cat >/etc/systemd/system/cassandra.service <<'UNIT'
 [Unit]
 After=network-online.target

@@ -20,6 +20,7 @@ if [ "$on" = "$volume" ] && [ -n "\${5:-}" ]; then
   if data_written "$5"; then more=$more',"dataWritten":"yes"'; else more=$more',"dataWritten":"no"'; fi
 fi
 depends_on_mount "$4" || more=$more',"mountDependency":"missing"'
+[ $running = running ] || [ "$(property Result)" != timeout ] || more=$more',"killed":true'
 crash=
 case $(property SubState) in
   failed) crash=failed ;;

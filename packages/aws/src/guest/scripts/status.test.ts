@@ -176,3 +176,11 @@ test.each([
     crash: { kind, log: 'panic ' },
   });
 });
+
+test.each([
+  ['timeout', true],
+  ['success', undefined],
+])('a service that stopped with the result %s was killed: %s', (result, killed) => {
+  const units = well.replace('inactive', `failed\nResult=${result}`);
+  expect(status('10.0.1.5/24', undefined, units).killed).toBe(killed);
+});

@@ -14,7 +14,7 @@ service=$1
 data=${dataPath}
 ${metadata}
 unit=moult-boot-test
-of=test load= active= sub= changed=0 service_active= service_sub= restarts=0 user=
+of=test load= active= sub= changed=0 service_active= service_sub= restarts=0 user= result=
 while IFS='=' read -r key value; do
   case $of.$key in
     *.) of=service ;;
@@ -25,10 +25,11 @@ while IFS='=' read -r key value; do
     service.ActiveState) service_active=$value ;;
     service.SubState) service_sub=$value ;;
     service.NRestarts) restarts=$value ;;
+    service.Result) result=$value ;;
     service.User) user=$value ;;
   esac
 done <<STATES
-$(systemctl show -p LoadState -p ActiveState -p SubState -p StateChangeTimestampMonotonic -p NRestarts -p User $unit.service "$service.service")
+$(systemctl show -p LoadState -p ActiveState -p SubState -p StateChangeTimestampMonotonic -p NRestarts -p Result -p User $unit.service "$service.service")
 STATES
 # In microseconds since the boot, which /proc/uptime has in seconds.
 read -r uptime _ </proc/uptime
@@ -58,6 +59,7 @@ case $service_sub in
     crash=$(printf ',"crash":{"kind":"%s","log":%s}' $kind "$log")
     ;;
 esac
+[ "$running/$result" != stopped/timeout ] || crash=',"killed":true'
 environment= cluster= node= mounted=no data_of=
 if mountpoint -q "$data"; then
   mounted=yes

@@ -1,10 +1,10 @@
 import { subjectOf } from '../../journal/progress.js';
-import { holds, notApplicable, notYet, type Verdict } from '../../journal/verdict.js';
+import { holds, no, notApplicable, notYet, type Verdict } from '../../journal/verdict.js';
 import { describeTally, isShort, seenUp, weakestGroup } from '../../model/groups.js';
 import { answerOf } from '../../model/health.js';
 import { asSet } from '../../model/index-of.js';
 import { hasLeader } from '../../plan/traits.js';
-import { excused, expectedMembers, type NodeSite, nodeSite, waveOf } from '../site.js';
+import { excused, expectedMembers, guestOf, type NodeSite, nodeSite, waveOf } from '../site.js';
 import { replacementReady } from './replacement.js';
 
 /** Every replica group of this node keeps enough members without it. A node that the run has told to stop may still look healthy. */
@@ -47,6 +47,19 @@ export function clusterSettled({ observation }: NodeSite): Verdict {
   const { waitsFor } = observation.service;
   if (waitsFor === undefined) return notApplicable(on);
   return waitsFor.length === 0 ? holds(on, 'the cluster is settled') : notYet(on, waitsFor.join('; '));
+}
+
+/** A healthy replica has drained before an upgrade moves its data. A rollback or a repair goes on, because it may be the cure for a hanging service. */
+export function drained(here: NodeSite): Verdict {
+  const { plan, move } = here;
+  if (hasLeader(plan.service) || plan.intent !== 'upgrade' || move.place !== 'replica')
+    return notApplicable('drained');
+  if (guestOf(here, move.from)?.killed !== true)
+    return holds('drained', 'systemd did not have to kill the service');
+  return no(
+    'drained',
+    'systemd killed the service before it had drained: abort to start it again, or accept that with `sudo systemctl reset-failed` on its instance and resume',
+  );
 }
 
 /** All replacements of the wave have passed their test, so that a bad one stops the wave before any node is down. */

@@ -7,7 +7,7 @@ import { fenced, unfenced } from '../gates/fenced.js';
 import { othersWhole } from '../gates/others-whole.js';
 import { quorumWithoutNode } from '../gates/quorum-without-node.js';
 import { addressArrived, replacementReady } from '../gates/replacement.js';
-import { clusterSettled, seenByAll, waveReady } from '../gates/replicas.js';
+import { clusterSettled, drained, seenByAll, waveReady } from '../gates/replicas.js';
 import { credentialsLast, guardOn, notLeader, settingsSafe, snapshotInspected } from '../gates/safety.js';
 import {
   isDetachingCleanly,
@@ -49,7 +49,7 @@ export const takeDownService: Step<NodeSite> = {
   name: 'take-down',
   before: [waveReady, ...unlessDown, replacementReady],
   act: (here) => stopLoose(here, 'service'),
-  after: [fenced],
+  after: [fenced, drained],
   acts: 'on-a-fresh-look',
   shownBy: 'a-later-look',
   seen: 'once',

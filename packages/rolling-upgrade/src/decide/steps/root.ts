@@ -2,6 +2,7 @@ import type { Effect, Result } from '../../journal/effect.js';
 import { holds, type Verdict } from '../../journal/verdict.js';
 import { answerOf } from '../../model/health.js';
 import { fenced } from '../gates/fenced.js';
+import { drained } from '../gates/replicas.js';
 import {
   backUnlessServing,
   calledFor,
@@ -48,7 +49,7 @@ export const takeDownInPlace: Step<NodeSite> = {
     if (from === null || guestOf(here, from) === null) return null;
     return { kind: 'stop-service', instance: from, volume: here.node.volume, ...rootNamed(here) };
   },
-  after: [standsStill],
+  after: [standsStill, drained],
   acts: 'on-a-fresh-look',
 };
 

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { DescribeVolumesCommand } from '@aws-sdk/client-ec2';
 import { asService, builtInServices } from '@moult/cli';
 import { bakerySubnet, expectReason, imageStore, Laboratory, takeBlock } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -137,24 +138,52 @@ test('a keyspace with one replica is refused by name', { timeout: stepMs }, asyn
   await asAdmin('DROP KEYSPACE carts');
 });
 
-test('a peer that still sees the returned node as down halts the upgrade', { timeout: stepMs }, async () => {
+test('a node that is killed before it has drained halts the upgrade', { timeout: stepMs }, async () => {
   const node = await canary();
-  const peer = nodes.findLast((one) => one !== node) ?? '';
-  const address = (await lab.describe()).nodes.find(({ name }) => name === node)?.serviceAddress ?? '';
-  const watch = `journalctl -f -n 0 -u cassandra | { grep -m 1 "${address}.* is now DOWN"; ip rule add to ${address} priority 1 blackhole; }`;
-  await lab.root(peer, `systemd-run sh -c '${watch}'`);
+  const folder = '/run/systemd/system/cassandra.service.d';
+  const dropIn = '[Service]\\nKillSignal=SIGCONT\\nTimeoutStopSec=3\\n';
+  await lab.root(
+    node,
+    `mkdir -p ${folder}\nprintf '${dropIn}' >${folder}/hang.conf\nsystemctl daemon-reload`,
+  );
   const before = await lab.instancesByNode();
-  const said = await moult('apply dev --yes', 3);
+  expect(await moult('apply dev --yes', 3)).toContain('drained');
+  await lab.rootOn(before[node] ?? '', 'systemctl reset-failed');
+});
+
+test('a peer that still sees the returned node as down halts the upgrade', { timeout: stepMs }, async () => {
+  const [node, , peer] = nodes;
+  const address = (await lab.describe()).nodes.find(({ name }) => name === node)?.serviceAddress ?? '';
+  await lab.root(peer, `ip rule add to ${address} priority 1 blackhole`);
+  const before = await lab.instancesByNode();
+  const said = await moult('resume dev --because accepted', 3);
   expectReason({ said }, 'deadline-exceeded');
-  expect(said).toMatch(new RegExp(`${peer} .*${node}`));
+  expect(said).toMatch(/by = cassandra-1\s+down = cassandra-3\n/);
   await expectOnlyReplaced(before, node);
   expectReason({ said: await moult('access dev issue billing --out billing', 4) }, 'access-refused');
 
   await lab.root(peer, 'ip rule del priority 1');
-  await moult('apply dev --yes');
-  await expectServing('5.0.9+cassandra-4');
-  expectReason({ said: await moult('rollback dev', 4) }, 'no-way-back');
 });
+
+test(
+  'the canary returns to 4.1 after a crash, and the last node ends that',
+  { timeout: stepMs },
+  async () => {
+    const volume = (await lab.volumes())[nodes[0]] ?? '';
+    const { Volumes = [] } = await lab.clients.ec2Reads.send(
+      new DescribeVolumesCommand({ VolumeIds: [volume] }),
+    );
+    await lab.rootOn(
+      Volumes[0]?.Attachments?.[0]?.InstanceId ?? '',
+      'systemctl kill -s KILL cassandra\nsystemctl stop cassandra',
+    );
+    await moult('rollback dev');
+    await expectServing('4.1.10');
+    await moult('apply dev --yes');
+    await expectServing('5.0.9+cassandra-4');
+    expectReason({ said: await moult('rollback dev', 4) }, 'no-way-back');
+  },
+);
 
 test('a changed cluster name halts the upgrade at the canary', { timeout: stepMs }, async () => {
   await define('5.0.9+upgrading');
@@ -167,7 +196,7 @@ test('a changed cluster name halts the upgrade at the canary', { timeout: stepMs
   await expectOnlyReplaced(before, node);
 
   await lab.secrets().replace(name, ring);
-  await moult('apply dev --yes');
+  await moult('resume dev --because corrected');
   await expectServing('5.0.9+upgrading');
 });
 

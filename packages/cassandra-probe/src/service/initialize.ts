@@ -33,6 +33,8 @@ export async function initialize(connection: ClusterConnection): Promise<void> {
   }
   await runAll(admin, [
     'ALTER ROLE cassandra WITH SUPERUSER = false AND LOGIN = false',
+    // Cassandra's own default. With three replicas on three nodes, one peer that is down would fail every liveness probe.
+    "ALTER KEYSPACE system_traces WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 2}",
     ...ownSchema,
     'CREATE ROLE IF NOT EXISTS moult',
     ...privileges.map((privilege) => `GRANT ${privilege} TO moult`),

@@ -7,7 +7,8 @@ import { ensureOwnSchema, mixedVersions, probeKeyspace } from './schema.js';
 const table = `${probeKeyspace}.keys`;
 
 /** Writes at QUORUM through one member. It reads at ONE, which is the member's own copy if it is a replica of the key. */
-export function keyValueOf(connection: ClusterConnection, node: string): KeyValueClient {
+export async function keyValueOf(connection: ClusterConnection, node: string): Promise<KeyValueClient> {
+  if (!(await ensureOwnSchema(connection, node))) throw new Error(mixedVersions);
   const member = memberOf(connection, node);
   const change = { name: table, level: levels.quorum, row: anyRow };
   const read = {
@@ -17,7 +18,6 @@ export function keyValueOf(connection: ClusterConnection, node: string): KeyValu
   };
   return {
     write: async (key, value, limits) => {
-      if (!(await ensureOwnSchema(connection, node))) throw new Error(mixedVersions);
       await member.run(
         { ...change, cql: `INSERT INTO ${table} (key, value) VALUES (?, ?)`, values: [key, value] },
         limits,

@@ -12,7 +12,7 @@ type Settings = ReadonlyMap<string, string>;
 export const oldFilesFact = 'nodesWithOldSSTables';
 
 /** Whether a version is 5.0 in the storage compatibility mode `NONE`. */
-export function isLastStage(version: string): boolean {
+function isLastStage(version: string): boolean {
   return /^5\.0\.\d+$/.test(version);
 }
 

@@ -33,7 +33,7 @@ export const cassandra: ServiceDefinition = {
   finalization,
   access,
   client,
-  keyValue: (connection, node) => Promise.resolve(keyValueOf(connection, node)),
+  keyValue: keyValueOf,
   workload: async () => (await import('./workload.js')).workload,
 };
 

@@ -86,6 +86,9 @@ export function adoptedDeployment(session: AdoptedSession): Deployment {
       const ports = opened.ports(run, rulesForRun(opened, plan));
       const obstacles = (of: Pick<AdoptedCluster, 'name' | 'nodes'>) => findObstacles(account, of);
       const guests = refusingChangedUserData(ports.guests, { intent: plan.intent, obstacles, cluster });
+      // A service may first have to create a table, which the write probe would report as downtime.
+      if (plan.intent === 'upgrade')
+        await opened.writer?.(cluster.nodes[0]?.name ?? '').catch(() => undefined);
       const ended = await withGroupsSuspended(account, cluster, {
         work: () => work({ ports: { ...ports, guests }, writer: opened.writer?.bind(opened) }),
         isOver: (end) => areAllNodesBack(end, allHealthy),

@@ -236,7 +236,7 @@ async function applyAndVerify(
   };
   const started = clock.now();
   const deadline = started + (finalization.deadlineMs ?? deadlineMs);
-  let progress = '';
+  const report = progressReporter(runner.say);
   let outcome = await request();
   if (outcome.kind === 'refused') return outcome;
   for (;;) {
@@ -247,10 +247,20 @@ async function applyAndVerify(
       return { kind: 'verified' };
     if (clock.now() >= deadline) return { kind: 'unfinished', because: waitingFor(blocker, outcome) };
     runner.interrupts.first.throwIfAborted();
-    if (outcome.kind === 'again' && outcome.because !== progress) runner.say((progress = outcome.because));
+    report(outcome);
     if (blocker === undefined && outcome.kind !== 'done') outcome = await request();
     await clock.sleep(Math.min(pollMs.most, Math.max(pollMs.least, (clock.now() - started) * pollMs.share)));
   }
+}
+
+/** Prints what the service is working on, whenever that changes. */
+function progressReporter(say: (line: string) => void): (outcome: Outcome) => void {
+  let last = '';
+  return (outcome) => {
+    if (outcome.kind !== 'again' || outcome.because === last) return;
+    last = outcome.because;
+    say(last);
+  };
 }
 
 function waitingFor(blocker: Blocker | undefined, outcome: Outcome): string {

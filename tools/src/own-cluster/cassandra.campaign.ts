@@ -165,25 +165,25 @@ test('a peer that still sees the returned node as down halts the upgrade', { tim
   await lab.root(peer, 'ip rule del priority 1');
 });
 
-test(
-  'the canary returns to 4.1 after a crash, and the last node ends that',
-  { timeout: stepMs },
-  async () => {
-    const volume = (await lab.volumes())[nodes[0]] ?? '';
-    const { Volumes = [] } = await lab.clients.ec2Reads.send(
-      new DescribeVolumesCommand({ VolumeIds: [volume] }),
-    );
-    await lab.rootOn(
-      Volumes[0]?.Attachments?.[0]?.InstanceId ?? '',
-      'systemctl kill -s KILL cassandra\nsystemctl stop cassandra',
-    );
-    await moult('rollback dev');
-    await expectServing('4.1.10');
-    await moult('apply dev --yes');
-    await expectServing('5.0.9+cassandra-4');
-    expectReason({ said: await moult('rollback dev', 4) }, 'no-way-back');
-  },
-);
+test('the canary returns to 4.1 after a crash', { timeout: stepMs }, async () => {
+  const volume = (await lab.volumes())[nodes[0]] ?? '';
+  const { Volumes = [] } = await lab.clients.ec2Reads.send(
+    new DescribeVolumesCommand({ VolumeIds: [volume] }),
+  );
+  await lab.rootOn(
+    Volumes[0]?.Attachments?.[0]?.InstanceId ?? '',
+    'systemctl kill -s KILL cassandra\nsystemctl stop cassandra',
+  );
+  await moult('rollback dev');
+  await expectServing('4.1.10');
+});
+
+test('once all nodes run 5.0, the rollback is refused', { timeout: stepMs }, async () => {
+  await define('5.0.9+cassandra-4');
+  await moult('apply dev --yes');
+  await expectServing('5.0.9+cassandra-4');
+  expectReason({ said: await moult('rollback dev', 4) }, 'no-way-back');
+});
 
 test('a changed cluster name halts the upgrade at the canary', { timeout: stepMs }, async () => {
   await define('5.0.9+upgrading');

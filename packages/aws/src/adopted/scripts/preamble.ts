@@ -29,7 +29,8 @@ refuse_leave() {
     $leave_glob) answer refused "$unit.service runs $leave_command to stop, which takes the server out of its cluster: remove ExecStop from the unit" ;;
   esac
 }
-last_words() { journalctl -q -u "$unit.service" -n 8 -o cat --no-pager 2>/dev/null; }
+# The frames of a Java stack trace would hide its message.
+last_words() { journalctl -q -u "$unit.service" -n 100 -o cat --no-pager 2>/dev/null | grep -v '^[[:space:]]at ' | tail -n 8; }
 # The folder of the data, or as much of its path as there is: where nothing is mounted, the rest is missing.
 there() {
   at=$data

@@ -50,7 +50,7 @@ function status(
 ): GuestStatus {
   const programs = {
     df: disks,
-    journalctl: 'echo panic',
+    journalctl: String.raw`printf 'panic\n\tat Main.main(Main.java:1)\n'`,
     jq: `printf '"%s"' "$(cat)"`,
     curl: metadataService(),
     ip: `echo "eth0@if7         UP             ${onInterface}"`,

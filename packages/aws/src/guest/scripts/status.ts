@@ -55,7 +55,8 @@ case $service_sub in
   auto-restart*)
     # The units restart after two seconds, so five restarts outlast a brief fault of AWS.
     if [ "$restarts" -ge 5 ]; then kind=failed; else kind=restarting; fi
-    log=$(journalctl -q -u "$service.service" -n 8 -o cat --no-pager 2>/dev/null | tr '\\n' ' ' | tail -c 1000 | jq -Rs .)
+    # The frames of a Java stack trace would hide its message.
+    log=$(journalctl -q -u "$service.service" -n 100 -o cat --no-pager 2>/dev/null | grep -v '^[[:space:]]at ' | tail -n 8 | tr '\\n' ' ' | tail -c 1000 | jq -Rs .)
     crash=$(printf ',"crash":{"kind":"%s","log":%s}' $kind "$log")
     ;;
 esac

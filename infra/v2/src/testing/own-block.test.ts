@@ -7,9 +7,13 @@ test('no two suites have one block, also in different processes, and who ended h
   const program = `import(${JSON.stringify(new URL('../../../laboratory/src/own-block.ts', import.meta.url).href)})
     .then(({ takeBlock }) => takeBlock(900, 4)).then((block) => process.stdout.write(String(block)))`;
   const other = (): string =>
-    execFileSync(process.execPath, ['--import', 'tsx', '--input-type=module', '--eval', program], {
-      encoding: 'utf8',
-    });
+    execFileSync(
+      process.execPath,
+      ['--conditions=@moult/source', '--import', 'tsx', '--input-type=module', '--eval', program],
+      {
+        encoding: 'utf8',
+      },
+    );
   expect([other(), other()]).toEqual(['902', '902']);
   await takeBlock(900, 4);
   await takeBlock(900, 4);

@@ -114,13 +114,16 @@ function nextWave(situation: Situation, left: readonly Move[]): readonly Active[
   return [...now, ...ahead.flatMap((move) => until(situation, move, aheadUntil))];
 }
 
-/** The node in hand, else the first that does not lead: the leader is looked up again before every node. */
+/**
+ * The current node, else the first that does not lead: the leader is looked up again before every node. An unhealthy leader keeps its turn,
+ * because no other member may stop until it is repaired.
+ */
 function nextMove(situation: Situation, left: readonly Move[]): Move | undefined {
   const { progress, plan, observation } = situation;
   const inHand = left.find((move) => subjectOf(progress, move.node).stage !== 'before');
   if (inHand !== undefined) return inHand;
   const leader = leaderOf(observation, plan.settings.freshMs);
-  return left.find((move) => move.node !== leader) ?? left[0];
+  return left.find((move) => move.node !== leader || move.place === 'unhealthy') ?? left[0];
 }
 
 function whileAborting(situation: Situation): readonly Active[] {

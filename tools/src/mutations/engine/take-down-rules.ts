@@ -162,7 +162,7 @@ export const takeDownRules: readonly Mutation[] = [
   {
     rule: 'the leader is looked up again before every node',
     file: 'decide/active.ts',
-    find: 'left.find((move) => move.node !== leader) ?? left[0]',
+    find: "left.find((move) => move.node !== leader || move.place === 'unhealthy') ?? left[0]",
     put: 'left[0]',
     test: ['proof/story-rules.test.ts', 'takes the next follower'],
   },

@@ -96,7 +96,7 @@ test('a failing install script shows its output and gives no image', async () =>
   expect([failed.code, failed.data]).toEqual([1, '']);
 });
 
-/** What the guide says to add to an image after `--move-data`. */
+/** The guide's addition to an image after `--move-data`. */
 const waitForData = `echo 'LABEL=moult-data /opt/consul/data ext4 defaults,nofail 0 2' >>/etc/fstab
 mkdir /etc/systemd/system/consul.service.d
 cat >/etc/systemd/system/consul.service.d/data.conf <<'UNIT'

@@ -276,3 +276,8 @@ describe('changes', () => {
     expect(cluster.leader).toBe('10.0.0.1');
   });
 });
+
+test('adoption requires every companion of the description', () => {
+  const companion = { process: 'ledger-watcher', openFile: '.' };
+  expect(adoption({ companions: [companion] })?.companions).toEqual([{ ...companion, required: true }]);
+});

@@ -22,15 +22,20 @@ export interface AdoptOptions {
   readonly json?: true;
 }
 
-const options: readonly Option[] = [
+/** The options that select machines and log in to them. `service check` has them too. */
+export const machineOptions: readonly Option[] = [
   new Option('--instances <ids>', 'ids of the instances of all members, separated by commas'),
   new Option('--names <names>', 'or the values of their tag Name'),
   new Option('--tag <key=value>', 'or a tag that all of them have, and no other instance'),
-  new Option('--service <service>', 'service of the cluster; default: the one that runs there'),
   new Option('--user <name>', 'login user; default: the usual ones are tried'),
   new Option('--reached-at <address>', 'which address of the instances this machine connects to')
     .choices(['private', 'public'])
     .default('public'),
+];
+
+const options: readonly Option[] = [
+  ...machineOptions,
+  new Option('--service <service>', 'service of the cluster; default: the one that runs there'),
   new Option(
     '--terraform <how>',
     'none: Terraform does not manage the instances; ignores-ami: they have ignore_changes = [ami, root_block_device]',

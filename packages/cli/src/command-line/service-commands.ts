@@ -3,6 +3,7 @@ import { descriptionsIn, type DescriptionFile, shippedDescriptions } from '@moul
 import type { ServiceEntry } from '@moult/operator';
 import { withConfigFlags } from '@moult/operator/flags';
 import type { Command } from 'commander';
+import { machineOptions } from './adopt-command.js';
 import { adoptedSettings, type MoultInvocation } from './cluster-commands.js';
 import { exampleText } from './examples.js';
 import type { CheckOptions } from './run-service-command.js';
@@ -25,16 +26,7 @@ export function describedEntry(file: DescriptionFile): ServiceEntry {
   };
 }
 
-/** The options of `adopt` that select machines and log in to them. */
-const machineFlags = new Set<string | undefined>([
-  '--instances',
-  '--names',
-  '--tag',
-  '--user',
-  '--reached-at',
-]);
-
-/** Adds `moult service` to a Commander command that has `adopt`. */
+/** Adds `moult service` to a Commander command. */
 export function serviceCommands(
   program: Command,
   invocation: MoultInvocation,
@@ -54,8 +46,7 @@ export function serviceCommands(
     )
     .option('--full', 'do not shorten long answers')
     .addHelpText('after', exampleText('moult service', 'check', 'NAME --tag Role=orders'));
-  const adopt = program.commands.find((command) => command.name() === 'adopt');
-  for (const option of adopt?.options ?? []) if (machineFlags.has(option.long)) check.addOption(option);
+  for (const option of machineOptions) check.addOption(option);
   withConfigFlags(check, adoptedSettings).action(async (name: string, options: CheckOptions) => {
     ended(
       await (

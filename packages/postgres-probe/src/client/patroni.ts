@@ -124,7 +124,7 @@ const identity = z
     serverVersion,
   }));
 
-/** What every version of Patroni reports. */
+/** The fields that every version of Patroni reports. */
 export interface PatroniIdentity {
   readonly version: string;
   /** Undefined in old versions. */

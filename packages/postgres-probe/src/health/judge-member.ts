@@ -65,7 +65,7 @@ export function slotName(member: string): string {
   return member.toLowerCase().replaceAll(/[-.]/g, '_').slice(0, 63);
 }
 
-/** What the leader says of the slot that keeps the log for a member. */
+/** Checks the replication slot that retains a member's WAL on the leader. */
 function logFor(member: string, { leader }: Consensus): 'gone' | 'unknown' {
   const slot = leader?.database.slots.find((one) => one.name === slotName(member));
   return slot?.wal === 'lost' ? 'gone' : 'unknown';

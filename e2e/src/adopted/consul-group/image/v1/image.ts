@@ -1,6 +1,6 @@
 import type { ImageDefinitionInput } from '@moult/image-builder';
 
-/** What the servers run before the adoption. */
+/** The servers' image before the adoption. */
 export const image: ImageDefinitionInput = {
   name: 'own-consul-group',
   version: 'v1',

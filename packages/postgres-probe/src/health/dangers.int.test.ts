@@ -178,7 +178,14 @@ describe('a real cluster', () => {
       const said = await victim.client.patroni().catch(() => null);
       return said?.state === 'running' ? true : null;
     });
-    expect(await sentences()).toMatch(new RegExp(`${victim.spec.node} receives nothing`));
+    // The standby reconnects every five seconds, and pg_stat_wal_receiver shows `streaming` until the primary rejects the request. Its lag
+    // keeps it unhealthy in that moment.
+    await until('the diagnosis', async () => {
+      const said = await sentences();
+      expect(said).toContain(`${victim.spec.node} has `);
+      expect(said).toContain('of the log to replay');
+      return said.includes(`${victim.spec.node} receives nothing`) ? true : null;
+    });
   });
 });
 

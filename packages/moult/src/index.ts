@@ -1,12 +1,17 @@
 import { probePrograms, releasePrograms } from './built-in.js';
 
 export {
+  type AlarmOptions,
+  type CheckOptions,
   type ClusterDefinition,
   type ClusterOptions,
   defineCluster,
   type EnvironmentOptions,
+  type HookOptions,
   type ImageOptions,
+  type MaintenanceOptions,
   type ServiceOptions,
+  type WindowOptions,
 } from '@moult/operator/define';
 
 /** A subcommand of `moult`. */

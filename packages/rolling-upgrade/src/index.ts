@@ -55,6 +55,7 @@ export { knownRoots } from './journal/known-roots.js';
 export { IllegalFact } from './journal/illegal-fact.js';
 export type { RootProgress } from './journal/root-progress.js';
 export {
+  type CheckState,
   nothingYet,
   type Phase,
   type Progress,
@@ -72,6 +73,8 @@ export type { StopWish } from './decide/active.js';
 export { run, type RunRequest } from './perform/run.js';
 export { ask, type Ask, type Asked } from './perform/request.js';
 export { gather, type LookPorts } from './perform/gather.js';
+export type { Check, CheckEvent, CheckResult, RunningCheck } from './perform/check.js';
+export type { CheckId, CheckPoint, PausingCheck, PlannedCheck } from './model/check.js';
 export { done, type Outcome } from './perform/outcome.js';
 export type { RunEnd, RunEvent, StopSignal } from './perform/events.js';
 export type { Call } from './perform/call.js';

@@ -25,6 +25,9 @@ export const reasonCodes = [
   // A run ended early: `RunEnd['kind']`, and details of it.
   'halted',
   'paused',
+  'approval-required',
+  'paused-by-check',
+  'rolled-back',
   'interrupted',
   'busy',
   'overtaken',

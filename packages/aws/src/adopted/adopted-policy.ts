@@ -18,6 +18,8 @@ export interface AdoptedScope {
   readonly parameter?: string;
   /** Images are tried on a machine of their own, too. */
   readonly checksImages?: true;
+  /** Set if upgrades check CloudWatch alarms. */
+  readonly readsAlarms?: true;
 }
 
 /**
@@ -36,7 +38,11 @@ export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
   const volumes = [thing('volume', '*')];
   const snapshots = thing('snapshot', '*', '');
   const statements: readonly Omit<Statement, 'Effect'>[] = [
-    { Sid: 'Look', Action: adoptedLooks, Resource: ['*'] },
+    {
+      Sid: 'Look',
+      Action: [...adoptedLooks, ...(scope.readsAlarms === true ? ['cloudwatch:DescribeAlarms'] : [])],
+      Resource: ['*'],
+    },
     {
       Sid: 'Replace',
       Action: ['ec2:CreateReplaceRootVolumeTask'],

@@ -36,6 +36,8 @@ export interface PolicyScope {
   };
   /** Id of the hosted zone that leads to the cluster. */
   readonly hostedZone?: string;
+  /** Set if upgrades check CloudWatch alarms. */
+  readonly readsAlarms?: true;
   /** Set for a defined cluster, whose tags can be removed and whose role may have managed policies. */
   readonly defined?: { readonly rolePolicies: readonly string[] };
 }
@@ -47,7 +49,11 @@ export function operatorPolicy(scope: PolicyScope): PolicyDocument {
     // AWS cannot restrict the deletion of a reservation to a subnet.
     allow(
       'Any',
-      [...actionsOn(scope, 'any'), ...(isReserving(scope) ? [reservationActions.delete] : [])],
+      [
+        ...actionsOn(scope, 'any'),
+        ...(isReserving(scope) ? [reservationActions.delete] : []),
+        ...(scope.readsAlarms === true ? ['cloudwatch:DescribeAlarms'] : []),
+      ],
       ['*'],
     ),
     ...thingStatements(scope),

@@ -24,6 +24,7 @@ import {
   policyToPrint,
   policyFor,
   type AdoptedCluster,
+  withDefinedChecks,
   withSavedRoute,
   hintsFor,
 } from '@moult/operator';
@@ -152,7 +153,13 @@ export function runClusterCommand(
     { options, typed, environment, services, ...credentials, ...interrupts },
     async (account) => {
       const record = await adoptedCluster(account, cluster);
-      return adoptedWorks[command](await withSavedRoute(account, cluster), record, options, operands);
+      const routed = await withSavedRoute(account, cluster);
+      const checked = await withDefinedChecks(routed, cluster, process.cwd()).catch((error: unknown) => {
+        // A mistake in the definition must not block a rollback. A resumed run that lacks its checks pauses between nodes.
+        if (command === 'plan' || command === 'upgrade') throw error;
+        return routed;
+      });
+      return adoptedWorks[command](checked, record, options, operands);
     },
   );
 }

@@ -30,6 +30,7 @@ import {
   selectClusters,
   terminalOf,
   withAccount,
+  withChecksOf,
   withDefinitionKeys,
   withSavedRoute,
   withSession,
@@ -210,7 +211,7 @@ function withAdopted(
     async (account) => {
       const record = await adoptedCluster(account, adopted);
       requireAdoptedAs(cluster, { account, record });
-      return work(await withSavedRoute(account, adopted), record);
+      return work(withChecksOf(await withSavedRoute(account, adopted), cluster), record);
     },
   );
 }

@@ -9,19 +9,31 @@ import { say } from '../program/say.js';
 import type { CloudAccess } from './cloud-access.js';
 import { withKnownExpiry } from './credentials-expiry.js';
 
-/** Merges flags, variables and this folder's configuration file. Throws {@link CommandFailed} (1) with every problem. */
-export async function configOf({
-  options,
-  environment,
-  fixed,
-}: {
+/** The sources of a command's settings, apart from the configuration file. */
+interface SettingSources {
   readonly options: Readonly<Record<string, unknown>>;
   readonly environment: NodeJS.ProcessEnv;
   readonly fixed?: Readonly<Partial<Config>>;
-}): Promise<Config> {
-  const file = await loadConfigFile(process.cwd());
+}
+
+/** Merges flags, variables and this folder's configuration file. Throws {@link CommandFailed} (1) with every problem. */
+export async function configOf(sources: SettingSources): Promise<Config> {
+  return (await readSettings(sources)).config;
+}
+
+/** Like {@link configOf}, and also returns the file's key `checks`, unvalidated. It has no flag and no variable. */
+export async function readSettings({
+  options,
+  environment,
+  fixed,
+}: SettingSources): Promise<{ readonly config: Config; readonly checks: unknown }> {
+  const {
+    name,
+    values: { checks, ...values },
+  } = await loadConfigFile(process.cwd());
+  const file = { name, values };
   const merged = mergeConfig({ flags: { ...configFlags(options), ...fixed }, environment, file });
-  if (merged.kind === 'config') return merged.config;
+  if (merged.kind === 'config') return { config: merged.config, checks };
   throw CommandFailed.of('invalid-input', 1, merged.problems);
 }
 

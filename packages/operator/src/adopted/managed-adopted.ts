@@ -5,9 +5,11 @@ import type {
   Runner,
   Target,
 } from '../rollout/managed-cluster.js';
+import { callerIdentity } from '@moult/aws';
 import { CommandFailed } from '@moult/service';
 import { memoize } from '../program/memoize.js';
 import { currentRun, isRunnerGone, type RunRecords, runUnderWay } from '../rollout/current-run.js';
+import { rollBackCluster } from '../rollout/rollback.js';
 import { runSituation } from '../rollout/situation.js';
 import { adoptedDeployment, type AdoptedSession, adoptedTarget, observeAdopted } from './adopted-target.js';
 import { checkReplacement } from './check-replacement.js';
@@ -55,6 +57,13 @@ export async function readManagedAdopted(
     now,
     writeProbe: options.writes === false ? 'off' : 'on',
     report: 'on',
+    checks: {
+      given: account.checks,
+      holder,
+      caller: async () => (await callerIdentity(account.clients.sts)).arn,
+      subject: { environment: 'adopted', cluster: cluster.name, ...account.definedAs },
+      client: account.cloud.client,
+    },
   };
   const records = runRecordsOf(account, cluster);
   const last = await currentRun(records);
@@ -96,6 +105,10 @@ export async function readManagedAdopted(
         check: async (request) => checkRollback(await connect(), target, request),
       });
     },
+    rollBack: async () =>
+      rollBackCluster(
+        await readManagedAdopted({ account, cluster }, open, { writes: options.writes ?? true }),
+      ),
     resume: async () => adoptedDeployment(await connect()),
     checkAbort: async () => refuseStranded((await connect()).opened.look, last.progress, typed),
     describe: async () => {

@@ -1,5 +1,6 @@
 import { adoptedPolicy, type PolicyDocument } from '@moult/aws';
 import { partitionOf } from '@moult/cluster-stack';
+import { parseChecks } from '../checks/runner-checks.js';
 import type { Account } from './cluster/account.js';
 import { accessParameter } from './cluster/member-access.js';
 import type { AdoptedCluster } from './cluster/record.js';
@@ -8,7 +9,7 @@ import { groupsOf } from './group-blockers.js';
 
 /** The least permissions for upgrading the cluster. `images`: whether they include `check-image`. */
 export async function policyFor(
-  { id, region, stateBucket, environment, services }: Account,
+  { id, region, stateBucket, environment, services, checks }: Account,
   { name, nodes, unit, service }: AdoptedCluster,
   images: 'checked' | 'unchecked' = 'unchecked',
 ): Promise<PolicyDocument> {
@@ -23,6 +24,7 @@ export async function policyFor(
     stateBucket,
     site,
     groups,
+    ...(parseChecks(checks).alarms === undefined ? {} : { readsAlarms: true }),
     ...(parameter === undefined ? {} : { parameter }),
     ...(images === 'checked' ? { checksImages: true } : {}),
   });

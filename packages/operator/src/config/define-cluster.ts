@@ -72,6 +72,59 @@ export interface MonitoringPort {
   readonly from: readonly string[];
 }
 
+/** A command that runs at events of a run. It reads the event as JSON on standard input. */
+export interface HookOptions {
+  /** Identifies the hook in the plan and the journal. */
+  readonly name: string;
+  /** The exit code counts at `before-node` and `after-node`: 0 continues, 75 tries again later, and any other pauses the run. */
+  readonly on: readonly ('run-start' | 'before-node' | 'after-node' | 'run-halt' | 'run-end')[];
+  /** The program and its arguments. No shell is involved. */
+  readonly command: readonly string[];
+  /** The limit of one execution. Default: 60. */
+  readonly timeoutSeconds?: number;
+  /** How long the hook may keep exiting with 75 before the run pauses. Default: 30. */
+  readonly waitMinutes?: number;
+}
+
+/** CloudWatch alarms that must be OK for an upgrade to continue. */
+export interface AlarmOptions {
+  /** Metric or composite alarms in the cluster's account and region. */
+  readonly names: readonly string[];
+  /** How long they are watched after each node's bake. Default: the longest evaluation time plus a minute, at most 15 minutes. */
+  readonly watchSeconds?: number;
+  /** Whether a firing alarm rolls back, if the service supports the downgrade and no write is lost. Default: false. */
+  readonly rollback?: boolean;
+}
+
+/** A recurring maintenance window. It ends on the next day if `end` is before `start`. */
+export interface WindowOptions {
+  /** The days on which it starts. Default: every day. */
+  readonly days?: readonly ('mon' | 'tue' | 'wed' | 'thu' | 'fri' | 'sat' | 'sun')[];
+  /** Like `22:00`. */
+  readonly start: string;
+  readonly end: string;
+}
+
+/** The times at which nodes may be replaced. */
+export interface MaintenanceOptions {
+  /** An IANA name like `Europe/Berlin`. */
+  readonly timeZone: string;
+  readonly windows: readonly WindowOptions[];
+  /** The expected time for one node, without its bake. A slower node of the run raises it. Default: 10. */
+  readonly nodeMinutes?: number;
+  /** The expected time for a data conversion, which cannot be paused. Default: 60. */
+  readonly conversionMinutes?: number;
+}
+
+/** Checks between the nodes of an upgrade. They never delay a repair or a rollback. */
+export interface CheckOptions {
+  readonly hooks?: readonly HookOptions[];
+  /** When an operator must approve. Default: `none`. */
+  readonly approval?: 'canary' | 'every-node' | 'none';
+  readonly alarms?: AlarmOptions;
+  readonly maintenance?: MaintenanceOptions;
+}
+
 /** The settings of a cluster. An environment may override each of them. */
 export interface ClusterOptions {
   readonly image?: ImageOptions;
@@ -118,6 +171,8 @@ export interface ClusterOptions {
   readonly operatorCidr?: string;
   /** Overrides of the engine's settings, such as bake times and deadlines. */
   readonly rollout?: Readonly<Record<string, unknown>>;
+  /** Hooks, approval, alarms and maintenance windows. */
+  readonly checks?: CheckOptions;
 }
 
 /** An environment's overrides. Objects are merged key by key; lists are replaced. */

@@ -1,6 +1,7 @@
 import { CommandFailed } from '@moult/service';
+import type { Account } from '../adopted/cluster/account.js';
 import { loadClusters } from '../definition/load.js';
-import { resolveAccess } from '../definition/resolve.js';
+import { type ClusterTarget, resolveAccess } from '../definition/resolve.js';
 import type { ManagedCluster } from '../rollout/managed-cluster.js';
 import { isOngoing } from '../rollout/situation.js';
 import { type CommandLine, definedHints } from './hints.js';
@@ -25,16 +26,42 @@ export async function refuseUnrehearsedUpgrade(
   line: CommandLine & { readonly folder: string },
 ): Promise<void> {
   if (continuesRun(managed, image)) return;
-  for (const written of await loadClusters(line.folder, 'access')) {
-    for (const environment of Object.keys(written.environments)) {
-      const { adopted, access, requireRehearsal } = resolveAccess(written, environment, line.folder);
-      const isHere = (access.account ?? account) === account && (access.region ?? region) === region;
-      if (adopted !== name || !isHere || !requireRehearsal) continue;
-      const because = `${name} is the environment ${environment} of ${written.name} in moult.config.ts, which requires a rehearsal. Set image.id there, and upgrade it with apply.`;
-      const hints = definedHints(line, { cluster: written.name, environment });
-      throw CommandFailed.of('not-rehearsed', 4, because, hints.other('apply'));
-    }
-  }
+  const definitions = await definitionsOf({ name, account, region }, line.folder);
+  const strict = definitions.find(({ requireRehearsal }) => requireRehearsal);
+  if (strict === undefined) return;
+  const where = definedAs(strict);
+  const because = `${name} is the environment ${where.environment} of ${where.cluster} in moult.config.ts, which requires a rehearsal. Set image.id there, and upgrade it with apply.`;
+  throw CommandFailed.of('not-rehearsed', 4, because, definedHints(line, where).other('apply'));
+}
+
+/** The account with the checks of a definition. Pure. */
+export function withChecksOf(account: Account, target: ClusterTarget): Account {
+  return { ...account, checks: target.access.checks, definedAs: definedAs(target) };
+}
+
+/**
+ * Safety rule: `moult cluster` uses the checks of the folder's definition of an adopted cluster, if there is one.
+ * @throws {CommandFailed} (1) if the definition is invalid.
+ */
+export async function withDefinedChecks(account: Account, name: string, folder: string): Promise<Account> {
+  const definitions = await definitionsOf({ name, account: account.id, region: account.region }, folder);
+  const target = definitions.find(({ access }) => access.checks !== undefined);
+  return target === undefined ? account : withChecksOf(account, target);
+}
+
+function definedAs({ definition, environment }: ClusterTarget): NonNullable<Account['definedAs']> {
+  return { cluster: definition.name, environment: environment ?? '' };
+}
+
+/** The environments of the folder's definitions that name an adopted cluster. */
+async function definitionsOf(
+  { name, account, region }: Pick<AdoptedUpgrade, 'account' | 'name' | 'region'>,
+  folder: string,
+): Promise<readonly ClusterTarget[]> {
+  return (await loadClusters(folder, 'access'))
+    .flatMap((written) => Object.keys(written.environments).map((one) => resolveAccess(written, one, folder)))
+    .filter(({ adopted }) => adopted === name)
+    .filter(({ access }) => (access.account ?? account) === account && (access.region ?? region) === region);
 }
 
 function continuesRun({ situation, last }: AdoptedUpgrade['managed'], image: string | undefined): boolean {

@@ -12,7 +12,8 @@ import { definedHints } from './hints.js';
 import { applyChange } from './plan-and-apply.js';
 import { provisionedChange } from './provisioned-change.js';
 import { repairDefined, rollBackDefined } from './recover.js';
-import { recordedSession, releaseInvocation } from './sessions.js';
+import { releaseInvocation } from './release-invocation.js';
+import { recordedSession } from './sessions.js';
 
 const terraform = vi.hoisted(() => ({ folder: '', releases: [] as string[] }));
 

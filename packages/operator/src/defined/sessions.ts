@@ -3,37 +3,12 @@ import type { Config } from '../config/config.js';
 import { lockFileName } from '../definition/lock-file.js';
 import type { ClusterRelease } from '../provisioned/release/cluster-release.js';
 import { type ClusterSession, currentStackState, recordsOf } from '../provisioned/session/cluster-session.js';
-import type { Invocation } from '../provisioned/session/with-session.js';
 import { currentRun, runUnderWay } from '../rollout/current-run.js';
-import { type DefinedCluster, definedConfig, requireAccount } from './context.js';
+import { type DefinedCluster, definedConfig } from './context.js';
 import { definedRelease } from './defined-release.js';
 import { type Deployed, releaseName, settledDeployment } from './deployment-record.js';
 import { localImageId } from './pinned-image.js';
 import { readRunning } from './running.js';
-
-/**
- * The invocation of a release's command for a defined cluster. With `recorded`, the command works on the definition that the environment
- * runs, so that edits in the working tree cannot affect it.
- */
-export function releaseInvocation(
-  cluster: DefinedCluster,
-  command: string,
-  definition: 'recorded' | 'working-tree',
-): Invocation {
-  const { args, options, environment } = cluster.invocation;
-  const session = async (opened: ClusterSession): Promise<ClusterSession> => {
-    requireAccount(cluster, opened.account);
-    return definition === 'recorded' ? recordedSession(cluster, opened) : opened;
-  };
-  return {
-    command,
-    args,
-    options,
-    environment,
-    release: definedRelease(cluster.definition, cluster.service, cluster.definition.name),
-    defined: { config: definedConfig(cluster, cluster.definition), typed: cluster.hints, session },
-  };
-}
 
 /** The session for the deployment that an unfinished run leads to, or else that the nodes run. Without a record, it is the opened session. */
 export async function recordedSession(

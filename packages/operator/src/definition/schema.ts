@@ -1,7 +1,7 @@
 import { boundarySchema, clientSourceSchema } from '@moult/cluster-stack';
 import { z } from 'zod';
 import { clusterNameSchema } from '../config/cluster-name.js';
-import type { ClusterDefinition } from '../config/define-cluster.js';
+import type { CheckOptions, ClusterDefinition } from '../config/define-cluster.js';
 import { networkSchema, settingSchema } from './resolved.js';
 
 /** EC2 allows 50 tags per resource, and Moult needs some itself. */
@@ -103,6 +103,8 @@ const options = {
   via: text.exactOptional(),
   operatorCidr: text.exactOptional(),
   rollout: z.record(z.string(), z.unknown(), 'must be an object').exactOptional(),
+  // Validated after the environment's overrides are merged, and only by the commands that use them.
+  checks: z.custom<CheckOptions>().exactOptional(),
 };
 
 const environment = keys({

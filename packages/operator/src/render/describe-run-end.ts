@@ -1,4 +1,5 @@
 import { clockText, type Halt, haltCause, type RunEnd } from '@moult/rolling-upgrade';
+import { approvalName } from '../checks/approval.js';
 import { reasonPlaceholder, type CommandHints } from './command-hints.js';
 import { type Reason, reasonLines } from '@moult/service';
 
@@ -37,6 +38,8 @@ function reasonsOf(end: RunEnd): readonly Reason[] {
   if (end.kind === 'halted') return [end.kind, haltCause(end.halt)];
   if (end.kind === 'interrupted')
     return [end.kind, end.at === 'safe-point' ? 'stopped-at-safe-point' : 'stopped-at-once'];
+  if (end.kind === 'paused' && end.check !== undefined)
+    return [end.kind, end.check.name === approvalName ? 'approval-required' : 'paused-by-check'];
   if (end.kind !== 'finished') return [end.kind];
   if (end.outcome === 'done') return [];
   return end.left.length === 0 ? ['aborted'] : ['aborted', 'aborted-incomplete'];

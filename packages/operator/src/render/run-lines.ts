@@ -93,6 +93,14 @@ function recorded(shown: Shown, stamp: string, { at, fact }: { at: number; fact:
   if ('step' in fact) return ofStep(shown, stamp, { at, fact });
   if (fact.kind === 'plan-accepted')
     return { lines: [], shown: { ...shown, acted: [], forms: fact.plan.forms } };
+  if (fact.kind === 'checked') {
+    const { check, result, says } = fact;
+    const mark = { continue: '✓', wait: 'waits:', failed: 'failed, ignored:' }[result];
+    return {
+      lines: [line(stamp, check.node ?? 'cluster', check.at, `${mark} ${check.name}: ${says}`)],
+      shown,
+    };
+  }
   if (fact.kind === 'halted') {
     const { subject, step, because } = fact.halt;
     return { lines: [line(stamp, subject, step, `✗ halted: ${because}`)], shown };

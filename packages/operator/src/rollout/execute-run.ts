@@ -1,4 +1,6 @@
 import {
+  type Check,
+  errorMessage,
   type Journal,
   type Plan,
   type Ports,
@@ -8,6 +10,7 @@ import {
 } from '@moult/rolling-upgrade';
 import type { ServiceDefinition } from '@moult/service';
 import { waitForStaleLease } from '../account/stale-lease.js';
+import { configuredChecks } from '../checks/runner-checks.js';
 import { linesFor, nothingShown, type Shown } from '../render/run-lines.js';
 import { withInitialization } from './initialize-members.js';
 import type { Deployment, Runner } from './managed-cluster.js';
@@ -20,6 +23,8 @@ export interface RunToExecute {
   readonly plan: Plan;
   /** The journal of a new run. Absent if the run has begun. */
   readonly journal?: Journal;
+  /** The run is being aborted, and a rollback follows at once. */
+  readonly precedesRollback?: true;
 }
 
 /** The rules of a run. The service's traits stay as planned, whatever versions its members have reached since. */
@@ -49,11 +54,23 @@ export function executeRun(
   });
 }
 
+/** Safety rule: neither a mistake in the checks nor a notification delays a rollback. An upgrade that lacks its checks pauses between nodes. */
+function checksFor(runner: Runner, { precedesRollback }: RunToExecute): readonly Check[] {
+  try {
+    const checks = configuredChecks(runner.checks);
+    if (precedesRollback === undefined) return checks;
+    return checks.map((check) => ({ ...check, at: check.at.filter((point) => point !== 'run-end') }));
+  } catch (error) {
+    runner.say(`warning: no check or hook will run: ${errorMessage(error)}`);
+    return [];
+  }
+}
+
 async function runEngine(runner: Runner, ports: Ports, what: RunToExecute): Promise<RunEnd> {
   const { holder, interrupts, say } = runner;
   const { plan, journal } = what;
   const events = run(
-    { ...ports, journal: journal ?? ports.journal },
+    { ...ports, journal: journal ?? ports.journal, checks: checksFor(runner, what) },
     { plan: journal === undefined ? null : plan, holder, stop: interrupts, leaseMs: plan.settings.leaseMs },
   );
   let shown: Shown = { ...nothingShown, forms: plan.forms };

@@ -81,7 +81,8 @@ export async function printed(
 /** One line of a journal. Pure. */
 export function entryLine({ seq, at, by, fact }: Entry): string {
   const { kind, ...rest } = fact;
-  const who = 'subject' in rest ? `${rest.subject} ${rest.step}` : '';
+  const where = fact.kind === 'checked' ? `${fact.check.node ?? 'cluster'} ${fact.check.at}` : '';
+  const who = 'subject' in rest ? `${rest.subject} ${rest.step}` : where;
   const what = detailOf(fact);
   const stamp = new Date(at).toISOString().slice(0, 19);
   return `${String(seq).padStart(4)}  ${stamp}  ${kind.padEnd(16)}  ${who.padEnd(30)}  ${what}${what === '' ? '' : '  '}(${by})`;
@@ -89,6 +90,7 @@ export function entryLine({ seq, at, by, fact }: Entry): string {
 
 function detailOf(fact: Entry['fact']): string {
   if (fact.kind === 'plan-accepted') return fact.plan.cautions.join(' ');
+  if (fact.kind === 'checked') return `${fact.check.name}: ${fact.result}: ${fact.says}`;
   if ('effect' in fact) return fact.effect.kind;
   if ('because' in fact) return fact.because;
   return 'says' in fact ? fact.says : '';

@@ -4,6 +4,7 @@ import type {
   Intent,
   Observation,
   Plan,
+  PlannedCheck,
   PlanRequest,
   Ports,
   Refusal,
@@ -12,7 +13,8 @@ import type {
   Selection,
   ServiceSeen,
 } from '@moult/rolling-upgrade';
-import type { ClusterConnection, Finalization, KeyValueClient } from '@moult/service';
+import type { ClusterConnection, ExitCode, Finalization, KeyValueClient } from '@moult/service';
+import type { CheckSetup } from '../checks/runner-checks.js';
 import type { Interrupts } from '../program/interrupts.js';
 import type { CommandHints } from '../render/command-hints.js';
 import type { ReportSource } from '../report/write-report.js';
@@ -40,6 +42,8 @@ export interface ManagedCluster {
   prepare(checked: CheckedRollout | null): Promise<Target>;
   /** The same cluster, aimed at the image from before the last upgrade. Rejects if there is none. */
   previous(): Promise<ManagedCluster>;
+  /** Reads the cluster again and rolls it back, unless that would discard writes. Absent if this command must not roll back. */
+  readonly rollBack?: (() => Promise<ExitCode>) | undefined;
   /** The nodes, for continuing an unfinished run. */
   resume(record: RunRecord): Promise<Deployment>;
   /** Rejects if aborting the unfinished run would leave a node without a way to recover. */
@@ -93,6 +97,8 @@ export interface Runner {
   readonly writeProbe: 'on' | 'off';
   /** Whether each run ends with a report. */
   readonly report: 'on' | 'off';
+  /** Absent if no checks are configured. */
+  readonly checks?: CheckSetup;
   readonly onEvent?: ((event: RunEvent) => void) | undefined;
 }
 
@@ -107,6 +113,8 @@ export interface RolloutRequest {
   readonly maxObservations?: number;
   /** The only nodes to replace. */
   readonly only?: Selection;
+  /** The checks between the nodes of an upgrade. */
+  readonly checks?: readonly PlannedCheck[];
 }
 
 /** A plan or the reasons why none is needed, and the observation that it rests on. */

@@ -9,6 +9,7 @@ import {
   type Release,
 } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
+import { configuredChecks } from '../checks/runner-checks.js';
 import type {
   CheckedRollout,
   ManagedCluster,
@@ -32,6 +33,7 @@ export async function planRollout(target: Target, request: RolloutRequest): Prom
     observation: seen,
     intent,
     ...(request.only === undefined ? {} : { only: request.only }),
+    checks: request.checks ?? [],
     guardLeft: guardLeft(last.progress),
   });
   if (result.kind === 'refused') {
@@ -52,6 +54,17 @@ export async function planRollout(target: Target, request: RolloutRequest): Prom
         };
   await target.checkPlan(planned);
   return planned;
+}
+
+/**
+ * The request for an upgrade, with the configured checks.
+ * @throws {CommandFailed} (1) if their configuration is invalid.
+ */
+export function upgradeRequest({ runner, last, rollBack }: ManagedCluster): RolloutRequest {
+  const checks = configuredChecks(runner.checks).map(({ rollback, ...check }) =>
+    rollback === undefined || rollBack === undefined ? check : { ...check, rollback },
+  );
+  return { intent: 'upgrade', last, checks };
 }
 
 /**

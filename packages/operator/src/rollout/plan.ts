@@ -10,7 +10,7 @@ import {
 } from './finalization-state.js';
 import type { ManagedCluster, PlannedRollout } from './managed-cluster.js';
 import { decideAction } from './next-action.js';
-import { planRollout } from './plan-rollout.js';
+import { planRollout, upgradeRequest } from './plan-rollout.js';
 import { runLines } from './status.js';
 
 /** Prints what an upgrade would do, in which order and why. Changes nothing. Returns 2 if there are changes. */
@@ -20,9 +20,10 @@ export async function planCluster(
 ): Promise<ExitCode> {
   const { runner, last } = cluster;
   decideAction('plan', cluster);
+  const request = upgradeRequest(cluster);
   if (runUnderWay(last) !== null) for (const line of runLines(last, runner.hints)) runner.say(line);
   const { hasChanges, result, target } = await cluster.preview();
-  const planned = target === null ? null : await planRollout(target, { intent: 'upgrade', last });
+  const planned = target === null ? null : await planRollout(target, request);
   await checkFinalization(cluster, planned);
   if (planned?.kind === 'planned') {
     const { plan, seen } = planned;

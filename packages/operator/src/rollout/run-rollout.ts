@@ -5,6 +5,7 @@ import { isDone, reportRunEnd } from '../render/describe-run-end.js';
 import { printedPlan } from '../render/plan-lines.js';
 import type { CommandEnd } from '../report/run-report.js';
 import { writeReport } from '../report/write-report.js';
+import { isRollbackDue, rollBackAutomatically } from './automatic-rollback.js';
 import { type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
 import { currentRun, entriesOf, newRun, type RunSeen, runToResume } from './current-run.js';
 import { executeRun, type RunToExecute } from './execute-run.js';
@@ -65,7 +66,6 @@ interface CurrentRollout extends RunToExecute {
   readonly record: Pick<RunRecord, 'from' | 'intent' | 'release'>;
   /** The nodes before a new run; null for a resumed one. */
   readonly before: Observation | null;
-  readonly precedesRollback?: true;
 }
 
 /** Executes a run and concludes it. However it ends, it gets a report if this command added to its journal. */
@@ -88,6 +88,12 @@ async function runToEnd(
   };
   try {
     const end = await executeRun({ ...runner, onEvent }, deployment, rollout);
+    if (isRollbackDue(cluster, end)) {
+      await report({ kind: 'code', code: 3 });
+      progress.isMade = false;
+      const code = await rollBackAutomatically(cluster, end.because);
+      if (code !== null) return code;
+    }
     const { code, after } = await conclude(cluster, deployment, { ...rollout, end });
     await report({ kind: 'code', code }, after);
     return code;

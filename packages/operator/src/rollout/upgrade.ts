@@ -4,7 +4,7 @@ import { type Confirm, confirmWriteLoss } from './confirm-write-loss.js';
 import { readFinalizations, refuseVersionChange } from './finalization-state.js';
 import type { ManagedCluster, RolloutRequest } from './managed-cluster.js';
 import { decideAction } from './next-action.js';
-import { checkRollout, planRollout } from './plan-rollout.js';
+import { checkRollout, planRollout, upgradeRequest } from './plan-rollout.js';
 import { resumeRun, startRun } from './run-rollout.js';
 
 /** Upgrades a cluster, or resumes its unfinished upgrade. `cautions` are recorded with a new run. */
@@ -14,7 +14,7 @@ export async function upgradeCluster(
 ): Promise<ExitCode> {
   const action = decideAction('upgrade', cluster);
   if (action.kind === 'resume') return resumeRun(cluster, action.record);
-  return rollOut(cluster, { intent: 'upgrade', last: cluster.last, cautions });
+  return rollOut(cluster, { ...upgradeRequest(cluster), cautions });
 }
 
 /** Checks, prepares, plans and runs one rollout. Without `confirm`, a rollout that discards writes is refused. */

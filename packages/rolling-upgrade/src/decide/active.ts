@@ -118,7 +118,7 @@ function nextWave(situation: Situation, left: readonly Move[]): readonly Active[
  * The current node, else the first that does not lead: the leader is looked up again before every node. An unhealthy leader keeps its turn,
  * because no other member may stop until it is repaired.
  */
-function nextMove(situation: Situation, left: readonly Move[]): Move | undefined {
+export function nextMove(situation: Situation, left: readonly Move[]): Move | undefined {
   const { progress, plan, observation } = situation;
   const inHand = left.find((move) => subjectOf(progress, move.node).stage !== 'before');
   if (inHand !== undefined) return inHand;

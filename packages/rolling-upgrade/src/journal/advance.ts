@@ -1,4 +1,5 @@
 import { isSealed } from '../plan/hash.js';
+import { checked, checksAfter } from './check-progress.js';
 import type { Entry, Fact } from './fact.js';
 import { IllegalFact } from './illegal-fact.js';
 import { nextPhase } from './phase-transitions.js';
@@ -29,6 +30,7 @@ const transitions: { readonly [Kind in Fact['kind']]: Transition<Kind> } = {
   'effect-done': effectDone,
   'step-passed': stepPassed,
   'step-reopened': stepReopened,
+  checked,
   halted: nextPhase,
   paused: nextPhase,
   resumed: nextPhase,
@@ -38,8 +40,14 @@ const transitions: { readonly [Kind in Fact['kind']]: Transition<Kind> } = {
 
 /** Facts that only the attached runner may record; the others are an operator's, or attach a runner. */
 const byRunner: ReadonlySet<Fact['kind']> = new Set<Fact['kind']>([
-  ...(['step-started', 'effect-intended', 'effect-done', 'step-passed', 'step-reopened'] as const),
-  ...(['halted', 'finished'] as const),
+  'step-started',
+  'effect-intended',
+  'effect-done',
+  'step-passed',
+  'step-reopened',
+  'checked',
+  'halted',
+  'finished',
 ]);
 
 /**
@@ -62,7 +70,7 @@ export function advance(progress: Progress, entry: Entry): Progress {
     `${entry.by} is not the attached runner`,
   );
   const transition = transitions[fact.kind] as Transition<Fact['kind']>;
-  return transition({ ...progress, next: progress.next + 1 }, fact, entry);
+  return checksAfter(transition({ ...progress, next: progress.next + 1 }, fact, entry), entry);
 }
 
 /** Folds a journal up. The only way to resume, so it is the way every run begins. */

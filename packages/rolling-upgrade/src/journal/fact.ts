@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { type CheckId, checkIdSchema, type PausingCheck, pausingCheckSchema } from '../model/check.js';
 import { type StepName, stepNames, type Subject } from '../model/step-name.js';
 import { type Plan, planSchema } from '../plan/plan.js';
 import { type Effect, effectSchema, type Result, resultSchema } from './effect.js';
@@ -26,7 +27,15 @@ export type Fact =
       readonly retry?: 'by-snapshot';
     } & At)
   | { readonly kind: 'halted'; readonly halt: Halt }
-  | { readonly kind: 'paused'; readonly because: string }
+  /** The result of a check, if it differs from the previous one. Only notifications are `failed`; other checks pause the run. */
+  | {
+      readonly kind: 'checked';
+      readonly check: CheckId;
+      readonly result: 'continue' | 'wait' | 'failed';
+      readonly says: string;
+    }
+  /** `check` is absent if an operator paused the run. */
+  | { readonly kind: 'paused'; readonly because: string; readonly check?: PausingCheck }
   | { readonly kind: 'resumed'; readonly because: string }
   | { readonly kind: 'aborted'; readonly because: string }
   | { readonly kind: 'finished'; readonly outcome: 'done' | 'aborted'; readonly left: readonly string[] };
@@ -64,7 +73,13 @@ const factSchema: z.ZodType<Fact> = z.discriminatedUnion('kind', [
     retry: z.literal('by-snapshot').exactOptional(),
   }),
   z.strictObject({ kind: z.literal('halted'), halt: haltSchema }),
-  z.strictObject({ kind: z.literal('paused'), because }),
+  z.strictObject({
+    kind: z.literal('checked'),
+    check: checkIdSchema,
+    result: z.enum(['continue', 'wait', 'failed']),
+    says: z.string(),
+  }),
+  z.strictObject({ kind: z.literal('paused'), because, check: pausingCheckSchema.exactOptional() }),
   z.strictObject({ kind: z.literal('resumed'), because }),
   z.strictObject({ kind: z.literal('aborted'), because }),
   z.strictObject({

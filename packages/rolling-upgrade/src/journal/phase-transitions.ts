@@ -42,7 +42,7 @@ function phaseAfter(from: Phase, fact: PhaseFact, entry: Entry): Phase {
     case 'halted':
       return { kind: 'halted', halt: fact.halt };
     case 'paused':
-      return { kind: 'paused', because: fact.because };
+      return fact;
     case 'resumed':
       return { kind: 'running' };
     case 'aborted':

@@ -1,3 +1,4 @@
+import type { CheckPoint, PausingCheck } from '../model/check.js';
 import type { StepName, Subject } from '../model/step-name.js';
 import type { Plan } from '../plan/plan.js';
 import type { Effect, Result } from './effect.js';
@@ -37,10 +38,19 @@ export interface SubjectProgress {
 /** Whether the run goes on, and if not, why. */
 export type Phase =
   | { readonly kind: 'running' }
-  | { readonly kind: 'paused'; readonly because: string }
+  | { readonly kind: 'paused'; readonly because: string; readonly check?: PausingCheck }
   | { readonly kind: 'halted'; readonly halt: Halt }
   | { readonly kind: 'aborting'; readonly because: string; readonly after: Halt | null }
   | { readonly kind: 'finished'; readonly outcome: 'done' | 'aborted'; readonly left: readonly string[] };
+
+/** The last journaled state of a check. After `resumed`, `by` and `says` are the operator and the reason. */
+export interface CheckState {
+  readonly point: CheckPoint;
+  readonly result: 'continue' | 'wait' | 'failed' | 'paused' | 'resumed';
+  readonly says: string;
+  readonly by: string;
+  readonly at: number;
+}
 
 /** The journal folded up: everything a runner needs to go on. */
 export interface Progress {
@@ -53,8 +63,10 @@ export interface Progress {
   readonly runner: { readonly by: string; readonly epoch: number } | null;
   /** When a runner last attached, or the phase last changed. */
   readonly attachedAt: number;
-  /** When an operator last resumed the run, which restarts the deadlines. Absent: never. */
+  /** When an operator or a check last let the run continue, which restarts the deadlines. Absent: never. */
   readonly resumedAt?: number;
+  /** By `checkKey`. Absent until a check has a result. */
+  readonly checks?: Readonly<Record<string, CheckState>>;
   readonly subjects: Readonly<Record<Subject, SubjectProgress>>;
 }
 

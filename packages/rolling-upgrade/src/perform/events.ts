@@ -2,6 +2,7 @@ import type { Wait } from '../decide/decision.js';
 import type { Effect } from '../journal/effect.js';
 import type { Entry } from '../journal/fact.js';
 import type { Halt } from '../journal/halt.js';
+import type { PausingCheck } from '../model/check.js';
 import type { ServiceSeen } from '../model/observation.js';
 import type { Subject } from '../model/step-name.js';
 import type { Outcome } from './outcome.js';
@@ -25,7 +26,7 @@ export type RunEvent =
 export type RunEnd =
   | { readonly kind: 'finished'; readonly outcome: 'done' | 'aborted'; readonly left: readonly string[] }
   | { readonly kind: 'halted'; readonly halt: Halt }
-  | { readonly kind: 'paused'; readonly because: string }
+  | { readonly kind: 'paused'; readonly because: string; readonly check?: PausingCheck }
   /** The operator wanted to stop; the same command again goes on. `safe-point`: with no node out; `now`: as it was. */
   | { readonly kind: 'interrupted'; readonly at: 'safe-point' | 'now' }
   /** Somebody else holds the lease. */

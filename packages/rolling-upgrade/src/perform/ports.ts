@@ -4,6 +4,7 @@ import type { Lease } from '../journal/lease.js';
 import type { CloudSeen, GuestSeen } from '../model/observation.js';
 import type { RootsAsked, RootsSeen } from '../model/roots.js';
 import type { ServiceDriver } from './service-driver.js';
+import type { Check } from './check.js';
 import type { Call } from './call.js';
 import type { Outcome } from './outcome.js';
 
@@ -103,6 +104,8 @@ export interface Ports {
    * not running on the instance. Without it, a plan that rebuilds a member halts.
    */
   readonly rebuildMember?: (effect: EffectOf<'rebuild-member'>, call: Call) => Promise<Outcome>;
+  /** The runner's checks. A run pauses between nodes if one that its plan names is missing. */
+  readonly checks?: readonly Check[];
   readonly journal: Journal;
   readonly lease: Lease;
   readonly clock: Clock;

@@ -1,5 +1,5 @@
 import { decide } from '../decide/decide.js';
-import type { Decision, Watch } from '../decide/decision.js';
+import type { Decision, Wait, Watch } from '../decide/decision.js';
 import { pauseMs } from '../decide/pause.js';
 import { rootsInHand } from '../decide/root-site.js';
 import { keyOf, nodesInHand, nodesOut, nodesToShow, type Situation } from '../decide/site.js';
@@ -11,11 +11,13 @@ import { errorMessage } from '../model/error-message.js';
 import type { Observation } from '../model/observation.js';
 import type { Plan } from '../plan/plan.js';
 import { act } from './act.js';
+import { CheckRunner } from './check-runner.js';
 import type { RunEnd, RunEvent, StopSignal } from './events.js';
 import { factOf } from './fact-of.js';
 import { gather } from './gather.js';
 import { leaseForLook } from './hold-lease.js';
 import { type LastAnswer, repeatsRejectedAttach, withAnswer } from './last-answer.js';
+import { notifyStop } from './notify-stop.js';
 import type { Ports } from './ports.js';
 import { Recorder } from './recorder.js';
 import { WaveTurns } from './wave-turns.js';
@@ -49,6 +51,7 @@ export async function* run(ports: Ports, request: RunRequest): AsyncGenerator<Ru
   try {
     return yield* going.begin();
   } finally {
+    going.checks.cancel();
     // A lease that cannot be given back runs out by itself; how the run ended is what counts.
     await ports.lease.release(going.held).catch(() => undefined);
   }
@@ -56,6 +59,7 @@ export async function* run(ports: Ports, request: RunRequest): AsyncGenerator<Ru
 
 class Run {
   held: Held;
+  readonly checks: CheckRunner;
   readonly #ports: Ports;
   readonly #request: RunRequest;
   readonly #recorder: Recorder;
@@ -69,6 +73,7 @@ class Run {
     this.#ports = ports;
     this.#request = request;
     this.held = held;
+    this.checks = new CheckRunner(ports.checks ?? [], ports.clock);
     this.#recorder = new Recorder(ports, request.holder);
   }
 
@@ -84,11 +89,21 @@ class Run {
       const end = yield* this.#record({ kind: 'plan-accepted', plan });
       if (end !== 'again') return end;
     }
-    const { phase } = this.#recorder.progress;
+    return yield* this.#attach();
+  }
+
+  async *#attach(): AsyncGenerator<RunEvent, RunEnd> {
+    const { progress } = this.#recorder;
+    const { phase } = progress;
     if (phase.kind === 'finished') return phase;
-    if (phase.kind === 'halted') return { kind: 'halted', halt: phase.halt };
-    const end = yield* this.#record({ kind: 'runner-attached', epoch: this.held.epoch });
-    return end === 'again' ? yield* this.#loop() : end;
+    if (phase.kind === 'halted' && !this.checks.owesNotification(progress)) return phase;
+    const attached = yield* this.#record({ kind: 'runner-attached', epoch: this.held.epoch });
+    if (attached !== 'again') return attached;
+    const end = phase.kind === 'halted' ? phase : yield* this.#loop();
+    const idle = (): Promise<unknown> =>
+      this.#ports.clock.sleep(this.#plan().settings.pollMs).then(() => this.#stillMine());
+    yield* notifyStop(end, { checks: this.checks, recorder: this.#recorder, stop: this.#request.stop, idle });
+    return end;
   }
 
   async *#loop(): AsyncGenerator<RunEvent, RunEnd> {
@@ -138,27 +153,39 @@ class Run {
       const { heldHalts, yielded } = this.#turns;
       const { decision, watch } = decide({ ...situation, watch: this.#watch, wish, heldHalts, yielded });
       this.#watch = watch;
-      if (decision.kind === 'stop') return this.#stopped(decision.because);
-      if (decision.kind === 'wait') {
-        yielded.clear();
-        // What was called on this look is looked for at once.
-        if (called.size > 0) return 'again';
-        yield { kind: 'waiting', at: observation.at, waits: decision.waits };
-        await this.#pause(situation);
-        return 'again';
-      }
-      if (decision.kind === 'act') {
-        const end = yield* this.#act(decision, { observation, called });
-        if (end !== 'goes-on') return end;
-        continue;
-      }
-      const before = progress.next;
-      const end = yield* this.#record(factOf(withAnswer(decision, this.#lastAnswer)));
-      if (end !== 'again') return end;
-      // Somebody else wrote first: what was decided may no longer be so.
-      if (this.#recorder.progress.next !== before + 1) return 'again';
+      const end = yield* this.#carryOut(decision, situation);
+      if (end !== 'goes-on') return end;
     }
     return 'again';
+  }
+
+  async *#carryOut(
+    decision: Decision,
+    situation: Situation & { readonly called: Set<string> },
+  ): AsyncGenerator<RunEvent, RunEnd | 'again' | 'goes-on'> {
+    const step = this.checks.before(situation, decision);
+    if (step === 'wait') return yield* this.#wait([], situation);
+    if (step !== 'clear') return yield* this.#recordDecided(step);
+    if (decision.kind === 'stop') return this.#stopped(decision.because);
+    if (decision.kind === 'wait') return yield* this.#wait(decision.waits, situation);
+    if (decision.kind === 'act') return yield* this.#act(decision, situation);
+    return yield* this.#recordDecided(factOf(withAnswer(decision, this.#lastAnswer)));
+  }
+
+  async *#wait(waits: readonly Wait[], situation: Situation): AsyncGenerator<RunEvent, 'again'> {
+    this.#turns.yielded.clear();
+    // The result of a call is observed without delay.
+    if ((situation.called?.size ?? 0) > 0) return 'again';
+    yield { kind: 'waiting', at: situation.observation.at, waits };
+    await this.#pause(situation);
+    return 'again';
+  }
+
+  async *#recordDecided(fact: Fact): AsyncGenerator<RunEvent, RunEnd | 'again' | 'goes-on'> {
+    const before = this.#recorder.progress.next;
+    const end = yield* this.#record(fact);
+    // If another writer came first, the decision may be outdated.
+    return end === 'again' && this.#recorder.progress.next === before + 1 ? 'goes-on' : end;
   }
 
   /** `goes-on`: it was called, and what does not depend on it may be decided on the same look. */
@@ -248,7 +275,7 @@ class Run {
     const { phase } = this.#recorder.progress;
     if (phase.kind === 'finished') return phase;
     if (phase.kind === 'halted') return { kind: 'halted', halt: phase.halt };
-    if (because === 'paused' && phase.kind === 'paused') return { kind: 'paused', because: phase.because };
+    if (because === 'paused' && phase.kind === 'paused') return phase;
     return { kind: 'interrupted', at: this.#isAnyoneOut() ? 'now' : 'safe-point' };
   }
 

@@ -1,3 +1,4 @@
+import type { PlannedCheck } from '../model/check.js';
 import { groupBy } from '../model/group-by.js';
 import { toleranceOf } from '../model/quorum.js';
 import type { Observation } from '../model/observation.js';
@@ -29,6 +30,8 @@ export interface PlanRequest {
   readonly roots?: readonly KnownRoot[];
   /** With the intent `heal`: the only nodes to replace. Defaults to every unhealthy or outdated node. */
   readonly only?: Selection;
+  /** The checks between nodes. Ignored unless the plan is an upgrade. */
+  readonly checks?: readonly PlannedCheck[];
 }
 
 /** A plan to approve, nothing to do (with the reason for each node), or every reason why not. */
@@ -81,6 +84,7 @@ export function planUpgrade(request: PlanRequest): Planned {
     ...shape,
     cautions: conversion === null ? cautions : [conversion.says, ...cautions],
     ...whereGiven(request, conversion),
+    ...checksOf(request, { moves, skipped, ...shape }),
   });
   return { kind: 'planned', plan };
 }
@@ -145,6 +149,26 @@ function whereGiven(
     ...(instanceType === undefined ? {} : { instanceType }),
     ...(guardLeft == null ? {} : { guardLeft }),
     ...(roots.length === 0 ? {} : { roots }),
+  };
+}
+
+/** Safety rule: checks never delay a repair or a rollback. An upgrade that only replaces failed nodes of a running cluster is a repair. */
+function checksOf(
+  { intent, checks: given = [] }: PlanRequest,
+  { moves, skipped, forms }: Pick<Plan, 'forms' | 'moves' | 'skipped'>,
+): Pick<Plan, 'checks'> {
+  const isDown = ({ place }: Move): boolean => place === 'unhealthy' || place === 'absent';
+  const isRepair = forms === 'yes' || (moves.length > 0 && skipped.length > 0 && moves.every(isDown));
+  if (intent !== 'upgrade' || isRepair || given.length === 0) return {};
+  // Copied field by field, because a runner's checks also have functions and limits.
+  return {
+    checks: given.map(({ name, at, says, nodes, rollback }) => ({
+      name,
+      at,
+      says,
+      ...(nodes === undefined ? {} : { nodes }),
+      ...(rollback === undefined ? {} : { rollback }),
+    })),
   };
 }
 

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { type PlannedCheck, plannedCheckSchema } from '../model/check.js';
 import {
   type Image,
   imageSchema,
@@ -113,6 +114,8 @@ export interface Plan {
   readonly guardLeft?: Readonly<Record<string, string>>;
   /** The root volumes that runs before this one have recorded. Absent: none. */
   readonly roots?: readonly KnownRoot[];
+  /** The checks between nodes, in the order in which they run. Only upgrades have them. */
+  readonly checks?: readonly PlannedCheck[];
 }
 
 /** A plan before its hash is known. */
@@ -171,6 +174,7 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
   ),
   skipped: z.array(z.strictObject({ node, because: z.string() })),
   cautions: z.array(z.string()),
+  checks: z.array(plannedCheckSchema).exactOptional(),
   guardLeft: z.record(z.string(), z.string()).exactOptional(),
   roots: z
     .array(

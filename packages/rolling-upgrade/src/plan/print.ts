@@ -15,6 +15,10 @@ export function printPlan(plan: Plan): string {
     ),
     ...conversionLines(plan),
     ...plan.skipped.map((skip) => `  -  ${skip.node.padEnd(width)}  nothing: ${skip.because}`),
+    ...(plan.checks ?? []).map(
+      ({ name, says, rollback }) =>
+        `  ?  ${name}: ${says}${rollback === true ? ', or the upgrade is rolled back if that is safe' : ''}`,
+    ),
     ...plan.cautions.map((caution) => `  !  ${caution}`),
     `plan ${plan.hash.slice(0, 12)}`,
   ].join('\n');

@@ -60,6 +60,7 @@ const phrases: Phrases = {
   'step-reopened': ({ step, because }) => `${step} again: ${because}`,
   halted: ({ halt }) =>
     `HALTED at ${halt.step}: ${halt.because} | ${halt.safe.join(' ')} | next: ${halt.next.map((one) => one.command).join(' or ')}`,
+  checked: ({ check, result, says }) => `${check.at} ${check.name}: ${result}: ${says}`,
   paused: asked,
   resumed: asked,
   aborted: asked,

@@ -19,7 +19,7 @@ import { credentialsFailed } from '../../account/credentials-failed.js';
 import { requireBucket } from '../../account/state-bucket.js';
 import { type Interrupts, onSignals } from '../../program/interrupts.js';
 import { say } from '../../program/say.js';
-import { configOf, lastingCredentials } from '../../account/command-setup.js';
+import { lastingCredentials, readSettings } from '../../account/command-setup.js';
 import { withNext } from '../../account/with-next.js';
 import type { CommandHints } from '../../render/command-hints.js';
 import { holderName } from '../../account/stale-lease.js';
@@ -41,6 +41,10 @@ export interface Account {
   readonly entries: Map<string, readonly Entry[]>;
   /** Overrides of the engine's settings. */
   readonly settings: Readonly<Record<string, unknown>>;
+  /** The key `checks` of the local configuration, unvalidated. */
+  readonly checks?: unknown;
+  /** The cluster's name and environment in `moult.config.ts`, if it is defined there. */
+  readonly definedAs?: { readonly cluster: string; readonly environment: string };
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Folder of adopted clusters on this machine. */
   readonly folder: string;
@@ -76,7 +80,7 @@ export async function withAccount<Code extends number>(
   const { options, typed, services } = invocation;
   // Placeholders for settings that only provisioned clusters need.
   const fixed = { environment: 'adopted', cluster: 'adopted', keyPair: 'adopted' };
-  const config = await configOf({ options, environment, fixed });
+  const { config, checks } = await readSettings({ options, environment, fixed });
   using interrupts = onSignals(invocation.interrupts === 'unsaid' ? () => undefined : say);
   const found = await cloudFor(config, environment);
   try {
@@ -92,6 +96,7 @@ export async function withAccount<Code extends number>(
         ...(via === undefined ? {} : { via }),
         entries: new Map(),
         settings: config.settings ?? {},
+        checks,
         environment,
         folder: resolve(pathVariable(environment, 'MOULT_HOME') ?? '.moult', '_adopted'),
         say,

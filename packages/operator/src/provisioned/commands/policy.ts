@@ -8,6 +8,7 @@ import {
 } from '@moult/aws';
 import { partitionOf } from '@moult/cluster-stack';
 import { defaultStateBucket } from '../../account/default-state-bucket.js';
+import { parseChecks } from '../../checks/runner-checks.js';
 import type { SessionOptions } from '../session/open-session.js';
 import { clusterId } from '../session/cluster-session.js';
 import { networkScope } from '../preflight/network-scope.js';
@@ -28,7 +29,7 @@ export interface PolicyRequest {
  * @throws {CommandFailed} if the account or the part is invalid, or the whole policy is too large for IAM.
  */
 export async function policy(
-  parts: Pick<SessionOptions, 'config' | 'release' | 'cloud' | 'say'>,
+  parts: Pick<SessionOptions, 'checks' | 'config' | 'release' | 'cloud' | 'say'>,
   { account: given, part, answer }: PolicyRequest,
 ): Promise<ExitCode> {
   const { config, release } = parts;
@@ -48,6 +49,7 @@ export async function policy(
     partition,
     ...clusterId(parts),
     image: release.image.name,
+    ...(parseChecks(parts.checks).alarms === undefined ? {} : { readsAlarms: true }),
     ...(release.stack === undefined ? {} : { defined: { rolePolicies: release.stack.rolePolicies ?? [] } }),
   });
   answer(policyToPrint(whole, part));

@@ -5,6 +5,7 @@ import { readProvisioned } from '../rollout/provisioned-cluster.js';
 import { optionOf, renewalUnderWay, reread } from '../stack/reread.js';
 import { isSettled, readSecretsNote, type SecretsNote } from '../stack/secrets-note.js';
 import { writeSecrets } from './write-secrets.js';
+import { upgradeRequest } from '../../rollout/plan-rollout.js';
 import { resumeRun } from '../../rollout/run-rollout.js';
 import { renewPasswords } from './renew-passwords.js';
 import { rollOut } from '../../rollout/upgrade.js';
@@ -119,7 +120,7 @@ async function bringEveryNode(session: ClusterSession): Promise<ExitCode> {
   for (;;) {
     const cluster = await readProvisioned(session);
     const action = decideAction('renew-certificates', cluster);
-    if (action.kind === 'roll') return rollOut(cluster, { intent: 'upgrade', last: cluster.last });
+    if (action.kind === 'roll') return rollOut(cluster, upgradeRequest(cluster));
     // The unfinished run may be older than the secrets, so only a fresh plan proves that every node has them.
     const code = await resumeRun(cluster, action.record);
     if (code !== 0) return code;

@@ -81,6 +81,8 @@ export async function openThrowaway(
   const session = await openSession({
     ...parts,
     config,
+    // The checks are meant for the real cluster.
+    checks: undefined,
     auth,
     typed: parts.typed.within(environment, { '--key-pair': environment, ...named }),
     lifetime: { kind: 'throwaway', expires },

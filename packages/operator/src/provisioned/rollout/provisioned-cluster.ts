@@ -9,6 +9,7 @@ import type {
   RolloutRequest,
   Target,
 } from '../../rollout/managed-cluster.js';
+import { rollBackCluster } from '../../rollout/rollback.js';
 import { type Situation, situationOf } from '../../rollout/situation.js';
 import { applyStack, applyStackWithSecrets } from './apply-stack.js';
 import { sayCredentialsEnd } from './credentials-end.js';
@@ -100,6 +101,11 @@ export async function readProvisioned(
       const { back, origin } = await rollbackSession(session, required(stack), image);
       return { ...cluster, ...rolloutSteps(back, known, { ...options, origin }) };
     },
+    // A rotation keeps the release, so a rollback would undo the upgrade before it.
+    rollBack:
+      session.renewal === 'here'
+        ? undefined
+        : async () => session.rollBack?.(session) ?? rollBackCluster(await readProvisioned(session)),
     resume: (record) => resume(session, { record, known }, options),
     describe: async () => {
       const summary = stack === null ? null : await sayCluster(session, stack);

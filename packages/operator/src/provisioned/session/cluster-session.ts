@@ -1,6 +1,7 @@
-import type { Clients, SshAuth, ClusterSecrets } from '@moult/aws';
+import { callerIdentity, type Clients, type SshAuth, type ClusterSecrets } from '@moult/aws';
 import type { Lifetime } from '@moult/cluster-stack';
 import type { Entry, Observation, RunEvent } from '@moult/rolling-upgrade';
+import type { ExitCode } from '@moult/service';
 import type { Config } from '../../config/config.js';
 import type { Interrupts } from '../../program/interrupts.js';
 import type { RunRecords } from '../../rollout/current-run.js';
@@ -23,6 +24,10 @@ type Sight =
 /** The context of a command: one cluster in one environment and cloud, and the process that works on it. */
 export interface ClusterSession {
   readonly config: Config;
+  /** The key `checks` of the local configuration, unvalidated. */
+  readonly checks?: unknown;
+  /** Replaces the release's own rollback after a firing alarm. It is passed the session of the upgrade. */
+  readonly rollBack?: (session: ClusterSession) => Promise<ExitCode>;
   readonly release: ClusterRelease;
   readonly cloud: CloudAccess;
   readonly clients: Clients;
@@ -133,5 +138,9 @@ export function storesOf(session: ClusterSession): ClusterStores {
 export function runnerOf(session: ClusterSession): Runner {
   const { holder, say, typed: hints, interrupts, now, writes, report = 'off', onEvent } = session;
   const writeProbe = writes === 'tried' ? 'on' : 'off';
-  return { holder, say, hints, interrupts, now, writeProbe, report, onEvent };
+  const runner: Runner = { holder, say, hints, interrupts, now, writeProbe, report, onEvent };
+  if (session.checks === undefined) return runner;
+  const caller = async (): Promise<string> => (await callerIdentity(session.clients.sts)).arn;
+  const { checks: given, cloud } = session;
+  return { ...runner, checks: { given, holder, caller, subject: clusterId(session), client: cloud.client } };
 }

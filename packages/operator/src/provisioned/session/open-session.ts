@@ -34,6 +34,8 @@ import { SshPools } from '../engine/open-cluster.js';
 /** The options for opening a session. */
 export interface SessionOptions {
   readonly config: Config;
+  /** The key `checks` of the local configuration, unvalidated. */
+  readonly checks?: unknown;
   readonly release: ClusterRelease;
   readonly cloud: CloudAccess;
   /** Set for a new throwaway environment. Otherwise the environment's tags decide. */

@@ -2,7 +2,7 @@ import { pathVariable, variable } from '@moult/aws';
 import { CommandFailed } from '@moult/service';
 import { TerraformFailed } from '../terraform/terraform.js';
 import type { Config } from '../../config/config.js';
-import { configOf, lastingCredentials } from '../../account/command-setup.js';
+import { lastingCredentials, readSettings } from '../../account/command-setup.js';
 import { cloudFor } from '../../account/cloud-for.js';
 import type { ClusterSession } from './cluster-session.js';
 import { type SessionOptions, openSession } from './open-session.js';
@@ -30,7 +30,7 @@ export interface Invocation {
   /** Settings that the command fixes itself. */
   readonly fixed?: Readonly<Partial<Config>>;
   /** For a defined cluster: its settings and hints, which replace those from flags and variables. */
-  readonly defined?: Pick<SessionOptions, 'config' | 'typed'> & {
+  readonly defined?: Pick<SessionOptions, 'checks' | 'config' | 'typed'> & {
     /** Derives the command's session, for example from the definition that the environment runs. */
     readonly session: (opened: ClusterSession) => Promise<ClusterSession>;
   };
@@ -66,7 +66,7 @@ export async function withSessionOptions<Code extends number>(
   const typed =
     invocation.defined?.typed ??
     commandHints(release.name, command, through, { ...typedOptions(invocation), scope, starter });
-  const config = invocation.defined?.config ?? (await configOf(invocation));
+  const { config, checks } = invocation.defined ?? (await readSettings(invocation));
   refuseReservedName(config, invocation);
   // For logs and Terraform's working files. All durable state is in the state bucket.
   const home = pathVariable(environment, 'MOULT_HOME') ?? '.moult';
@@ -74,7 +74,7 @@ export async function withSessionOptions<Code extends number>(
   const found = await cloudFor(config, environment);
   try {
     const cloud = invocation.credentials === undefined ? found : await lastingCredentials(found, interrupts);
-    return await work({ config, release, cloud, environment, say, interrupts, typed, home });
+    return await work({ config, checks, release, cloud, environment, say, interrupts, typed, home });
   } catch (error) {
     if (error instanceof TerraformFailed) {
       throw CommandFailed.of(

@@ -1,0 +1,84 @@
+import type { AlarmState } from '@moult/aws';
+import {
+  type Check,
+  type CheckEvent,
+  type CheckResult,
+  errorMessage,
+  spanText,
+} from '@moult/rolling-upgrade';
+import type { AlarmOptions } from '../config/define-cluster.js';
+import { polled } from './polled.js';
+
+const minute = 60_000;
+
+/** Metrics of a replaced node are missing for a few periods. An alarm without data for longer (ms) pauses the run. */
+const noDataMs = 5 * minute;
+
+/** CloudWatch evaluates an alarm once a minute. */
+const evaluationMs = minute;
+
+/** The default watch time (ms) for a composite alarm, whose periods are unknown, and the limit of the default for all others. */
+const defaultWatch = { compositeMs: 5 * minute, maxMs: 15 * minute };
+
+/** Reads the named alarms. Those that do not exist are absent. */
+export type ReadAlarms = (names: readonly string[], signal: AbortSignal) => Promise<readonly AlarmState[]>;
+
+/** CloudWatch alarms as a check: before each node, during its bake, and afterwards until they would have fired. */
+export function alarmCheck(options: AlarmOptions, read: ReadAlarms): Check {
+  const names = [...new Set(options.names)].sort();
+  let noDataSince = new Map<string, number>();
+  const check = async (event: CheckEvent, signal: AbortSignal): Promise<CheckResult> => {
+    const alarms = await read(names, signal).catch((error: unknown) => {
+      throw new Error(`cannot read the alarms: ${errorMessage(error)}`, { cause: error });
+    });
+    const withoutData = alarms.filter(({ state }) => state === 'no-data');
+    noDataSince = new Map(withoutData.map(({ name }) => [name, noDataSince.get(name) ?? event.now]));
+    const missing = names.filter((name) => !alarms.some((alarm) => alarm.name === name));
+    return problemOf(alarms, missing) ?? noData(noDataSince, event.now) ?? watched(alarms, options, event);
+  };
+  return {
+    name: `alarms ${names.join(', ')}`,
+    at: ['before-node', 'bake', 'after-node', 'before-conversion'],
+    says: 'must be OK before, during and after each node',
+    ...(options.rollback === true ? { rollback: true } : {}),
+    deadlineMs: minute,
+    retryMs: 5_000,
+    freshMs: 10_000,
+    // The watch time and the limit for missing data end every wait before this.
+    waitMs: 48 * 60 * minute,
+    start: (event) => polled((signal) => check(event, signal)),
+  };
+}
+
+/** Safety rule: only an alarm that exists and is not firing lets a run continue. */
+function problemOf(alarms: readonly AlarmState[], missing: readonly string[]): CheckResult | null {
+  const firing = alarms.filter(({ state }) => state === 'firing');
+  const says = firing.map(({ name, reason }) => `${name} is firing (${reason})`).join('; ');
+  if (firing.length > 0) return { kind: 'pause', says, rollback: true };
+  if (missing.length === 0) return null;
+  return { kind: 'pause', says: `no alarm in this account and region is named ${missing.join(', ')}` };
+}
+
+function noData(since: ReadonlyMap<string, number>, now: number): CheckResult | null {
+  if (since.size === 0) return null;
+  const overdue = [...since].flatMap(([name, at]) => (now - at > noDataMs ? [name] : []));
+  return overdue.length > 0
+    ? { kind: 'pause', says: `no data for ${spanText(noDataMs)}: ${overdue.join(', ')}` }
+    : { kind: 'wait', says: `no data yet: ${[...since.keys()].join(', ')}` };
+}
+
+/** The bake time is shorter than an alarm's period, so the alarms are watched for longer after a node. */
+function watched(
+  alarms: readonly AlarmState[],
+  { watchSeconds }: AlarmOptions,
+  { at, node = '', progress, now }: CheckEvent,
+): CheckResult {
+  if (at !== 'after-node') return { kind: 'continue', says: 'OK' };
+  const needed = alarms.map(({ evaluationMs: ms }) => (ms ?? defaultWatch.compositeMs) + evaluationMs);
+  const watchMs =
+    watchSeconds === undefined ? Math.min(Math.max(...needed), defaultWatch.maxMs) : watchSeconds * 1_000;
+  const provedAt = progress.subjects[node]?.steps.prove?.at ?? now;
+  return now - provedAt < watchMs
+    ? { kind: 'wait', says: `OK so far; watching for ${spanText(watchMs)}` }
+    : { kind: 'continue', says: `OK ${spanText(now - provedAt)} after the bake` };
+}

@@ -1,0 +1,116 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { stripVTControlCharacters } from 'node:util';
+import { type Check, type CheckEvent, type CheckResult, errorMessage } from '@moult/rolling-upgrade';
+import type { HookOptions } from '../config/define-cluster.js';
+import { polled } from './polled.js';
+
+/** `EX_TEMPFAIL` of sysexits.h: try again later. */
+const waitCode = 75;
+
+/** Only the end of a hook's output is kept, so that a flood costs no memory. */
+const tailCharacters = 400;
+
+/** A cancelled hook gets this long (ms) between SIGTERM and SIGKILL. */
+const killAfterMs = 2_000;
+
+/** After a hook has exited, its output is read for at most this long (ms): a background process may hold the pipes open. */
+const drainMs = 500;
+
+/** The cluster that a hook is told about. */
+export interface HookSubject {
+  readonly environment: string;
+  readonly cluster: string;
+}
+
+/** A command as a check. It runs in the working folder, with this process's variables. */
+export function hookCheck(hook: HookOptions, subject: HookSubject): Check {
+  const { name, on, command, timeoutSeconds = 60, waitMinutes = 30 } = hook;
+  return {
+    name: `hook ${name}`,
+    at: on,
+    says: `runs at ${on.join(', ')}`,
+    deadlineMs: timeoutSeconds * 1_000,
+    retryMs: 10_000,
+    waitMs: waitMinutes * 60_000,
+    start: (event) => polled((signal) => runHook(command, hookInput(event, subject), signal)),
+  };
+}
+
+/** The JSON document on a hook's standard input; docs/guides/control-an-upgrade.md describes it. Pure. */
+function hookInput({ at, node, plan, progress, now, end }: CheckEvent, subject: HookSubject): object {
+  const spec = plan.nodes.find(({ name }) => name === node);
+  const replaced = plan.moves.filter((move) => progress.subjects[move.node]?.stage === 'proven');
+  return {
+    version: 1,
+    event: at,
+    time: new Date(now).toISOString(),
+    ...subject,
+    run: `${plan.hash.slice(0, 12)}-${String(progress.acceptedAt)}`,
+    intent: plan.intent,
+    service: plan.service.name,
+    serviceVersion: plan.serviceVersion,
+    image: plan.image.id,
+    nodes: plan.moves.map((move) => move.node),
+    replaced: replaced.map((move) => move.node),
+    ...(spec === undefined ? {} : { node: { name: spec.name, address: spec.address, zone: spec.zone } }),
+    ...outcomeOf(end),
+  };
+}
+
+function outcomeOf(end: CheckEvent['end']): object {
+  if (end?.kind === 'finished') return { outcome: end.outcome };
+  if (end?.kind === 'halted') {
+    const { subject, step, because } = end.halt;
+    return { outcome: 'halted', reason: `${subject} ${step}: ${because}` };
+  }
+  if (end?.kind === 'paused') return { outcome: 'paused', reason: end.because };
+  return end?.kind === 'blind' ? { outcome: 'unreachable', reason: end.because } : {};
+}
+
+async function runHook(
+  [program = '', ...args]: readonly string[],
+  input: object,
+  signal: AbortSignal,
+): Promise<CheckResult> {
+  // Its own process group keeps Ctrl-C away, and lets a cancellation reach its children.
+  const child = spawn(program, args, { detached: true, stdio: 'pipe' });
+  let output = '';
+  for (const stream of [child.stdout, child.stderr])
+    stream
+      .setEncoding('utf8')
+      .on('data', (text: string) => (output = (output + text).slice(-tailCharacters)));
+  // A hook need not read its input.
+  child.stdin.on('error', () => undefined).end(`${JSON.stringify(input)}\n`);
+  signal.addEventListener('abort', () => void terminate(child));
+  const closed = once(child, 'close').catch(() => undefined);
+  try {
+    await once(child, 'exit');
+  } catch (error) {
+    return { kind: 'pause', says: `cannot start ${program}: ${errorMessage(error)}` };
+  }
+  await Promise.race([closed, sleep(drainMs, undefined, { ref: false })]);
+  for (const stream of [child.stdout, child.stderr]) stream.destroy();
+  return resultOf(child, output);
+}
+
+function resultOf({ exitCode, signalCode }: ChildProcess, output: string): CheckResult {
+  const status = exitCode === null ? `killed by ${String(signalCode)}` : `exit code ${String(exitCode)}`;
+  const text = stripVTControlCharacters(output)
+    .replaceAll(/[\s\p{Cc}]+/gu, ' ')
+    .trim();
+  const kind = exitCode === 0 ? 'continue' : exitCode === waitCode ? 'wait' : 'pause';
+  return { kind, says: text === '' ? status : `${status}: ${text}` };
+}
+
+async function terminate({ pid }: ChildProcess): Promise<void> {
+  if (pid === undefined) return;
+  try {
+    process.kill(-pid, 'SIGTERM');
+    await sleep(killAfterMs);
+    process.kill(-pid, 'SIGKILL');
+  } catch {
+    // The process group has exited.
+  }
+}

@@ -1,0 +1,51 @@
+import { type ClientOptions, readAlarms } from '@moult/aws';
+import type { Check } from '@moult/rolling-upgrade';
+import { CommandFailed } from '@moult/service';
+import type { CheckOptions } from '../config/define-cluster.js';
+import { terminalOf } from '../program/confirm.js';
+import { alarmCheck } from './alarms.js';
+import { approvalCheck, type Approver } from './approval.js';
+import { hookCheck, type HookSubject } from './hook.js';
+import { maintenanceCheck } from './maintenance.js';
+import { checksSchema } from './schema.js';
+
+/** A command's checks, and everything that they need. */
+export interface CheckSetup extends Pick<Approver, 'caller' | 'holder'> {
+  /** The key `checks` of the local configuration. It is validated on use, so that a mistake in it never blocks a repair. */
+  readonly given: unknown;
+  readonly subject: HookSubject;
+  readonly client: ClientOptions;
+}
+
+/**
+ * Validates the key `checks`. Undefined counts as empty.
+ * @throws {CommandFailed} (1) with every mistake.
+ */
+export function parseChecks(given: unknown): CheckOptions {
+  // The round trip drops keys whose value is undefined.
+  const parsed = checksSchema.safeParse(JSON.parse(JSON.stringify(given ?? {})));
+  if (parsed.success) return parsed.data;
+  const problems = parsed.error.issues.map(({ path, message }) => {
+    const key = path.map((part) => (typeof part === 'number' ? `[${String(part)}]` : `.${String(part)}`));
+    return `checks${key.join('')} in moult.config.ts ${message}.`;
+  });
+  throw CommandFailed.of('invalid-definition', 1, problems);
+}
+
+/**
+ * The configured checks, in the order in which they run at each point. Hooks follow windows and alarms, so that a hook silences a node only
+ * once it may begin.
+ * @throws {CommandFailed} (1) if the configuration is invalid.
+ */
+export function configuredChecks(setup: CheckSetup | undefined): readonly Check[] {
+  if (setup === undefined) return [];
+  const { hooks = [], approval = 'none', alarms, maintenance } = parseChecks(setup.given);
+  return [
+    ...(maintenance === undefined ? [] : [maintenanceCheck(maintenance)]),
+    ...(alarms === undefined
+      ? []
+      : [alarmCheck(alarms, (names, signal) => readAlarms(setup.client, names, signal))]),
+    ...hooks.map((hook) => hookCheck(hook, setup.subject)),
+    ...(approval === 'none' ? [] : [approvalCheck(approval, { ...setup, terminal: terminalOf })]),
+  ];
+}

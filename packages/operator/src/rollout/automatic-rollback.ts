@@ -1,0 +1,31 @@
+import type { RunEnd } from '@moult/rolling-upgrade';
+import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
+import { currentRun } from './current-run.js';
+import type { ManagedCluster } from './managed-cluster.js';
+
+/** Whether a check has paused a run and requested its rollback. An operator who has interrupted the command decides instead. */
+export function isRollbackDue({ runner }: ManagedCluster, end: RunEnd): end is RunEnd & { kind: 'paused' } {
+  return end.kind === 'paused' && end.check?.rollback === true && runner.interrupts.wish() === 'none';
+}
+
+/** Rolls back after a firing alarm. Returns null if the rollback is refused, which leaves the run paused. */
+export async function rollBackAutomatically(
+  cluster: ManagedCluster,
+  because: string,
+): Promise<ExitCode | null> {
+  const { runner, records } = cluster;
+  if (cluster.rollBack === undefined) return null;
+  runner.say(`rolling back: ${because}`);
+  try {
+    const code = await cluster.rollBack();
+    if (code !== 0) return code;
+  } catch (error) {
+    const { phase } = (await currentRun(records)).progress;
+    if (!(error instanceof CommandFailed) || phase.kind !== 'paused') throw error;
+    runner.say(`the automatic rollback was refused: ${error.message}`);
+    return null;
+  }
+  runner.say(`the upgrade was rolled back: ${because}`);
+  sayReasons(runner, 'rolled-back');
+  return 3;
+}

@@ -1,0 +1,75 @@
+import { haltCause } from '../journal/halt.js';
+import { subjectOf } from '../journal/progress.js';
+import type { CheckId, PlannedCheck } from '../model/check.js';
+import { closing } from '../model/step-name.js';
+import type { Move } from '../plan/plan.js';
+import { nextMove } from './active.js';
+import { halfConverted } from './data-site.js';
+import type { Decision } from './decision.js';
+import { nodesOut, type Situation, unfinished, waveOf } from './site.js';
+
+/** A point that a run has reached. */
+export type Occasion = Omit<CheckId, 'name'>;
+
+/** The points whose checks must have a result before `decision` is carried out, in order. `bake` never blocks it. Pure. */
+export function occasionsBefore(situation: Situation, decision: Decision): readonly Occasion[] {
+  const { plan, progress } = situation;
+  // Safety rule: nothing blocks a run while a node is out, or while members have data of different versions.
+  if (nodesOut(situation).length > 0) return baking(situation);
+  if (halfConverted(situation) !== null || !canWait(decision)) return [];
+  const end: readonly Occasion[] = decision.kind === 'finish' ? [{ at: 'run-end' }] : [];
+  if (plan.checks === undefined || progress.phase.kind !== 'running') return end;
+  const replaced = plan.moves.filter((move) => isReplaced(situation, move));
+  return [
+    { at: 'run-start' },
+    ...replaced.map(({ node }): Occasion => ({ at: 'after-node', node })),
+    ...upcoming(situation),
+    ...end,
+  ];
+}
+
+/** Whether a check runs on an occasion. Pure. */
+export function appliesTo(check: PlannedCheck, { at, node }: Occasion, situation: Situation): boolean {
+  if (!check.at.includes(at)) return false;
+  if (at !== 'after-node' || check.nodes === undefined) return true;
+  const { moves, conversion } = situation.plan;
+  const replaced = moves.filter((move) => isReplaced(situation, move));
+  const own = replaced.find((move) => move.node === node);
+  const wave = own === undefined ? [] : waveOf(moves, own);
+  if (wave.at(-1)?.node !== node) return false;
+  if (check.nodes === 'first' && replaced.length > wave.length) return false;
+  // The result of an earlier node is in the journal, so only the last node is excluded here.
+  return replaced.length < moves.length || conversion?.way === 'forth';
+}
+
+/** Bookkeeping and real failures go ahead. An expired deadline waits, because a check may have used up the time. */
+function canWait(decision: Decision): boolean {
+  if (decision.kind === 'halt') return haltCause(decision.halt) === 'deadline-exceeded';
+  return decision.kind !== 'stop' && decision.kind !== 'pass' && decision.kind !== 'reopen';
+}
+
+/** A node that went back to its old root volume is healthy, but not replaced. */
+function isReplaced({ progress }: Situation, { node }: Move): boolean {
+  const { stage, root } = subjectOf(progress, node);
+  return stage === 'proven' && (root?.course ?? 'forth') === 'forth';
+}
+
+function baking({ plan, progress }: Situation): readonly Occasion[] {
+  if (plan.checks === undefined || progress.phase.kind !== 'running') return [];
+  const move = plan.moves.find(({ node }) => subjectOf(progress, node).steps.prove?.kind === 'started');
+  return move === undefined ? [] : [{ at: 'bake', node: move.node }];
+}
+
+function upcoming(situation: Situation): readonly Occasion[] {
+  const { plan, progress } = situation;
+  const left = unfinished(situation);
+  const next = nextMove(situation, left);
+  if (next === undefined) {
+    const step = subjectOf(progress, closing).steps['convert-data'];
+    const isAhead = plan.conversion?.way === 'forth' && (step === undefined || step.kind === 'started');
+    return isAhead ? [{ at: 'before-conversion' }] : [];
+  }
+  return waveOf(left, next)
+    .filter(({ node }) => subjectOf(progress, node).stage === 'before')
+    .map(({ node }) => ({ at: 'before-node', node }));
+}

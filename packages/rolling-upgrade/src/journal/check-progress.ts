@@ -1,0 +1,54 @@
+import { type CheckId, checkKey, type CheckPoint } from '../model/check.js';
+import type { Entry, Fact } from './fact.js';
+import type { CheckState, Progress } from './progress.js';
+
+/** The last journaled state of a check. Undefined if it has none. */
+export function checkStateOf({ checks }: Progress, check: CheckId): CheckState | undefined {
+  return checks?.[checkKey(check)];
+}
+
+/** Applies a check's result. Time spent in a blocking check does not count against the deadlines of steps. */
+export function checked(
+  progress: Progress,
+  fact: Extract<Fact, { kind: 'checked' }>,
+  entry: Entry,
+): Progress {
+  const { check, result, says } = fact;
+  const next = withState(progress, check, { point: check.at, result, says, by: entry.by, at: entry.at });
+  const hasBlocked = result !== 'wait' && check.at !== 'bake' && check.at !== 'run-halt';
+  return hasBlocked ? { ...next, resumedAt: entry.at } : next;
+}
+
+/** Applies the effect of any other entry on the checks. */
+export function checksAfter(progress: Progress, { fact, by, at }: Entry): Progress {
+  // A result from before a node was begun may be hours old when another runner continues.
+  if (fact.kind === 'runner-attached') {
+    const stops =
+      progress.phase.kind === 'halted' || progress.phase.kind === 'paused' ? [] : (['run-halt'] as const);
+    return without(progress, ['before-node', 'before-conversion', ...stops]);
+  }
+  if (fact.kind === 'halted') return without(progress, ['run-halt']);
+  if (fact.kind === 'paused') {
+    const { check, because: says } = fact;
+    const paused = without(progress, ['run-halt']);
+    return check === undefined
+      ? paused
+      : withState(paused, check, { point: check.at, result: 'paused', says, by, at });
+  }
+  if (fact.kind !== 'resumed' || progress.checks === undefined) return progress;
+  const states = Object.entries(progress.checks).map(([key, state]): [string, CheckState] => [
+    key,
+    state.result === 'paused' ? { ...state, result: 'resumed', says: fact.because, by, at } : state,
+  ]);
+  return { ...progress, checks: Object.fromEntries(states) };
+}
+
+function withState(progress: Progress, check: CheckId, state: CheckState): Progress {
+  return { ...progress, checks: { ...progress.checks, [checkKey(check)]: state } };
+}
+
+function without(progress: Progress, points: readonly CheckPoint[]): Progress {
+  if (progress.checks === undefined) return progress;
+  const kept = Object.entries(progress.checks).filter(([, { point }]) => !points.includes(point));
+  return { ...progress, checks: Object.fromEntries(kept) };
+}

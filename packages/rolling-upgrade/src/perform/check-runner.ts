@@ -1,0 +1,193 @@
+import { appliesTo, type Occasion, occasionsBefore } from '../decide/check-points.js';
+import type { Decision } from '../decide/decision.js';
+import type { Situation } from '../decide/site.js';
+import { checkStateOf } from '../journal/check-progress.js';
+import type { Fact } from '../journal/fact.js';
+import type { Progress } from '../journal/progress.js';
+import { type CheckId, checkKey, isNotification } from '../model/check.js';
+import { errorMessage } from '../model/error-message.js';
+import { spanText } from '../model/time-text.js';
+import type { Check, CheckEvent, CheckResult, RunningCheck } from './check.js';
+import type { RunEnd } from './events.js';
+import type { Clock } from './ports.js';
+
+/** The next step of the checks: record a fact, poll again later, or let the run go ahead. */
+export type CheckStep = Fact | 'wait' | 'clear';
+
+type Context = Pick<CheckEvent, 'end' | 'plan' | 'progress'>;
+
+/** A check that applies now. */
+interface Due {
+  readonly id: CheckId;
+  readonly check: Check;
+}
+
+interface Execution {
+  readonly key: string;
+  readonly running: RunningCheck;
+  readonly startedAt: number;
+  /** Kept until the journal has it. */
+  result: CheckResult | null;
+}
+
+/** A journal entry stays small, whatever a check prints. */
+const maxText = 1_000;
+
+/** Executes the checks of one runner, one at a time, without blocking it. */
+export class CheckRunner {
+  readonly #checks: readonly Check[];
+  readonly #clock: Clock;
+  /** When each check last finished, by key. */
+  readonly #finishedAt = new Map<string, number>();
+  readonly #skipped = new Set<string>();
+  #execution: Execution | null = null;
+
+  constructor(checks: readonly Check[], clock: Clock) {
+    this.#checks = checks;
+    this.#clock = clock;
+  }
+
+  /** Advances the checks that precede a decision. */
+  before(situation: Situation, decision: Decision): CheckStep {
+    const { plan, progress } = situation;
+    if (this.#checks.length === 0 && plan.checks === undefined) return 'clear';
+    const occasions = occasionsBefore(situation, decision);
+    const lacking = (plan.checks ?? []).filter(({ name }) => !this.#checks.some((one) => one.name === name));
+    // Safety rule: a runner without the plan's checks begins no further node.
+    if (lacking.length > 0 && occasions.some(({ at }) => at !== 'bake' && !isNotification(at))) {
+      const names = lacking.map(({ name }) => name).join('; ');
+      return { kind: 'paused', because: `the plan requires checks that are not configured here: ${names}` };
+    }
+    const due = occasions.flatMap((occasion) => this.#dueOn(occasion, situation));
+    const end = decision.kind === 'finish' ? { end: { ...decision, kind: 'finished' as const } } : {};
+    const step = this.#advance(due, { plan, progress, ...end });
+    return step === 'wait' && occasions[0]?.at === 'bake' ? 'clear' : step;
+  }
+
+  /** Advances the notifications of a run that has stopped and needs an operator. */
+  afterStop(progress: Progress, end: RunEnd): CheckStep {
+    const { plan } = progress;
+    if (plan === null) return 'clear';
+    const due = this.#checks
+      .filter(({ at }) => at.includes('run-halt'))
+      .map((check): Due => ({ check, id: { name: check.name, at: 'run-halt' } }))
+      .filter(({ id }) => !this.#skipped.has(checkKey(id)));
+    return this.#advance(due, { plan, progress, end });
+  }
+
+  /** Whether a halt or pause in the journal has not been notified yet. */
+  owesNotification(progress: Progress): boolean {
+    return this.#checks.some(
+      ({ name, at }) =>
+        at.includes('run-halt') && checkStateOf(progress, { name, at: 'run-halt' }) === undefined,
+    );
+  }
+
+  /** Moves on from a finished notification whose result cannot be journaled. */
+  skip(): void {
+    if (this.#execution !== null) this.#skipped.add(this.#execution.key);
+    this.cancel();
+  }
+
+  /** Stops the current execution. */
+  cancel(): void {
+    this.#execution?.running.cancel();
+    this.#execution = null;
+  }
+
+  /** The plan decides which checks apply. The notification of the end needs no entry there, so that repairs and rollbacks have it too. */
+  #dueOn(occasion: Occasion, situation: Situation): readonly Due[] {
+    const planned = occasion.at === 'run-end' ? this.#checks : (situation.plan.checks ?? []);
+    return planned
+      .filter((one) => appliesTo(one, occasion, situation))
+      .flatMap(({ name }) => this.#checks.filter((check) => check.name === name))
+      .map((check) => ({ check, id: { name: check.name, ...occasion } }));
+  }
+
+  #advance(due: readonly Due[], context: Context): CheckStep {
+    const current = due.find(({ id }) => checkKey(id) === this.#execution?.key);
+    if (current === undefined) this.cancel();
+    const next = current ?? due.find((one) => !this.#isSettled(one, context.progress));
+    if (next === undefined) return 'clear';
+    const result = this.#poll(next, context);
+    if (result === null) return 'wait';
+    const fact = this.#factOf(next, result, context);
+    // Only changes are journaled, so that a check can be repeated for hours.
+    if (fact.kind !== 'checked' || fact.result !== checkStateOf(context.progress, next.id)?.result)
+      return fact;
+    this.#finishedAt.set(checkKey(next.id), this.#clock.now());
+    this.cancel();
+    // The check that has just passed counts as fresh, even if the clock has moved on.
+    return result.kind === 'wait' && !isNotification(next.id.at)
+      ? 'wait'
+      : this.#advance(
+          due.filter((one) => one !== next),
+          context,
+        );
+  }
+
+  #isSettled({ id, check }: Due, progress: Progress): boolean {
+    const { result } = checkStateOf(progress, id) ?? {};
+    if (result !== 'continue' && result !== 'failed') return false;
+    if (check.freshMs === undefined || id.at === 'after-node' || isNotification(id.at)) return true;
+    return this.#sinceFinished(id) < check.freshMs;
+  }
+
+  /** Starts the check if it is time, and returns its result if it has one. */
+  #poll({ id, check }: Due, context: Context): CheckResult | null {
+    const state = checkStateOf(context.progress, id);
+    const now = this.#clock.now();
+    if (this.#execution === null) {
+      if (state?.result === 'wait' && this.#sinceFinished(id) < check.retryMs) return null;
+      const resumed = state?.result === 'resumed' ? { resumed: { by: state.by, because: state.says } } : {};
+      const node = id.node === undefined ? {} : { node: id.node };
+      const running = started(check, { ...context, ...node, ...resumed, at: id.at, now });
+      this.#execution = { key: checkKey(id), running, startedAt: now, result: null };
+    }
+    const execution = this.#execution;
+    execution.result ??= execution.running.result();
+    if (execution.result === null && now - execution.startedAt > check.deadlineMs) {
+      execution.running.cancel();
+      execution.result = { kind: 'pause', says: `no result within ${spanText(check.deadlineMs)}` };
+    }
+    return execution.result;
+  }
+
+  #factOf({ id, check }: Due, result: CheckResult, context: Context): Fact {
+    const says = result.says.slice(0, maxText);
+    // Safety rule: a failing notification does not stop the run.
+    if (isNotification(id.at))
+      return { kind: 'checked', check: id, result: result.kind === 'continue' ? 'continue' : 'failed', says };
+    if (result.kind === 'pause') return pausedBy(id, says, wantsRollback(id, result, context));
+    const state = checkStateOf(context.progress, id);
+    const since = state?.result === 'wait' ? Math.max(state.at, context.progress.attachedAt) : Infinity;
+    if (result.kind === 'wait' && this.#clock.now() - since > check.waitMs)
+      return pausedBy(id, `still waiting after ${spanText(check.waitMs)}: ${says}`, false);
+    return { kind: 'checked', check: id, result: result.kind, says };
+  }
+
+  #sinceFinished(id: CheckId): number {
+    return this.#clock.now() - (this.#finishedAt.get(checkKey(id)) ?? -Infinity);
+  }
+}
+
+function started(check: Check, event: CheckEvent): RunningCheck {
+  try {
+    return check.start(event);
+  } catch (error) {
+    return { result: () => ({ kind: 'pause', says: errorMessage(error) }), cancel: () => undefined };
+  }
+}
+
+/** A rollback needs the plan's permission, and a node that the run has changed. */
+function wantsRollback({ name }: CheckId, result: CheckResult, { plan, progress }: Context): boolean {
+  const isAllowed = plan.checks?.some((one) => one.name === name && one.rollback === true) === true;
+  const hasChanged = plan.moves.some(({ node }) => (progress.subjects[node]?.stage ?? 'before') !== 'before');
+  return result.rollback === true && isAllowed && hasChanged;
+}
+
+function pausedBy(id: CheckId, says: string, isRollback: boolean): Fact {
+  const where = id.node === undefined ? id.at : `${id.at} ${id.node}`;
+  const check = isRollback ? { ...id, rollback: true as const } : id;
+  return { kind: 'paused', because: `${id.name} (${where}): ${says}`, check };
+}

@@ -1,3 +1,4 @@
+import { checkStateOf } from '../journal/check-progress.js';
 import { haltCause } from '../journal/halt.js';
 import { subjectOf } from '../journal/progress.js';
 import type { CheckId, PlannedCheck } from '../model/check.js';
@@ -36,10 +37,31 @@ export function appliesTo(check: PlannedCheck, { at, node }: Occasion, situation
   const replaced = moves.filter((move) => isReplaced(situation, move));
   const own = replaced.find((move) => move.node === node);
   const wave = own === undefined ? [] : waveOf(moves, own);
-  if (wave.at(-1)?.node !== node) return false;
+  if (wave.at(-1)?.node !== node || !wave.every((move) => replaced.includes(move))) return false;
   if (check.nodes === 'first' && replaced.length > wave.length) return false;
   // The result of an earlier node is in the journal, so only the last node is excluded here.
   return replaced.length < moves.length || conversion?.way === 'forth';
+}
+
+/** Whether a runner that lacks these checks of the plan must pause instead of carrying out `decision`. Pure. */
+export function needsChecks(
+  lacking: readonly PlannedCheck[],
+  situation: Situation,
+  decision: Decision,
+): boolean {
+  const { progress } = situation;
+  if (lacking.length === 0 || progress.phase.kind !== 'running') return false;
+  // While part of a wave is out, the rest of it has no point of its own.
+  if (decision.kind === 'act' && decision.step === 'take-down')
+    return subjectOf(progress, decision.subject).stage === 'before';
+  const isOwed = (check: PlannedCheck, occasion: Occasion): boolean =>
+    appliesTo(check, occasion, situation) &&
+    checkStateOf(progress, { name: check.name, ...occasion })?.result !== 'continue';
+  return occasionsBefore(situation, decision).some((occasion) =>
+    occasion.at === 'after-node'
+      ? lacking.some((check) => isOwed(check, occasion))
+      : occasion.at === 'before-node' || occasion.at === 'before-conversion',
+  );
 }
 
 /** Bookkeeping and real failures go ahead. An expired deadline waits, because a check may have used up the time. */

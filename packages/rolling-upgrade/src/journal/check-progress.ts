@@ -28,6 +28,7 @@ export function checksAfter(progress: Progress, { fact, by, at }: Entry): Progre
     return without(progress, ['before-node', 'before-conversion', ...stops]);
   }
   if (fact.kind === 'halted') return without(progress, ['run-halt']);
+  if (fact.kind === 'aborted') return without(progress, ['run-end']);
   if (fact.kind === 'paused') {
     const { check, because: says } = fact;
     const paused = without(progress, ['run-halt']);
@@ -47,8 +48,11 @@ function withState(progress: Progress, check: CheckId, state: CheckState): Progr
   return { ...progress, checks: { ...progress.checks, [checkKey(check)]: state } };
 }
 
+/** Drops the results at these points. A pause and its resumption are kept until the check has seen them. */
 function without(progress: Progress, points: readonly CheckPoint[]): Progress {
   if (progress.checks === undefined) return progress;
-  const kept = Object.entries(progress.checks).filter(([, { point }]) => !points.includes(point));
+  const kept = Object.entries(progress.checks).filter(
+    ([, { point, result }]) => !points.includes(point) || result === 'paused' || result === 'resumed',
+  );
   return { ...progress, checks: Object.fromEntries(kept) };
 }

@@ -1,4 +1,4 @@
-import { appliesTo, type Occasion, occasionsBefore } from '../decide/check-points.js';
+import { appliesTo, needsChecks, type Occasion, occasionsBefore } from '../decide/check-points.js';
 import type { Decision } from '../decide/decision.js';
 import type { Situation } from '../decide/site.js';
 import { checkStateOf } from '../journal/check-progress.js';
@@ -39,6 +39,8 @@ export class CheckRunner {
   readonly #clock: Clock;
   /** When each check last finished, by key. */
   readonly #finishedAt = new Map<string, number>();
+  /** The keys that have passed in a row without a change. They expire together, or slow checks would keep expiring each other. */
+  readonly #round = new Set<string>();
   readonly #skipped = new Set<string>();
   #execution: Execution | null = null;
 
@@ -51,13 +53,15 @@ export class CheckRunner {
   before(situation: Situation, decision: Decision): CheckStep {
     const { plan, progress } = situation;
     if (this.#checks.length === 0 && plan.checks === undefined) return 'clear';
-    const occasions = occasionsBefore(situation, decision);
     const lacking = (plan.checks ?? []).filter(({ name }) => !this.#checks.some((one) => one.name === name));
     // Safety rule: a runner without the plan's checks begins no further node.
-    if (lacking.length > 0 && occasions.some(({ at }) => at !== 'bake' && !isNotification(at))) {
+    if (needsChecks(lacking, situation, decision)) {
       const names = lacking.map(({ name }) => name).join('; ');
       return { kind: 'paused', because: `the plan requires checks that are not configured here: ${names}` };
     }
+    const occasions = occasionsBefore(situation, decision);
+    // Bookkeeping does not cancel a check that is running.
+    if (occasions.length === 0 && (decision.kind === 'pass' || decision.kind === 'reopen')) return 'clear';
     const due = occasions.flatMap((occasion) => this.#dueOn(occasion, situation));
     const end = decision.kind === 'finish' ? { end: { ...decision, kind: 'finished' as const } } : {};
     const step = this.#advance(due, { plan, progress, ...end });
@@ -108,29 +112,33 @@ export class CheckRunner {
     const current = due.find(({ id }) => checkKey(id) === this.#execution?.key);
     if (current === undefined) this.cancel();
     const next = current ?? due.find((one) => !this.#isSettled(one, context.progress));
-    if (next === undefined) return 'clear';
+    if (next === undefined) return this.#endRound();
     const result = this.#poll(next, context);
     if (result === null) return 'wait';
     const fact = this.#factOf(next, result, context);
     // Only changes are journaled, so that a check can be repeated for hours.
-    if (fact.kind !== 'checked' || fact.result !== checkStateOf(context.progress, next.id)?.result)
-      return fact;
+    const isChange =
+      fact.kind !== 'checked' || fact.result !== checkStateOf(context.progress, next.id)?.result;
+    if (isChange || fact.result === 'wait') this.#round.clear();
+    if (isChange) return fact;
     this.#finishedAt.set(checkKey(next.id), this.#clock.now());
     this.cancel();
-    // The check that has just passed counts as fresh, even if the clock has moved on.
-    return result.kind === 'wait' && !isNotification(next.id.at)
-      ? 'wait'
-      : this.#advance(
-          due.filter((one) => one !== next),
-          context,
-        );
+    if (fact.result === 'wait') return 'wait';
+    this.#round.add(checkKey(next.id));
+    return this.#advance(due, context);
+  }
+
+  #endRound(): 'clear' {
+    for (const key of this.#round) this.#finishedAt.set(key, this.#clock.now());
+    this.#round.clear();
+    return 'clear';
   }
 
   #isSettled({ id, check }: Due, progress: Progress): boolean {
     const { result } = checkStateOf(progress, id) ?? {};
     if (result !== 'continue' && result !== 'failed') return false;
     if (check.freshMs === undefined || id.at === 'after-node' || isNotification(id.at)) return true;
-    return this.#sinceFinished(id) < check.freshMs;
+    return this.#round.has(checkKey(id)) || this.#sinceFinished(id) < check.freshMs;
   }
 
   /** Starts the check if it is time, and returns its result if it has one. */
@@ -171,12 +179,26 @@ export class CheckRunner {
   }
 }
 
+/** Safety rule: an exception in a check is its failure. In the run's loop, it would stop the work on a node that is out. */
 function started(check: Check, event: CheckEvent): RunningCheck {
-  try {
-    return check.start(event);
-  } catch (error) {
-    return { result: () => ({ kind: 'pause', says: errorMessage(error) }), cancel: () => undefined };
-  }
+  let running: RunningCheck | undefined;
+  return {
+    result: () => {
+      try {
+        running ??= check.start(event);
+        return running.result();
+      } catch (error) {
+        return { kind: 'pause', says: errorMessage(error) };
+      }
+    },
+    cancel: () => {
+      try {
+        running?.cancel();
+      } catch {
+        // The run no longer depends on this execution.
+      }
+    },
+  };
 }
 
 /** A rollback needs the plan's permission, and a node that the run has changed. */

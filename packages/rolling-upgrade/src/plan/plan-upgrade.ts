@@ -84,7 +84,7 @@ export function planUpgrade(request: PlanRequest): Planned {
     ...shape,
     cautions: conversion === null ? cautions : [conversion.says, ...cautions],
     ...whereGiven(request, conversion),
-    ...checksOf(request, { moves, skipped, ...shape }),
+    ...checksOf(request, { moves, skipped, ...shape }, conversion !== null),
   });
   return { kind: 'planned', plan };
 }
@@ -156,9 +156,11 @@ function whereGiven(
 function checksOf(
   { intent, checks: given = [] }: PlanRequest,
   { moves, skipped, forms }: Pick<Plan, 'forms' | 'moves' | 'skipped'>,
+  converts: boolean,
 ): Pick<Plan, 'checks'> {
   const isDown = ({ place }: Move): boolean => place === 'unhealthy' || place === 'absent';
-  const isRepair = forms === 'yes' || (moves.length > 0 && skipped.length > 0 && moves.every(isDown));
+  const isRepair =
+    forms === 'yes' || (!converts && moves.length > 0 && skipped.length > 0 && moves.every(isDown));
   if (intent !== 'upgrade' || isRepair || given.length === 0) return {};
   // Copied field by field, because a runner's checks also have functions and limits.
   return {

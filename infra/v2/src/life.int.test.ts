@@ -7,7 +7,7 @@ import {
   DescribeLaunchTemplateVersionsCommand,
 } from '@aws-sdk/client-ec2';
 import { GetParameterCommand } from '@aws-sdk/client-ssm';
-import { consulService } from '@moult/cli';
+import { type CommandEvent, commandEventSchema, commandResultSchema, consulService } from '@moult/cli';
 import { Laboratory, phrases, scripts } from '@moult/laboratory';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { takeOwnBlock } from './testing/own-block.js';
@@ -47,9 +47,10 @@ afterAll(() => lab[Symbol.asyncDispose]());
 
 test('a creation that is killed goes on to the same cluster, with no orphan and no duplicate', async () => {
   expect((await lab.type([v1, 'create'], { killedAt: pick(createMoments) })).code).toBeNull();
-  const end = await lab.type([v1, 'create']);
+  const end = await lab.type([v1, 'create', '--events']);
   expect(end.said).toContain(phrases.valueVerified);
   expect(end.code).toBe(0);
+  expect(eventsOf(end).at(-1)).toHaveProperty('data.cluster');
   expect(await lab.census()).toEqual({
     instance: 3,
     volume: 3,
@@ -108,8 +109,9 @@ test('an upgrade that is killed goes on by the same command: new machines, the s
   expect(killed.said).not.toContain(phrases.settingLost);
   const status = await lab.type([v2, 'status', '--json']);
   expect(JSON.parse(status.data)).toMatchObject({ run: { intent: 'upgrade' }, phase: { kind: 'running' } });
-  const end = await lab.type([v2, 'upgrade']);
+  const end = await lab.type([v2, 'upgrade', '--events']);
   expect(end.code, end.said).toBe(0);
+  await expectUpgradeEvents(eventsOf(end));
   await lab.expectConverged();
   const after = await lab.instances();
   expect(after).toHaveLength(3);
@@ -153,10 +155,45 @@ test('gossip key and AWS key are in no state, no journal, no log, no user data, 
 });
 
 test('destroy with its data leaves nothing', async () => {
-  expect((await lab.type([v2, 'destroy', '--yes', '--delete-data'])).code).toBe(0);
+  const refused = await lab.type([v2, 'destroy', '--json']);
+  expect(commandResultSchema.parse(JSON.parse(refused.data))).toMatchObject({
+    exitCode: 1,
+    reasons: ['confirmation-required'],
+  });
+  const end = await lab.type([v2, 'destroy', '--yes', '--delete-data', '--json']);
+  expect(end.code).toBe(0);
+  expect(commandResultSchema.parse(JSON.parse(end.data))).toMatchObject({
+    command: 'destroy',
+    exitCode: 0,
+    reasons: [],
+  });
   // What EC2 shows lags behind what it has done.
   await expect.poll(() => lab.census(), { timeout: 20_000 }).toEqual({});
 });
+
+function eventsOf({ data }: { readonly data: string }): CommandEvent[] {
+  return data
+    .trimEnd()
+    .split('\n')
+    .map((line) => commandEventSchema.parse(JSON.parse(line)));
+}
+
+/** The events of a resumed upgrade have the rest of its journal, and end with the run and its report. */
+async function expectUpgradeEvents(events: readonly CommandEvent[]): Promise<void> {
+  expect(events[0]).toMatchObject({ type: 'started', command: 'upgrade' });
+  expect(events.map(({ type }) => type)).toContain('waiting');
+  const entries = events.flatMap((event) => (event.type === 'journal' ? [event.entry] : []));
+  const journal = (await lab.type([v2, 'journal', '--json'])).data.trimEnd().split('\n');
+  expect(entries).toEqual(journal.slice(-entries.length).map((line): unknown => JSON.parse(line)));
+  expect(events.at(-1)).toMatchObject({
+    type: 'result',
+    exitCode: 0,
+    data: {
+      runs: [{ intent: 'upgrade', end: { kind: 'finished', outcome: 'done' } }],
+      reports: [{ json: expect.stringMatching(/report\.json$/) as string }],
+    },
+  });
+}
 
 /** What instances are launched with: every version of every template, decoded. */
 async function userDataOfTemplates(): Promise<{ from: string; text: string }[]> {

@@ -82,6 +82,12 @@ export { CommandFailed, type ExitCode } from '@moult/service';
 export type { GateName, HaltCause, StepName } from '@moult/rolling-upgrade';
 export { parseReasons, type Reason, reasonCodes, reasonLines } from '@moult/service';
 export { type Interrupts, neverInterrupted, onSignals } from '@moult/operator';
+export {
+  type CommandEvent,
+  commandEventSchema,
+  type CommandResult,
+  commandResultSchema,
+} from './command-line/command-events.js';
 export { moultProgram } from './command-line/moult-program.js';
 export { setupProgram } from './command-line/setup-program.js';
 export { releaseProgram, type ReleaseToLoad } from './command-line/release-program.js';

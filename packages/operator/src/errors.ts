@@ -1,4 +1,4 @@
-// The errors that a command line tells apart, without the AWS and Terraform code of the main entry point.
+// The errors that a command line tells apart, and its output, without the AWS and Terraform code of the main entry point.
 export { ConfigUnreadable } from './config/load.js';
-export { say } from './program/say.js';
+export { printJson, printText, recordFailure, recordOutput, recordResult, say } from './program/say.js';
 export { TerraformFailed } from './provisioned/terraform/terraform.js';

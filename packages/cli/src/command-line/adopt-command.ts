@@ -3,6 +3,7 @@ import { adoptedSettings, type MoultInvocation } from './cluster-commands.js';
 import { exampleText } from './examples.js';
 import type { ExitCode } from '@moult/service';
 import { withConfigFlags } from '@moult/operator/flags';
+import { eventsOption } from './output-options.js';
 
 /** The options of `moult adopt`, as Commander parses them. */
 export interface AdoptOptions {
@@ -56,6 +57,7 @@ const options: readonly Option[] = [
   new Option('--move-data', 'first move data from root volumes to volumes of its own, one node at a time'),
   new Option('--yes', 'accept the listed files and write the record without confirmation'),
   new Option('--json', 'print the findings as JSON'),
+  eventsOption,
 ];
 
 /** Adds `adopt` to a Commander command. */

@@ -4,6 +4,7 @@ import type { Config } from '@moult/operator';
 import { withConfigFlags } from '@moult/operator/flags';
 import { exampleText } from './examples.js';
 import { connectCommand } from './release-commands.js';
+import { alwaysJsonOption, resultAndEvents, resultOption } from './output-options.js';
 
 /** The subcommands of `moult cluster`. */
 export type ClusterCommandName =
@@ -54,7 +55,7 @@ export const finalizeCommand: {
 } = {
   name: 'finalize',
   says: 'complete an upgrade where the service requires it; rules out a rollback',
-  options: [new Option('--yes', 'do not ask for confirmation')],
+  options: [new Option('--yes', 'do not ask for confirmation'), ...resultAndEvents],
 };
 
 const commands: readonly {
@@ -70,6 +71,7 @@ const commands: readonly {
     options: [
       image,
       new Option('--snapshot <id>', 'use this snapshot of a data volume instead of taking one'),
+      ...resultAndEvents,
     ],
   },
   {
@@ -80,22 +82,26 @@ const commands: readonly {
   {
     name: 'upgrade',
     says: "replace the nodes' root volumes by those of an image, one at a time, or resume an upgrade",
-    options: [image, version, noWrites],
+    options: [image, version, noWrites, ...resultAndEvents],
   },
   {
     name: 'rollback',
     says: 'return the nodes to their root volumes from before the last upgrade',
-    options: [noWrites],
+    options: [noWrites, ...resultAndEvents],
   },
   finalizeCommand,
   { name: 'status', says: 'show the current run and the health of every member', options: [json] },
   connectCommand,
-  { name: 'pause', says: 'pause the run at its next safe point', options: [reason] },
-  { name: 'resume', says: 'resume a run that was paused or has halted', options: [reason, noWrites] },
+  { name: 'pause', says: 'pause the run at its next safe point', options: [reason, resultOption] },
+  {
+    name: 'resume',
+    says: 'resume a run that was paused or has halted',
+    options: [reason, noWrites, ...resultAndEvents],
+  },
   {
     name: 'abort',
     says: "end the run where it is, and restore the service's settings",
-    options: [reason, noWrites],
+    options: [reason, noWrites, ...resultAndEvents],
   },
   {
     name: 'journal',
@@ -115,12 +121,16 @@ const commands: readonly {
         'include the permissions for the trial machines of upgrade and check-image',
       ),
       new Option('--part <number>', 'print one part of a policy that is too large for IAM'),
+      alwaysJsonOption,
     ],
   },
   {
     name: 'release',
     says: 'forget the cluster; changes nothing of it',
-    options: [new Option('--delete-snapshots', 'delete the snapshots that upgrades have made, too')],
+    options: [
+      new Option('--delete-snapshots', 'delete the snapshots that upgrades have made, too'),
+      resultOption,
+    ],
   },
 ];
 
@@ -173,6 +183,7 @@ export function imageCheckCommand(
     .command('check <image>')
     .description('the same as moult cluster check-image')
     .requiredOption('--cluster <name>', 'name of the adopted cluster');
+  for (const option of resultAndEvents) command.addOption(option);
   withConfigFlags(command, adoptedSettings).action(
     async (wanted: string, typed: Readonly<Record<string, unknown>> & { readonly cluster: string }) => {
       const { runClusterCommand: clusterWork } = await import('./run-cluster-command.js');

@@ -3,6 +3,7 @@ import { accessKeys, withConfigFlags } from '@moult/operator/flags';
 import { finalizeCommand, type MoultInvocation } from './cluster-commands.js';
 import { exampleText } from './examples.js';
 import { type ReleaseCommand, releaseCommands } from './release-commands.js';
+import { resultAndEvents } from './output-options.js';
 
 /** The commands of a release that a defined cluster has unchanged. */
 const shared = [
@@ -65,18 +66,23 @@ const commands: readonly DefinedCommand[] = [
         'upgrade without a rehearsal; the reason is kept in the journal',
       ),
       noWrites,
+      ...resultAndEvents,
     ],
   },
   {
     name: 'rollback',
     says: 'return to the definition and the image from before the last apply',
-    options: [new Option('--yes', 'do not ask for confirmation where writes would be lost'), noWrites],
+    options: [
+      new Option('--yes', 'do not ask for confirmation where writes would be lost'),
+      noWrites,
+      ...resultAndEvents,
+    ],
   },
   finalizeCommand,
   {
     name: 'repair',
     says: 'replace failed nodes with the definition that the environment runs',
-    options: [noWrites],
+    options: [noWrites, ...resultAndEvents],
   },
   ...shared.flatMap((name) =>
     releaseCommands.filter((one) => one.name === name).map((one) => ({ ...one, name })),

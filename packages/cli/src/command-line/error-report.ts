@@ -1,13 +1,14 @@
 import { certificateAdvice } from '@moult/aws';
 import { z } from 'zod';
 import { BuildRefused } from '@moult/image-builder';
-import { ConfigUnreadable, TerraformFailed, say } from '@moult/operator/errors';
+import { ConfigUnreadable, TerraformFailed, recordFailure, say } from '@moult/operator/errors';
 import { CommandFailed, type ExitCode, type Reason, reasonLines } from '@moult/service';
 
 /** Prints an error and returns its exit code. */
 export function sayError(error: unknown): ExitCode {
   const { exitCode, lines } = reportOf(error);
   for (const line of lines) say(line);
+  recordFailure(lines.filter((line) => !/^(reason|next): /.test(line)).join('\n'));
   const stack = process.env['MOULT_DEBUG'] !== undefined && error instanceof Error ? (error.stack ?? '') : '';
   // Indented, so that quoted text in the stack cannot pass for Moult's own output.
   for (const line of stack === '' ? [] : stack.split('\n')) say(`  ${line}`);

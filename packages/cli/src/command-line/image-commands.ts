@@ -1,23 +1,32 @@
 import { commandEnvironment } from '@moult/aws';
-import { imageCommands, onInterrupt, terminal } from '@moult/image-builder';
+import { imageCommands, onInterrupt } from '@moult/image-builder';
 import type { Command } from 'commander';
-import { say } from '@moult/operator/errors';
+import { printJson, say } from '@moult/operator/errors';
 import { builtInRecipes } from '../built-in.js';
+import { alwaysJsonOption, eventsOption } from './output-options.js';
 
 /** Provides the `moult image` commands to `work`. Unlike an upgrade, a build has no safe point: the first Ctrl-C stops it and removes what it created. */
 export async function withImageCommands(
   given: NodeJS.ProcessEnv,
-  work: (addTo: (image: Command) => void) => Promise<number>,
+  work: (addTo: (image: Command) => void, interrupt: AbortSignal) => Promise<number>,
 ): Promise<number> {
   const environment = commandEnvironment(given);
   using interrupt = onInterrupt(say);
   const { signal } = interrupt;
   const context = {
-    ...terminal(process.stdout, process.stderr),
+    answer: printJson,
+    screen: process.stderr,
     environment,
     signal,
     modules: builtInRecipes,
   };
-  const code = await work((image) => void imageCommands(image, context));
-  return code !== 0 && signal.aborted ? 130 : code;
+  return await work((image) => addImageCommands(image, context), signal);
+}
+
+/** Adds the image builder's commands, with the output options that all commands of `moult` have. */
+export function addImageCommands(image: Command, context: Parameters<typeof imageCommands>[1]): void {
+  for (const command of imageCommands(image, context).commands) {
+    if (!command.options.some(({ long }) => long === '--json')) command.addOption(alwaysJsonOption);
+    if (['build', 'docker'].includes(command.name())) command.addOption(eventsOption);
+  }
 }

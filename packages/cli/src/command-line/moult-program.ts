@@ -30,7 +30,9 @@ export async function moultProgram(
   if (!args.includes('image')) return runProgram((ended) => moultCommand(typed, ended), args);
   // The image builder is slow to load, and other commands do not need it.
   const { withImageCommands } = await import('./image-commands.js');
-  return withImageCommands(given, (addTo) => runProgram((ended) => moultCommand(typed, ended, addTo), args));
+  return withImageCommands(given, (addTo, interrupt) =>
+    runProgram((ended) => moultCommand(typed, ended, addTo), args, interrupt),
+  );
 }
 
 /** Without `addImageCommands`, help shows only the heading of the image commands. */

@@ -2,6 +2,7 @@ import { type Command, Option } from 'commander';
 import { withConfigFlags } from '@moult/operator/flags';
 import type { MoultInvocation } from './cluster-commands.js';
 import { exampleText } from './examples.js';
+import { eventsOption, resultOption } from './output-options.js';
 
 type Options = Readonly<Record<string, unknown>>;
 
@@ -22,6 +23,7 @@ export function projectCommands(
     .addOption(
       new Option('--ci <system>', 'write a workflow that plans, rehearses and applies').choices(['github']),
     )
+    .addOption(resultOption)
     .addHelpText(
       'after',
       exampleText('moult', 'init', `${services[0] ?? 'SERVICE'} --name orders --ci github`),
@@ -52,7 +54,9 @@ export function projectCommands(
     .option('--user <name>', "with --script: login user of the base image; default: its distribution's")
     .option('--root-size <GiB>', "with --script: size of the root volume; default: the base image's")
     .option('--subnet <id>', 'subnet for the build instances; default: one of the default VPC')
-    .option('--admit <cidr>', 'address that may open SSH to the build instances; default: this machine');
+    .option('--admit <cidr>', 'address that may open SSH to the build instances; default: this machine')
+    .addOption(resultOption)
+    .addOption(eventsOption);
   withConfigFlags(build, ['cloud', 'region'])
     .addHelpText('after', exampleText('moult', 'build', '--refresh'))
     .action(async (environment: string | undefined, options: Options) => {

@@ -1,5 +1,6 @@
 import { Option } from 'commander';
 import type { ReleaseCommandName } from '@moult/operator';
+import { alwaysJsonOption, eventsOption, resultAndEvents, resultOption } from './output-options.js';
 
 /** The definition of a release's command, such as `upgrade` of `infra-v2`. `run-release-command.ts` implements it. */
 export interface ReleaseCommand {
@@ -29,7 +30,7 @@ const rolls: readonly ReleaseCommand[] = [
   {
     name: 'create',
     says: 'create the cluster, or finish creating it',
-    options: [jsonOption('print the cluster and the duration of each part as JSON')],
+    options: [jsonOption('print the cluster and the duration of each part as JSON'), eventsOption],
   },
   {
     name: 'plan',
@@ -39,7 +40,7 @@ const rolls: readonly ReleaseCommand[] = [
   {
     name: 'upgrade',
     says: 'upgrade the cluster to this release, or resume an upgrade',
-    options: [noWrites],
+    options: [noWrites, ...resultAndEvents],
   },
   {
     name: 'rollback',
@@ -51,6 +52,7 @@ const rolls: readonly ReleaseCommand[] = [
       ),
       new Option('--yes', 'do not ask for confirmation where writes would be lost'),
       noWrites,
+      ...resultAndEvents,
     ],
   },
   {
@@ -61,6 +63,7 @@ const rolls: readonly ReleaseCommand[] = [
       new Option('--rebuild', 'discard the data of these nodes, and copy it from the other members'),
       new Option('--yes', 'do not ask for confirmation before a rebuild'),
       noWrites,
+      ...resultAndEvents,
     ],
   },
   {
@@ -77,6 +80,7 @@ const rolls: readonly ReleaseCommand[] = [
       ),
       new Option('--passwords', 'renew only the passwords of the users that Moult created in the service'),
       noWrites,
+      ...resultAndEvents,
     ],
   },
 ];
@@ -103,6 +107,7 @@ const backups: readonly ReleaseCommand[] = [
       new Option('--keep-days <number>', 'days until the backup expires; default: 30'),
       new Option('--yes', 'do not ask for confirmation'),
       jsonOption('print the result as JSON'),
+      eventsOption,
     ],
   },
   {
@@ -113,6 +118,7 @@ const backups: readonly ReleaseCommand[] = [
       new Option('--from <environment>', 'the environment that has the backup; default: this one'),
       new Option('--abandon', 'end an unfinished restore where it is'),
       new Option('--yes', 'do not ask for confirmation'),
+      ...resultAndEvents,
     ],
   },
 ];
@@ -132,12 +138,16 @@ const runs: readonly ReleaseCommand[] = [
     says: 'show the current run and the health of every member',
     options: [jsonOption('print the result as JSON')],
   },
-  { name: 'pause', says: 'pause the run at its next safe point', options: [reason] },
-  { name: 'resume', says: 'resume a run that was paused or has halted', options: [reason, noWrites] },
+  { name: 'pause', says: 'pause the run at its next safe point', options: [reason, resultOption] },
+  {
+    name: 'resume',
+    says: 'resume a run that was paused or has halted',
+    options: [reason, noWrites, ...resultAndEvents],
+  },
   {
     name: 'abort',
     says: "end the run where it is, and restore the service's settings",
-    options: [reason, noWrites],
+    options: [reason, noWrites, ...resultAndEvents],
   },
   {
     name: 'journal',
@@ -158,17 +168,18 @@ const ends: readonly ReleaseCommand[] = [
     options: [
       new Option('--yes', 'do not ask for confirmation'),
       new Option('--delete-data', 'delete the data volumes, snapshots and secrets, too'),
+      ...resultAndEvents,
     ],
   },
   {
     name: 'test-create',
     says: 'create a cluster in a throwaway environment, and remove it',
-    options: [keepOnFailure],
+    options: [keepOnFailure, ...resultAndEvents],
   },
   {
     name: 'test-upgrade',
     says: 'create a cluster of the previous release in a throwaway environment, upgrade it, and remove it',
-    options: [keepOnFailure],
+    options: [keepOnFailure, ...resultAndEvents],
   },
   {
     name: 'sweep',
@@ -201,6 +212,7 @@ export const releaseCommands: readonly ReleaseCommand[] = [
     options: [
       new Option('--account <id>', 'id of the AWS account; default: that of the credentials'),
       new Option('--part <number>', 'print one part of a policy that is too large for IAM'),
+      alwaysJsonOption,
     ],
   },
 ];

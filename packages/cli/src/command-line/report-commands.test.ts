@@ -6,6 +6,8 @@ import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { Command } from 'commander';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { CommandFailed } from '@moult/service';
+import { captureOutput } from '../testing/capture-output.js';
+import { moultProgram } from './moult-program.js';
 import { reportCommands } from './report-commands.js';
 
 let folder: string;
@@ -97,4 +99,15 @@ test('what is no report is refused in a sentence that names the file', async () 
   await writeFile(empty, '{}');
   await expect(typed('diff', a, empty)).rejects.toThrow(CommandFailed);
   await expect(typed('diff', a, empty)).rejects.toThrow(`${empty} is not a report: `);
+});
+
+test('with --json, the differences are data, and the text moves to standard error', async () => {
+  const plain = await captureOutput(() => moultProgram(['report', 'diff', a, b], {}));
+  const output = await captureOutput(() => moultProgram(['report', 'diff', a, b, '--json'], {}));
+  expect(output.stderr).toBe(plain.stdout);
+  expect(JSON.parse(output.stdout)).toMatchObject({
+    command: 'report diff',
+    exitCode: 2,
+    data: { differences: [{ b: expect.stringContaining('v3') as string }] },
+  });
 });

@@ -1,11 +1,12 @@
 import type { Command } from 'commander';
 import type { ExitCode } from '@moult/service';
+import { resultOption } from './output-options.js';
 
 /** Adds `open` and `diff` to a Commander command. `print` defaults to standard output. */
 export function reportCommands(
   program: Command,
   ended: (code: ExitCode) => void,
-  print: (text: string) => void = (text) => void process.stdout.write(text),
+  print?: (text: string) => void,
 ): void {
   // Loaded on demand, to keep `--help` fast.
   const work = () => import('@moult/operator/report');
@@ -13,6 +14,7 @@ export function reportCommands(
     .command('open <report>')
     .description('write a report as a page beside it, and open the page in a browser')
     .option('--no-browser', 'only write the page, and print its path')
+    .addOption(resultOption)
     .action(async (path: string, typed: { browser: boolean }) => {
       const { openReport } = await work();
       ended(await openReport(path, typed, print));
@@ -23,6 +25,7 @@ export function reportCommands(
       'compare two reports, such as those of a rehearsal and an upgrade; exit code 2 if they differ',
     )
     .option('--html <file>', 'also write the comparison as a page')
+    .addOption(resultOption)
     .action(async (a: string, b: string, typed: { html?: string }) => {
       const { compareReports } = await work();
       ended(await compareReports([a, b], typed, print));

@@ -18,6 +18,7 @@ import {
   readTerraformState,
   type TerraformSeen,
 } from '@moult/operator';
+import { recordResult } from '@moult/operator/errors';
 import type { AdoptOptions } from './adopt-command.js';
 import type { MoultInvocation } from './cluster-commands.js';
 import { CommandFailed, type ExitCode } from '@moult/service';
@@ -73,7 +74,7 @@ export async function runAdoptCommand(
       survey: () => surveyCluster(account, asked),
       confirm,
     };
-    return adopt(account, request, options.json === true ? printJson : () => undefined);
+    return adopt(account, request, options.json === true ? printJson : recordResult);
   });
 }
 

@@ -7,7 +7,7 @@ import {
   openBuildContext,
   withDefinitionKeys,
 } from '@moult/operator';
-import { say } from '@moult/operator/errors';
+import { printText, recordResult, say } from '@moult/operator/errors';
 import { CommandFailed } from '@moult/service';
 
 /** The options that ask for a build from an install script, which needs no cluster definition. */
@@ -25,8 +25,11 @@ export async function runBuildCommand(
   using interrupt = onInterrupt(say);
   const { signal } = interrupt;
   try {
-    if (fromScript) process.stdout.write(`${await buildFromScript(invocation, signal)}\n`);
-    else
+    if (fromScript) {
+      const imageId = await buildFromScript(invocation, signal);
+      recordResult({ images: [{ imageId }] });
+      printText(`${imageId}\n`);
+    } else
       await buildImages({ invocation, environment, say, open: (first) => openBuildContext(first, signal) });
     return 0;
   } catch (error) {

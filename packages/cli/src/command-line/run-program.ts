@@ -1,21 +1,60 @@
-import { type Command, CommanderError } from 'commander';
+import { type Command, CommanderError, type Option } from 'commander';
+import type { JsonOutput } from './json-output.js';
+import { outputFormat } from './output-options.js';
 
-/** Runs a command line and returns its exit code. An error is printed as a message with a next step. */
+/**
+ * Runs a command line and returns its exit code. An error is printed as a message with a next step. A failure after `interrupt` has aborted counts as an
+ * interruption.
+ */
 export async function runProgram(
   build: (ended: (code: number) => void) => Command,
   args: readonly string[],
+  interrupt?: AbortSignal,
 ): Promise<number> {
   let code = 0;
-  const command = build((ended) => (code = ended)).exitOverride();
-  for (const sub of command.commands) sub.exitOverride();
+  let output: JsonOutput | undefined;
+  const program = build((ended) => (code = ended)).exitOverride();
+  for (const sub of program.commands) sub.exitOverride();
+  program.hook('preAction', async (_, command) => {
+    output = await startOutput(command, (option) => command.getOptionValue(option.attributeName()) === true);
+  });
   try {
-    await command.parseAsync([...args], { from: 'user' });
-    return code;
+    await program.parseAsync([...args], { from: 'user' });
   } catch (error) {
-    // Commander has already printed the error.
-    if (error instanceof CommanderError) return error.exitCode;
-    // Loaded on demand, to keep `--help` fast.
-    const { sayError } = await import('./error-report.js');
-    return sayError(error);
+    if (error instanceof CommanderError) {
+      // Commander has already printed the error or the help text, and may have stopped before it parsed all options.
+      code = error.exitCode;
+      if (code !== 0)
+        output = await startOutput(namedCommand(program, args), ({ flags }) => args.includes(flags));
+      output?.rejectUsage(error.message);
+    } else {
+      // Loaded on demand, to keep `--help` fast.
+      const { sayError } = await import('./error-report.js');
+      code = sayError(error);
+    }
   }
+  const exitCode = code !== 0 && interrupt?.aborted === true ? 130 : code;
+  output?.finish(exitCode);
+  return exitCode;
+}
+
+async function startOutput(
+  command: Command,
+  isGiven: (option: Option) => boolean,
+): Promise<JsonOutput | undefined> {
+  const format = outputFormat(command, isGiven);
+  if (format === null) return undefined;
+  // Loaded on demand, to keep `--help` fast.
+  const { startJsonOutput } = await import('./json-output.js');
+  return startJsonOutput(pathOf(command).join(' '), format);
+}
+
+function namedCommand(parent: Command, [first, ...rest]: readonly string[]): Command {
+  const command = parent.commands.find((one) => one.name() === first);
+  return command === undefined ? parent : namedCommand(command, rest);
+}
+
+/** The names of a command and its groups, without the program's. */
+function pathOf(command: Command): readonly string[] {
+  return command.parent === null ? [] : [...pathOf(command.parent), command.name()];
 }

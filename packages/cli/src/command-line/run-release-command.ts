@@ -37,6 +37,7 @@ import {
   withSession,
   withSessionOptions,
 } from '@moult/operator';
+import { recordResult } from '@moult/operator/errors';
 import type { ExitCode } from '@moult/service';
 
 /** A boolean option, as Commander parses it. */
@@ -64,8 +65,8 @@ type Work = (invocation: Invocation) => Promise<number>;
 /** `Typed` is the type of the parsed options. */
 type WorkIn<Where, Typed> = (where: Where, typed: Typed) => Promise<ExitCode>;
 
-/** Prints a command's result if `--json` is given. */
-const readerOf = ({ json }: Json): ((data: unknown) => void) => (json === true ? printJson : () => undefined);
+/** Prints a command's result if `--json` is given, and otherwise records it for `--events`. */
+const readerOf = ({ json }: Json): ((data: unknown) => void) => (json === true ? printJson : recordResult);
 
 /** The session of a command that replaces nodes. */
 const rolling = (session: ClusterSession, { writes }: Rolling): ClusterSession => ({

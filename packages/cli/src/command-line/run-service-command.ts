@@ -9,6 +9,7 @@ import {
 } from '@moult/described-service';
 import { terminalLine } from '@moult/image-builder';
 import { findingLines, hintsFor, printJson, say, surveyCluster, withAccount } from '@moult/operator';
+import { printText, recordResult } from '@moult/operator/errors';
 import { CommandFailed, type ExitCode, sayReasons } from '@moult/service';
 import type { AdoptOptions } from './adopt-command.js';
 import type { MoultInvocation } from './cluster-commands.js';
@@ -39,6 +40,7 @@ export async function checkDescription(
   const loaded = await loadDescription(fileOf(wanted));
   const { name, path, digest } = loaded;
   say(`${path} is valid (digest ${digest.slice(0, 12)}).`);
+  recordResult({ service: name, path, digest });
   if ((options.instances ?? options.names ?? options.tag) === undefined) return 0;
   const meant = instanceSelection(options);
   const traces = new Map<string, MemberTrace>();
@@ -59,7 +61,8 @@ export async function checkDescription(
     const lines = members.flatMap((trace) =>
       explainMember(trace, options.full === true ? Infinity : shortAnswer),
     );
-    for (const line of lines) process.stdout.write(`${terminalLine(line)}\n`);
+    for (const line of lines) printText(`${terminalLine(line)}\n`);
+    recordResult({ findings });
     for (const line of findingLines(findings)) account.say(line);
     const reasons = findings.flatMap((finding) => (finding.kind === 'refused' ? [finding.reason] : []));
     sayReasons(account, ...reasons);

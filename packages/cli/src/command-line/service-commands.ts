@@ -7,6 +7,7 @@ import { machineOptions } from './adopt-command.js';
 import { adoptedSettings, type MoultInvocation } from './cluster-commands.js';
 import { exampleText } from './examples.js';
 import type { CheckOptions } from './run-service-command.js';
+import { alwaysJsonOption, resultOption } from './output-options.js';
 
 /** The descriptions in the working folder, and the shipped ones that they do not replace. */
 export function availableDescriptions(): readonly DescriptionFile[] {
@@ -45,6 +46,7 @@ export function serviceCommands(
       "validate a description; with instances, also run its read-only calls and show each member's answers",
     )
     .option('--full', 'do not shorten long answers')
+    .addOption(resultOption)
     .addHelpText('after', exampleText('moult service', 'check', 'NAME --tag Role=orders'));
   for (const option of machineOptions) check.addOption(option);
   withConfigFlags(check, adoptedSettings).action(async (name: string, options: CheckOptions) => {
@@ -64,6 +66,7 @@ export function serviceCommands(
   service
     .command('schema')
     .description('print the JSON Schema of descriptions, for editors')
+    .addOption(alwaysJsonOption)
     .addHelpText('after', exampleText('moult service', 'schema', '> moult.schema.json'))
     .action(async () => ended((await work()).printSchema()));
 }

@@ -9,7 +9,7 @@ import {
   definedCluster,
   type DefinedInvocation,
 } from '@moult/operator';
-import { say } from '@moult/operator/errors';
+import { recordResult, say } from '@moult/operator/errors';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { githubWorkflows } from './github-workflows.js';
 
@@ -48,6 +48,7 @@ export async function init(invocation: DefinedInvocation, service: string | unde
     await writeFile(join(folder, path), text, { flag: 'wx' });
   }
   for (const path of Object.keys(files)) say(`wrote ${path}`);
+  recordResult({ files: Object.keys(files) });
   if (service !== undefined)
     say(`next: ${variable(invocation.environment, 'MOULT_COMMAND') ?? 'npx moult'} rehearse`);
   return 0;

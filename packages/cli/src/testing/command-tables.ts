@@ -1,5 +1,6 @@
-import { imageCommands, terminal } from '@moult/image-builder';
+import { terminal } from '@moult/image-builder';
 import { Command, type Option } from 'commander';
+import { addImageCommands } from '../command-line/image-commands.js';
 import { reportCommands } from '../command-line/report-commands.js';
 import { sources } from '@moult/operator';
 import { adoptCommand } from '../command-line/adopt-command.js';
@@ -24,7 +25,7 @@ export function releaseCommandTable(): string {
 export function moultCommandTable(): string {
   const image = new Command('image');
   const { signal } = new AbortController();
-  imageCommands(image, { ...terminal(process.stdout, process.stderr), environment: {}, signal });
+  addImageCommands(image, { ...terminal(process.stdout, process.stderr), environment: {}, signal });
   const report = new Command('report');
   reportCommands(report, () => undefined);
   return tableOf([...rowsOf(image), ...rowsOf(report)]);

@@ -8,6 +8,7 @@ import type {
 import { callerIdentity } from '@moult/aws';
 import { CommandFailed } from '@moult/service';
 import { memoize } from '../program/memoize.js';
+import { recordEvent } from '../program/say.js';
 import { currentRun, isRunnerGone, type RunRecords, runUnderWay } from '../rollout/current-run.js';
 import { rollBackCluster } from '../rollout/rollback.js';
 import { runSituation } from '../rollout/situation.js';
@@ -57,6 +58,7 @@ export async function readManagedAdopted(
     now,
     writeProbe: options.writes === false ? 'off' : 'on',
     report: 'on',
+    onEvent: recordEvent,
     checks: {
       given: account.checks,
       holder,

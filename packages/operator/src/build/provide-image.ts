@@ -3,6 +3,7 @@ import { poll } from '@moult/aws';
 import { describeImage, shareImage, snapshotIds, tagKeys, tagList, tagRecord } from '@moult/image-builder';
 import { CommandFailed } from '@moult/service';
 import type { DefinedCluster } from '../defined/context.js';
+import { recordResult } from '../program/say.js';
 import { type BuildContext, locationOf } from './build-context.js';
 import { type CopyRequest, ensureCopy } from './copy-image.js';
 import { requireKeyIn } from './recipes.js';
@@ -22,6 +23,8 @@ export async function provideImage(context: BuildContext, request: CopyRequest):
     requireTested(image, cluster);
   }
   await addTags(ec2, image, tags);
+  const { definition, environment } = cluster;
+  recordResult({ images: [{ cluster: definition.name, environment, region, imageId: image.ImageId }] });
   context.say(`${placeOf(cluster)}: ${image.ImageId ?? ''} is available in ${region}`);
 }
 

@@ -1,11 +1,56 @@
 import { spelledOut, terminalLine } from '@moult/image-builder';
+import type { RunEvent } from '@moult/rolling-upgrade';
+
+/** Collects what a command prints and returns, for `--json` and `--events`. */
+export interface OutputRecorder {
+  readonly onMessage: (line: string) => void;
+  readonly onFailure: (message: string) => void;
+  readonly onData: (data: unknown) => void;
+  readonly onEvent: (event: RunEvent) => void;
+}
+
+/** A process runs one command and has one standard output, so it has at most one recorder. */
+let recorder: OutputRecorder | undefined;
+
+/** Reserves standard output for the caller, and passes the command's output to it until disposed. */
+export function recordOutput(given: OutputRecorder): Disposable {
+  recorder = given;
+  return {
+    [Symbol.dispose]: () => {
+      recorder = undefined;
+    },
+  };
+}
 
 /** Prints a message as one line, whatever text it quotes. Messages go to standard error; standard output is for data. */
 export function say(line: string): void {
-  process.stderr.write(`${terminalLine(line)}\n`);
+  const text = terminalLine(line);
+  process.stderr.write(`${text}\n`);
+  recorder?.onMessage(text);
 }
 
-/** Prints one JSON document to standard output. */
+/** Prints one JSON document to standard output. While output is recorded, the document becomes the result's data instead. */
 export function printJson(value: unknown): void {
-  process.stdout.write(`${spelledOut(JSON.stringify(value, undefined, 2))}\n`);
+  if (recorder === undefined) process.stdout.write(`${spelledOut(JSON.stringify(value, undefined, 2))}\n`);
+  else recorder.onData(value);
+}
+
+/** Prints a result as text to standard output, or to standard error while output is recorded. */
+export function printText(text: string): void {
+  (recorder === undefined ? process.stdout : process.stderr).write(text);
+}
+
+/** Adds an object's fields to the result's data, if output is recorded. Lists of the same name are concatenated. */
+export function recordResult(data: unknown): void {
+  recorder?.onData(data);
+}
+
+/** Sets the result's message, if output is recorded. Otherwise the last message that was printed is used. */
+export function recordFailure(message: string): void {
+  recorder?.onFailure(message);
+}
+
+/** Passes on an event of the engine, if output is recorded. */
+export function recordEvent(event: RunEvent): void {
+  recorder?.onEvent(event);
 }

@@ -13,17 +13,19 @@ import {
 import { errorMessage } from '@moult/rolling-upgrade';
 import { CommandFailed, type ExitCode } from '@moult/service';
 import { openInBrowser } from '../program/open-in-browser.js';
+import { printText, recordResult } from '../program/say.js';
 import { reportText } from './report-text.js';
 
 /** Writes a report as an HTML page next to it, and opens the page if `browser` is set. */
 export async function openReport(
   path: string,
   { browser }: { readonly browser: boolean },
-  print: (text: string) => void,
+  print: (text: string) => void = printText,
 ): Promise<ExitCode> {
   const page = resolve(path.replace(/(\.json)?$/, '.html'));
   await writeFile(page, renderHtml(await readReport(path)));
   print(`${page}\n`);
+  recordResult({ html: page });
   if (browser) await openInBrowser(page);
   return 0;
 }
@@ -32,12 +34,14 @@ export async function openReport(
 export async function compareReports(
   [a, b]: readonly [a: string, b: string],
   { html }: { readonly html?: string },
-  print: (text: string) => void,
+  print: (text: string) => void = printText,
 ): Promise<ExitCode> {
   const diff = diffReports(await readReport(a), await readReport(b));
   if (html !== undefined) await writeFile(html, diffHtml(diff));
   print(diffText(diff).split('\n').map(terminalLine).join('\n'));
-  return differences(diff).length === 0 ? 0 : 2;
+  const rows = differences(diff).map(({ what, a, b }) => ({ what, a, b }));
+  recordResult({ differences: rows });
+  return rows.length === 0 ? 0 : 2;
 }
 
 async function readReport(path: string): Promise<RunReport> {

@@ -10,6 +10,7 @@ import {
   type TerraformChange,
 } from '@moult/report';
 import { errorMessage, type Journal, type Observation, type Plan } from '@moult/rolling-upgrade';
+import { recordResult } from '../program/say.js';
 import { withAppliedChanges } from './applied-changes.js';
 import { imageFacts } from './image-facts.js';
 import { nodesSeen } from './nodes-seen.js';
@@ -52,6 +53,7 @@ export async function writeReport(source: ReportSource, run: ReportedRun): Promi
     await mkdir(folder, { recursive: true });
     await writeFile(file, printReport(report));
     await writeFile(page, renderHtml(report));
+    recordResult({ reports: [{ run: run.run, json: file, html: page }] });
     return `report: ${page}   and ${file}`;
   } catch (error) {
     return `no report was written: ${errorMessage(error)}`;

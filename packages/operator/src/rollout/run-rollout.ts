@@ -1,6 +1,7 @@
 import type { RunRecord } from '@moult/aws';
 import { errorMessage, type Observation, type RunEnd } from '@moult/rolling-upgrade';
 import type { ExitCode } from '@moult/service';
+import { recordResult } from '../program/say.js';
 import { isDone, reportRunEnd } from '../render/describe-run-end.js';
 import { printedPlan } from '../render/plan-lines.js';
 import type { CommandEnd } from '../report/run-report.js';
@@ -88,6 +89,7 @@ async function runToEnd(
   };
   try {
     const end = await executeRun({ ...runner, onEvent }, deployment, rollout);
+    recordResult({ runs: [{ id: run, intent: plan.intent, release: plan.release, end }] });
     if (isRollbackDue(cluster, end)) {
       await report({ kind: 'code', code: 3 });
       progress.isMade = false;

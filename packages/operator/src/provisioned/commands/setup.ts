@@ -21,6 +21,7 @@ import { CommandFailed } from '@moult/service';
 import { findTerraform } from '../terraform/find-terraform.js';
 import { lockedSentence, lockHolderIn } from '../terraform/state-locked.js';
 import { Terraform } from '../terraform/terraform.js';
+import { recordResult } from '../../program/say.js';
 
 /** The inputs of the account setup. */
 export interface SetupParts {
@@ -63,6 +64,7 @@ export async function setup(parts: SetupParts): Promise<0> {
       await apply({ ...parts, account }, { ...spec, stateIn: 'folder', adopt: global }, 'as-it-says');
       await apply({ ...parts, account }, { ...spec, stateIn: 'bucket', adopt: [] }, 'migrate');
     }
+    recordResult({ account, region, stateBucket: bucket, instanceProfile: defaultProfile });
     say(`account ${account} is set up in ${region}: state bucket ${bucket}, profile ${defaultProfile}`);
     return 0;
   } finally {

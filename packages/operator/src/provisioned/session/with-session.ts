@@ -11,7 +11,7 @@ import type { ClusterRelease } from '../release/cluster-release.js';
 import { onSignals } from '../../program/interrupts.js';
 import { typedOptions } from './typed-options.js';
 import { refuseDuringRestore } from './unfinished-restore.js';
-import { say } from '../../program/say.js';
+import { recordEvent, say } from '../../program/say.js';
 import { withNext } from '../../account/with-next.js';
 
 /** The inputs of every command of a release. */
@@ -74,7 +74,8 @@ export async function withSessionOptions<Code extends number>(
   const found = await cloudFor(config, environment);
   try {
     const cloud = invocation.credentials === undefined ? found : await lastingCredentials(found, interrupts);
-    return await work({ config, checks, release, cloud, environment, say, interrupts, typed, home });
+    const parts = { config, checks, release, cloud, environment, say, interrupts, typed, home };
+    return await work({ ...parts, onEvent: recordEvent });
   } catch (error) {
     if (error instanceof TerraformFailed) {
       throw CommandFailed.of(

@@ -1,0 +1,97 @@
+import { spelledOut } from '@moult/image-builder';
+import { printJson, recordOutput } from '@moult/operator/errors';
+import type { RunEvent } from '@moult/rolling-upgrade';
+import { parseReasons, reasonLines } from '@moult/service';
+import { type CommandResult, type EventBody, outputVersion } from './command-events.js';
+import type { OutputFormat } from './output-options.js';
+
+/** The output of a running command. */
+export interface JsonOutput {
+  /** Records a usage error, which Commander prints itself. */
+  rejectUsage(message: string): void;
+  /** Prints the result, and stops recording. */
+  finish(exitCode: number): void;
+}
+
+/** Lines that cannot serve as the result's message: details, hints and report paths. */
+const secondary = /^(\s|$|(reason|next|also|report): |to resume, )/;
+
+/** Records a command's output for its result document, and prints its events if `format` selects them. */
+export function startJsonOutput(command: string, format: OutputFormat): JsonOutput {
+  const lines: string[] = [];
+  let data: CommandResult['data'] = null;
+  let failure: { readonly message: string } | undefined;
+  const emit = format === 'events' ? eventPrinter() : () => undefined;
+  const recording = recordOutput({
+    onMessage: (line) => lines.push(line),
+    onFailure: (message) => (failure = { message }),
+    onData: (more) => (data = merged(data, more)),
+    onEvent: (event) => emit(eventBody(event)),
+  });
+  emit({ type: 'started', command });
+  return {
+    rejectUsage: (message) => lines.push(message.replace(/^error: /, ''), ...reasonLines('invalid-input')),
+    finish: (exitCode) => {
+      recording[Symbol.dispose]();
+      const result = { command, exitCode, ...summaryOf(lines), ...failure, data };
+      if (format === 'events') emit({ type: 'result', ...result });
+      else printJson({ version: outputVersion, ...result });
+    },
+  };
+}
+
+function summaryOf(lines: readonly string[]): Pick<CommandResult, 'message' | 'next' | 'reasons'> {
+  return {
+    reasons: [...new Set(parseReasons(lines.join('\n')))],
+    message: lines.findLast((line) => !secondary.test(line)) ?? null,
+    next: lines.findLast((line) => line.startsWith('next: '))?.slice('next: '.length) ?? null,
+  };
+}
+
+/** A document that is a list, such as that of `backup list`, becomes the field `items`. */
+function merged(data: CommandResult['data'], more: unknown): CommandResult['data'] {
+  const fields: object = Array.isArray(more) ? { items: more } : (more as object);
+  const entries = Object.entries(fields).map(([key, value]: [string, unknown]): [string, unknown] => {
+    const before = data?.[key];
+    return [key, Array.isArray(before) ? before.concat(value) : value];
+  });
+  return { ...data, ...Object.fromEntries(entries) };
+}
+
+/** Converts an event of the engine. Null for observations, and for successful calls, which the journal records. Pure. */
+export function eventBody(event: RunEvent): EventBody | null {
+  switch (event.kind) {
+    case 'looked':
+      return null;
+    case 'recorded':
+      return { type: 'journal', entry: event.entry };
+    case 'waiting': {
+      const waits = event.waits.flatMap(({ subject, step, for: verdicts }) =>
+        verdicts.map(({ on, says }) => ({ subject, step, gate: on, message: says })),
+      );
+      return waits.length === 0 ? null : { type: 'waiting', waits };
+    }
+    case 'answered': {
+      const { subject, effect, outcome } = event;
+      if (outcome.kind === 'done') return null;
+      return { type: 'call', subject, effect: effect.kind, outcome: outcome.kind, message: outcome.because };
+    }
+    case 'blind':
+      return { type: 'unreachable', message: event.because };
+  }
+}
+
+/** The engine repeats a wait on every observation, so an event that equals the previous one is omitted. */
+function eventPrinter(): (body: EventBody | null) => void {
+  // A reader that closes the pipe must not crash a run while a node is out of service.
+  process.stdout.off('error', ignoreError).on('error', ignoreError);
+  let previous = '';
+  return (body) => {
+    if (body === null || JSON.stringify(body) === previous) return;
+    previous = JSON.stringify(body);
+    const event = { version: outputVersion, time: new Date().toISOString(), ...body };
+    process.stdout.write(`${spelledOut(JSON.stringify(event))}\n`);
+  };
+}
+
+const ignoreError = (): undefined => undefined;

@@ -1,0 +1,23 @@
+import { type Command, Option } from 'commander';
+
+/** `--json` for a command that has no JSON document of its own: `runProgram` prints the result document. */
+export const resultOption: Option = new Option('--json', 'print the result document as JSON');
+
+/** `--json` for a command whose output is always JSON, so that a script can pass the option to any command. */
+export const alwaysJsonOption: Option = new Option('--json', 'no effect: the output is always JSON');
+
+/** `--events` for a long command: `runProgram` prints the events. */
+export const eventsOption: Option = new Option('--events', 'print events and the result as lines of JSON');
+
+/** The options of a long command that has no JSON document of its own. */
+export const resultAndEvents: readonly Option[] = [resultOption, eventsOption];
+
+/** What `runProgram` prints to standard output. */
+export type OutputFormat = 'events' | 'result';
+
+/** The format that the given options select. Null if the command prints its own output. Pure. */
+export function outputFormat(command: Command, isGiven: (option: Option) => boolean): OutputFormat | null {
+  const isSelected = (option: Option): boolean => command.options.includes(option) && isGiven(option);
+  if (isSelected(eventsOption)) return 'events';
+  return isSelected(resultOption) ? 'result' : null;
+}

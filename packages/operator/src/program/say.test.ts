@@ -1,0 +1,45 @@
+import type { RunEvent } from '@moult/rolling-upgrade';
+import { expect, test } from 'vitest';
+import { adoptedTarget } from '../adopted/adopted-target.js';
+import { planRollout } from '../rollout/plan-rollout.js';
+import { startRun } from '../rollout/run-rollout.js';
+import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
+import { recordOutput, recordResult } from './say.js';
+
+function recording(): Disposable & { readonly data: unknown[]; readonly events: RunEvent[] } {
+  const data: unknown[] = [];
+  const events: RunEvent[] = [];
+  const stop = recordOutput({
+    onMessage: () => undefined,
+    onFailure: () => undefined,
+    onData: (one) => data.push(one),
+    onEvent: (event) => events.push(event),
+  });
+  return { ...stop, data, events };
+}
+
+test("the recorder receives the events and the end of an adopted cluster's upgrade", async () => {
+  const { scenario, session } = await adoptedScenario('');
+  const managed = await managedOf(session, { writes: false });
+  const { last } = managed;
+  const { image, serviceVersion } = scenario.release('2');
+  const target = adoptedTarget(session, { image, serviceVersion });
+  const planned = await planRollout(target, { intent: 'upgrade', last });
+  if (planned.kind !== 'planned') throw new Error('nothing was planned');
+  using recorded = recording();
+  await startRun({ ...managed, runner: { ...managed.runner, report: 'off' } }, { target, planned, last });
+  const facts = recorded.events.flatMap((event) =>
+    event.kind === 'recorded' ? [event.entry.fact.kind] : [],
+  );
+  expect([facts[0], facts.at(-1)]).toEqual(['plan-accepted', 'finished']);
+  expect(recorded.data).toMatchObject([
+    { runs: [{ intent: 'upgrade', end: { kind: 'finished', outcome: 'done' } }] },
+  ]);
+});
+
+test('a disposed recorder receives nothing', () => {
+  const recorded = recording();
+  recorded[Symbol.dispose]();
+  recordResult({ files: [] });
+  expect(recorded.data).toEqual([]);
+});

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
+import { appliesTo, occasionsBefore } from '../decide/check-points.js';
 import type { Fact } from '../journal/fact.js';
+import { type Stage, subjectOf } from '../journal/progress.js';
 import { strategyNames } from '../model/release.js';
 import { aftermath, Scenario } from '../simulator/index.js';
 import {
@@ -80,6 +82,10 @@ test('a conversion is checked after the last node', async () => {
 test('no check holds up a conversion that has begun', async () => {
   const cluster = await converting([{ at: ['before-conversion'] }]);
   await cluster.runUntil(isFact('effect-intended cluster.closing convert-data'));
+  const [progress, observation] = [await cluster.progress(), await cluster.scenario.observe()];
+  expect(occasionsBefore({ plan: cluster.plan, progress, observation }, { kind: 'wait', waits: [] })).toEqual(
+    [],
+  );
   expect(await cluster.run({ checks: [] })).toEqual(done);
 });
 
@@ -100,10 +106,23 @@ test.each([
   expect(cluster.points('between')).toEqual(nodes.map((node) => `after-node ${node}`));
 });
 
+test('`between` waits for the whole wave, even if its last node is proven first', async () => {
+  const cluster = await checkedUpgrade([between], ringOf(6));
+  await cluster.runUntil(isFact('step-passed kv-5 prove'));
+  const [progress, observation] = [await cluster.progress(), await cluster.scenario.observe()];
+  const appliesIf = (stage: Stage) => {
+    const subjects = { ...progress.subjects, 'kv-2': { ...subjectOf(progress, 'kv-2'), stage } };
+    const situation = { plan: cluster.plan, progress: { ...progress, subjects }, observation };
+    return cluster.checks.some((check) => appliesTo(check, { at: 'after-node', node: 'kv-5' }, situation));
+  };
+  expect([appliesIf('before'), appliesIf('proven')]).toEqual([false, true]);
+});
+
 test('a plan without checks has the same hash, and its journal has no results', async () => {
   const { plan } = await story('upgrade', { seed: 7, nodes: 3 });
   const cluster = await checkedUpgrade([]);
   expect(cluster.plan).toStrictEqual(plan);
+  expect(Object.keys(plan)).not.toContain('checks');
   expect(await cluster.run()).toEqual(done);
   expect(Object.keys(await cluster.progress())).not.toContain('checks');
   expect((await checkedUpgrade([{}])).plan.hash).not.toBe(plan.hash);

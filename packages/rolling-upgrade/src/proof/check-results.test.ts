@@ -45,11 +45,14 @@ test.each<[string, Script, string]>([
   ['floods its output', { answer: () => ({ ...fail, says: 'x'.repeat(5_000_000) }) }, 'x'.repeat(1_000)],
 ])('the run pauses with no node out if a check %s', async (_, script, says) => {
   const cluster = await checkedUpgrade([{ ...script, at: ['after-node'] }]);
+  const { time } = cluster.scenario.world;
+  const limit = time.now + 2 * minute;
   expect(await cluster.run()).toEqual({
     kind: 'paused',
     because: `hook (after-node kv-1): ${says}`,
     check: { name: 'hook', at: 'after-node', node: 'kv-1' },
   });
+  expect(time.now).toBeLessThan(limit);
   expect(await cluster.stages()).toBe('proven before before');
 });
 
@@ -57,10 +60,11 @@ test('a check is cancelled at its deadline', async () => {
   const cluster = await checkedUpgrade([{ at: ['before-node'], answer: () => null }]);
   await cluster.run();
   expect(cluster.executions).toMatchObject([{ state: 'cancelled' }]);
+  expect(cluster.scenario.world.time.now - (cluster.executions[0]?.now ?? 0)).toBeLessThan(22_000);
   expect(cluster.scenario.world.effects.size).toBe(0);
 });
 
-test.each(['safe-point', 'now'] as const)('an interrupt (%s) cancels a running check', async (wish) => {
+test.each(['safe-point', 'now'] as const)('an interrupt cancels a running check: %s', async (wish) => {
   const cluster = await checkedUpgrade([{ at: ['before-node'], answer: () => null }]);
   expect(await cluster.run({ faults: { interruptAt: { touch: 8, wish } } })).toEqual({
     kind: 'interrupted',
@@ -115,7 +119,7 @@ test('slow checks of a wave do not keep expiring each other', async () => {
   const cluster = await checkedUpgrade([{ at: ['before-node'], freshMs: 2_000, takesMs: 3_000 }], ringOf(6));
   cluster.scenario.world.time.in(10 * minute, () => (cluster.hands.wish = 'now'));
   expect(await cluster.run()).toEqual(done);
-  expect(cluster.executions.length).toBeLessThan(30);
+  expect(cluster.executions.length).toBeLessThanOrEqual(2 * cluster.plan.moves.length);
 });
 
 test('a step that passes meanwhile does not restart a check', async () => {

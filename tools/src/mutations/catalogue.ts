@@ -14,6 +14,8 @@ import { rollbackInvariants } from './data/rollback.js';
 import { secretInvariants } from './data/secrets.js';
 import { terraformInvariants } from './data/terraform.js';
 import { volumeInvariants } from './data/volumes.js';
+import { checkPointRules } from './engine/check-point-rules.js';
+import { checkResultRules } from './engine/check-result-rules.js';
 import { dataRules } from './engine/data-rules.js';
 import { groupRules } from './engine/group-rules.js';
 import { moveRules } from './engine/move-rules.js';
@@ -38,6 +40,8 @@ export const engineRules: readonly Mutation[] = [
   ...wayBackRules,
   ...repairRules,
   ...groupRules,
+  ...checkPointRules,
+  ...checkResultRules,
 ];
 
 /** The data invariants of docs/design/invariants.md. */

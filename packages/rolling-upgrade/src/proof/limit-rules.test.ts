@@ -76,16 +76,17 @@ describe('a run has limits', () => {
     const cloud = hands.ports.eyes.cloud.bind(hands.ports.eyes);
     let failedAt = 0;
     let provedAt = 0;
-    let proving = 0;
+    let bakingSince = Infinity;
     hands.ports.eyes.cloud = (cluster, volumes) => {
-      proving += hands.wish === 'none' && failedAt === 0 && begun ? 1 : 0;
-      if (proving < 3 || failedAt > 0) return cloud(cluster, volumes);
+      const isHalfway = scenario.world.time.now - bakingSince >= plan.settings.canaryBakeMs / 2;
+      if (!isHalfway || failedAt > 0) return cloud(cluster, volumes);
       failedAt = scenario.world.time.now;
       return Promise.reject(new Error('a dropped packet'));
     };
-    let begun = false;
     await scenario.runOnce(plan, hands, (event) => {
-      if (passed(event, 'start-service')) begun = true;
+      // A proof that waits for no gate is in its streak.
+      if (event.kind === 'waiting' && event.waits.some((one) => one.step === 'prove' && one.for.length === 0))
+        bakingSince = Math.min(bakingSince, event.at);
       if (passed(event, 'prove') && provedAt === 0) provedAt = scenario.world.time.now;
     });
     expect(failedAt).toBeGreaterThan(0);

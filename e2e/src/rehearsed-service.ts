@@ -33,6 +33,8 @@ export interface RehearsedService extends Omit<Workload, 'prepare'> {
     readonly from: ResolvedCluster;
     readonly to: ResolvedCluster;
     readonly settings: Readonly<Record<string, unknown>>;
+    /** The key `checks` of the upgrade. Omitted without `--hooks`. */
+    readonly checks?: unknown;
   };
   /** With `--data-from`: the backup that the cluster gets, its account, and both images, so that none is built. */
   readonly copy?: CopySource;

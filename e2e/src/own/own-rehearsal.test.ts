@@ -15,6 +15,7 @@ import { plainUpgrade } from '../scenario/upgrade.js';
 import { forced, judgedResult } from '../test-support/judged-result.js';
 import { ProjectFolder } from '../test-support/project-folder.js';
 import { chooseSubject } from './own-rehearsal.js';
+import { withTargetSettings } from './own-sessions.js';
 
 // Each test starts git several times.
 vi.setConfig({ testTimeout: 60_000 });
@@ -203,4 +204,17 @@ test('without a definition, or with --service, a built-in release is rehearsed',
     expect((await run(project, line)).err).toContain('moult init SERVICE');
   await project.define('3.5.16', 'nodes: 4');
   expect((await run(project, '--service etcd')).request).not.toHaveProperty('own');
+});
+
+test('a rehearsal runs hooks only with --hooks, and no other check', async () => {
+  const hooks = [{ name: 'chat', on: ['run-end'], command: ['true'] }];
+  const project = await editedProject(`checks: ${JSON.stringify({ hooks, approval: 'canary' })}`);
+  const checksOf = async (line: string) => {
+    const service = (await run(project, line)).request?.own?.service;
+    if (service === undefined) throw new Error('no rehearsal was started');
+    return withTargetSettings({ checks: 'of the environment' } as never, service).checks;
+  };
+  expect(await checksOf('')).toBeUndefined();
+  expect(await checksOf('--hooks')).toEqual({ hooks });
+  expect((await run(await editedProject(), '--hooks')).err).toContain('checks.hooks is not set');
 });

@@ -21,6 +21,7 @@ import { plainUpgrade } from '../scenario/upgrade.js';
 import { scenarioNamed } from '../scenario/scenarios.js';
 import { definedService, type Layout } from '../service/defined-service.js';
 import { asCopy } from './data-copy.js';
+import { rehearsedChecks } from './rehearsed-checks.js';
 import { recordResult } from './record.js';
 import { copySourceOf, type Start, startOf } from './start.js';
 import { rehearsedRollout, substitute, type Substituted, substituteForCopy } from './substitutions.js';
@@ -32,6 +33,7 @@ export interface TypedOptions {
   readonly from?: string;
   readonly dataFrom?: string;
   readonly record?: string;
+  readonly hooks?: true;
   readonly service?: string;
   readonly nodes?: string;
   readonly strategy?: string;
@@ -64,14 +66,14 @@ export async function chooseSubject(
   try {
     const cluster = await chosenCluster(request, invoked);
     if (cluster === null) return { kind: 'rehearsal', request };
-    const { from, dataFrom } = invoked.typed;
+    const { from, dataFrom, hooks } = invoked.typed;
     if (cluster.adopted === null) {
       const copy = dataFrom === undefined ? null : await readCopy(cluster);
       return { kind: 'rehearsal', request: await ownRequest(request, cluster, invoked, copy) };
     }
-    if ((from ?? dataFrom) !== undefined || request.json)
+    if ((from ?? dataFrom ?? hooks) !== undefined || request.json)
       throw invalidInput(
-        `${cluster.definition.name} is adopted, so only its image is checked: omit --from, --data-from and --json.`,
+        `${cluster.definition.name} is adopted, so only its image is checked: omit --from, --data-from, --hooks and --json.`,
       );
     return { kind: 'adopted', check: () => rehearseAdoptedCluster(cluster, recordCopy(invoked)) };
   } catch (error) {
@@ -107,10 +109,10 @@ async function chosenCluster(
   return definedCluster({ ...line, services: builtInServices, folder }, written, environment ?? null);
 }
 
-function refuseOwnOptions({ environment, cluster, from, record }: TypedOptions, remedy: string): void {
-  if ((environment ?? cluster ?? from ?? record) === undefined) return;
+function refuseOwnOptions({ environment, cluster, from, record, hooks }: TypedOptions, remedy: string): void {
+  if ((environment ?? cluster ?? from ?? record ?? hooks) === undefined) return;
   throw invalidInput(
-    `An environment, --cluster, --from, --data-from and --record are for a cluster of moult.config.ts: ${remedy}.`,
+    `An environment, --cluster, --from, --data-from, --hooks and --record are for a cluster of moult.config.ts: ${remedy}.`,
   );
 }
 
@@ -143,6 +145,7 @@ async function ownRequest(
     from: side(start.source, first.definition),
     to: side(cluster, second.definition),
     settings,
+    ...rehearsedChecks(cluster, typed),
   });
   if (!request.quiet) for (const line of startLines(start, cluster.definition, to)) say(line);
   const recording = {
@@ -241,7 +244,8 @@ function selectionOf(
     ([flag, value]) => (value === undefined ? [] : [`--${flag}`, shellWord(value)]),
   );
   const start = typed.dataFrom === undefined ? [] : ['--data-from'];
-  return [...start, ...(environment === null ? [] : [environment]), ...flags].join(' ');
+  const hooks = typed.hooks === true ? ['--hooks'] : [];
+  return [...start, ...(environment === null ? [] : [environment]), ...flags, ...hooks].join(' ');
 }
 
 function recordCopy({ folder, typed }: Invoked): string | undefined {

@@ -42,6 +42,7 @@ export function withTargetSettings(
   const image = copy === undefined ? {} : { imageId: copy.images.to.id };
   return {
     ...session,
+    checks: own.checks,
     config: { ...config, instanceType, strategy, dataVolumeGiB: volume.sizeGiB, ...image },
     release: { ...release, previous: { ...from, config } },
   };

@@ -6,6 +6,7 @@ import { ownHints } from './own-sessions.js';
 import { orderedRelease, type RunnerOrder } from '../scenario/runner-order.js';
 
 const order = (await json(process.stdin)) as RunnerOrder;
+if (order.checks !== undefined) process.chdir(order.folder);
 process.exitCode = await withSession(
   {
     command: 'upgrade',
@@ -15,6 +16,7 @@ process.exitCode = await withSession(
     release: await orderedRelease(order),
     defined: {
       config: order.config,
+      checks: order.checks,
       typed: ownHints('repeat the rehearsal'),
       session: (opened) => Promise.resolve(opened),
     },

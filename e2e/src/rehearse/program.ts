@@ -133,6 +133,7 @@ function rehearseCommand(): Command {
       "upgrade an isolated copy of this environment's newest backup, in its account",
     )
     .option('--record <file>', 'also write the record of a passed rehearsal here, for apply --rehearsal')
+    .option('--hooks', "also run the definition's hooks")
     .option(
       '--service <name>',
       `rehearse a built-in upgrade instead of moult.config.ts (${rehearsalNames.join(', ')})`,

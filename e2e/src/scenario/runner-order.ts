@@ -8,6 +8,9 @@ type ReleaseData = Omit<ClusterRelease, 'previous' | 'service' | 'synthesise'>;
 /** The instructions for a runner in another process, which it receives as JSON. */
 export interface RunnerOrder {
   readonly config: Config;
+  readonly checks: unknown;
+  /** The working folder, which the commands of hooks are relative to. */
+  readonly folder: string;
   readonly service: string;
   readonly release: ReleaseData;
   readonly previous: ReleaseData;
@@ -15,12 +18,14 @@ export interface RunnerOrder {
 
 /** The order to upgrade a defined cluster as the session would. */
 export function runnerOrder(
-  { config, release, stateBucket }: ClusterSession,
+  { config, checks, release, stateBucket }: ClusterSession,
   identityFile: string,
 ): RunnerOrder {
   const dataOf = ({ service: _service, previous: _previous, ...data }: typeof release): ReleaseData => data;
   return {
     config: { ...config, stateBucket, identityFile },
+    checks,
+    folder: process.cwd(),
     service: release.service.name,
     release: dataOf(release),
     previous: dataOf(release.previous ?? release),

@@ -21,6 +21,7 @@ interface DefinedChange {
   readonly from: ClusterSource;
   readonly to: ClusterSource;
   readonly settings: Readonly<Record<string, unknown>>;
+  readonly checks?: unknown;
 }
 
 /** The keys of a definition that flags and scenarios override. */
@@ -82,7 +83,7 @@ export async function definedService(
     definition: (wanted) =>
       Promise.resolve([first, second].find((one) => one.definition.version === wanted) ?? unhealthy),
     ...(admit === undefined ? {} : { admit }),
-    own: { from: before, to: after, settings: change.settings },
+    own: { from: before, to: after, settings: change.settings, checks: change.checks },
   };
 }
 

@@ -129,6 +129,7 @@ export { type CopySource, readCopySource } from './defined/copy-source.js';
 export { runningSource } from './defined/running.js';
 export { finalizeDefined, repairDefined, replaceDefined, rollBackDefined } from './defined/recover.js';
 export { releaseInvocation } from './defined/release-invocation.js';
+export { parseChecks } from './checks/runner-checks.js';
 export { moultBuild } from './program/moult-build.js';
 export { withDefinitionKeys } from './definition/problems.js';
 export { columnLines } from './render/column-lines.js';

@@ -56,3 +56,9 @@ test.each(['image/ami-1', 'key-pair/ops', 'subnet/subnet-1', 'network-interface/
   'a trial machine may have %s',
   (thing) => expect(may('RunInstances', thing)).toBe(true),
 );
+
+test('alarms may be read only if checks name some', () => {
+  const call = { action: 'cloudwatch:DescribeAlarms', resource: '*', context: {} };
+  expect(allows(adoptedPolicy(scope), call)).toBe(false);
+  expect(allows(adoptedPolicy({ ...scope, readsAlarms: true }), call)).toBe(true);
+});

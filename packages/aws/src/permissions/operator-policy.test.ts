@@ -258,3 +258,11 @@ test.each([
   expect(new Set(text.match(/arn:[^:]+:/g))).toEqual(new Set([`arn:${partition}:`]));
   expect(text).toContain(`"ec2.amazonaws.com${partition === 'aws-cn' ? '.cn' : ''}"`);
 });
+
+test('alarms may be read only if checks name some', () => {
+  const call = { action: 'cloudwatch:DescribeAlarms', resource: '*', context: {} };
+  expect([allows(policy, call), allows(operatorPolicy({ ...scope, readsAlarms: true }), call)]).toEqual([
+    false,
+    true,
+  ]);
+});

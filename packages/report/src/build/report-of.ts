@@ -12,6 +12,7 @@ import { lastPhase } from './last-phase.js';
 import { lanesOf } from './lanes.js';
 import { type Fault, marksOf } from './marks.js';
 import { type NodeFacts, nodeRowsOf } from './node-rows.js';
+import { runChecksOf } from './run-checks.js';
 import { type StepTaken, stepsTaken, nodeOf } from './steps-taken.js';
 import { type ExpectedEnd, verdictOf } from './verdict-of.js';
 import type { Gate } from '../model/gate.js';
@@ -77,6 +78,7 @@ export function reportOf(parts: ReportParts): RunReport {
     gates: gatesOf(plan, steps),
     nodes: rows,
     checks: [...checks, ...(speed ?? [])],
+    ...runChecksOf(entries),
     traffic,
     quorum,
     environment,

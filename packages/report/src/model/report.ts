@@ -6,6 +6,7 @@ import { stretch, type Stretch } from './instants.js';
 import { type NodeRow, nodeRowSchema } from './node-row.js';
 import { type PlanShape, planShapeSchema } from './plan-shape.js';
 import { type QuorumSeen, quorumSchema } from './quorum.js';
+import { type RunCheck, runCheckSchema } from './run-check.js';
 import { type Timeline, timelineSchema } from './timeline.js';
 import { type Stop, stopSchema } from './stop.js';
 import { type TrafficSeen, trafficSchema } from './traffic.js';
@@ -30,6 +31,8 @@ export interface RunReport {
   readonly gates: readonly Gate[];
   readonly nodes: readonly NodeRow[];
   readonly checks: readonly Check[];
+  /** The checks between nodes. Omitted if the run had none. */
+  readonly runChecks?: readonly RunCheck[];
   /** null: no traffic was kept up, as in most upgrades outside a rehearsal. */
   readonly traffic: TrafficSeen | null;
   /** null: the members were not sampled. */
@@ -50,6 +53,7 @@ export const runReportSchema: z.ZodType<RunReport> = z.strictObject({
   gates: z.array(gateSchema),
   nodes: z.array(nodeRowSchema),
   checks: z.array(checkSchema),
+  runChecks: z.array(runCheckSchema).exactOptional(),
   traffic: trafficSchema.nullable(),
   quorum: quorumSchema.nullable(),
   environment: environmentSchema,

@@ -10,6 +10,7 @@ import { html } from '../markup.js';
 import { nodesSection } from './nodes-section.js';
 import { document } from './document.js';
 import { planSection } from './plan-section.js';
+import { runChecksSections } from './run-checks-section.js';
 import { contents, section } from './section.js';
 import { timelineSection } from './timeline-section.js';
 import { trafficSection } from './traffic-section.js';
@@ -25,6 +26,7 @@ export function renderHtml(report: RunReport): string {
     timelineSection(report),
     changedSection(report),
     checksSection(report),
+    ...runChecksSections(report),
     nodesSection(report),
     trafficSection(report),
     gatesSection(report),

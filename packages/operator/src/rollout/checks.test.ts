@@ -1,0 +1,82 @@
+import { CommandFailed, type ExitCode } from '@moult/service';
+import { expect, test } from 'vitest';
+import { adoptedTarget } from '../adopted/adopted-target.js';
+import { adoptedScenario, managedOf } from '../testing/adopted-scenario.js';
+import { isRollbackDue, rollBackAutomatically } from './automatic-rollback.js';
+import { controlRun } from './control-run.js';
+import { currentRun } from './current-run.js';
+import type { ManagedCluster } from './managed-cluster.js';
+import { planCluster } from './plan.js';
+import { upgradeCluster } from './upgrade.js';
+
+/** A simulated cluster. `read` is a command with a `checks` key, aimed at the new image. */
+async function cluster() {
+  const world = await adoptedScenario('');
+  const read = async (checks: unknown): Promise<ManagedCluster> => {
+    const session = { ...world.session, account: { ...world.session.account, checks } };
+    const target = adoptedTarget(session, world.scenario.release('2'));
+    const managed = await managedOf(session);
+    return {
+      ...managed,
+      runner: { ...managed.runner, report: 'off' },
+      preview: () => Promise.resolve({ hasChanges: false, result: {}, target }),
+      check: () => Promise.resolve(target),
+      prepare: () => Promise.resolve(target),
+    };
+  };
+  const resume = async (checks: unknown) => controlRun(await read(checks), { kind: 'resume', because: 'ok' });
+  return { ...world, read, resume };
+}
+
+const canary = { approval: 'canary' };
+
+test('plan lists the checks, upgrade exits with 3 after the canary, and resume approves', async () => {
+  const { read, resume, lines, stopped } = await cluster();
+  await planCluster(await read(canary), () => undefined);
+  expect(lines.join('\n')).toContain('approval: after the canary');
+  expect(await upgradeCluster(await read(canary))).toBe(3);
+  expect(lines).toContain('reason: approval-required');
+  expect(await upgradeCluster(await read(canary))).toBe(3);
+  expect(new Set(stopped).size).toBe(1);
+  expect(await resume(canary)).toBe(0);
+  expect(lines.join('\n')).toContain('approved by test');
+});
+
+test.each([undefined, { approval: 'sometimes' }])(
+  'a runner with the checks %j begins no further node',
+  async (checks) => {
+    const { read, resume, lines, stopped } = await cluster();
+    await upgradeCluster(await read(canary));
+    expect(await resume(checks)).toBe(3);
+    expect(lines.join('\n')).toContain('not configured here: approval');
+    expect(new Set(stopped).size).toBe(1);
+  },
+);
+
+test('invalid checks refuse an upgrade before any change', async () => {
+  const { read, stopped } = await cluster();
+  await expect(upgradeCluster(await read({ approval: 1 }))).rejects.toMatchObject({
+    reasons: ['invalid-definition'],
+  });
+  expect(stopped).toEqual([]);
+});
+
+test('an automatic rollback exits with 3, and a refused one leaves the run paused', async () => {
+  const { read, lines } = await cluster();
+  await upgradeCluster(await read(canary));
+  const managed = await read(canary);
+  const attempt = (rollBack: () => Promise<ExitCode>) =>
+    rollBackAutomatically({ ...managed, rollBack }, 'alarm');
+  expect(await attempt(() => Promise.reject(CommandFailed.of('no-way-back', 4, 'No downgrade.')))).toBeNull();
+  expect((await currentRun(managed.records)).progress.phase.kind).toBe('paused');
+  expect(await attempt(() => Promise.resolve(0))).toBe(3);
+  expect(lines.at(-1)).toBe('reason: rolled-back');
+});
+
+test('no automatic rollback starts after Ctrl-C', async () => {
+  const managed = await (await cluster()).read(canary);
+  const end = { kind: 'paused', because: '', check: { name: 'alarms', at: 'bake', rollback: true } } as const;
+  const interrupts = { ...managed.runner.interrupts, wish: () => 'safe-point' as const };
+  expect(isRollbackDue(managed, end)).toBe(true);
+  expect(isRollbackDue({ ...managed, runner: { ...managed.runner, interrupts } }, end)).toBe(false);
+});

@@ -33,6 +33,9 @@ interface Execution {
 /** A journal entry stays small, whatever a check prints. */
 const maxText = 1_000;
 
+/** The limit (ms) of a notification that precedes an automatic rollback: enough for a webhook, and no real delay. */
+const beforeRollbackMs = 5_000;
+
 /** Executes the checks of one runner, one at a time, without blocking it. */
 export class CheckRunner {
   readonly #checks: readonly Check[];
@@ -72,8 +75,10 @@ export class CheckRunner {
   afterStop(progress: Progress, end: RunEnd): CheckStep {
     const { plan } = progress;
     if (plan === null) return 'clear';
+    const limitMs = end.kind === 'paused' && end.check?.rollback === true ? beforeRollbackMs : Infinity;
     const due = this.#checks
       .filter(({ at }) => at.includes('run-halt'))
+      .map((check) => ({ ...check, deadlineMs: Math.min(check.deadlineMs, limitMs) }))
       .map((check): Due => ({ check, id: { name: check.name, at: 'run-halt' } }))
       .filter(({ id }) => !this.#skipped.has(checkKey(id)));
     return this.#advance(due, { plan, progress, end });

@@ -103,3 +103,12 @@ test('an abort is notified although the end was notified before', async () => {
   await cluster.run();
   expect(cluster.executions).toMatchObject([{ end: { outcome: 'done' } }, { end: { outcome: 'aborted' } }]);
 });
+
+test('a hanging notification delays a requested rollback by seconds only', async () => {
+  const alarm: Script = { at: ['bake'], rollback: true, answer: () => ({ ...fail, rollback: true }) };
+  const cluster = await checkedUpgrade([alarm, { ...notifier, answer: () => null, deadlineMs: 600_000 }]);
+  expect(await cluster.run()).toMatchObject({ kind: 'paused', check: { rollback: true } });
+  const [paused, failed] = (await cluster.scenario.world.journal.read(0)).slice(-2);
+  expect(failed?.fact).toMatchObject({ kind: 'checked', result: 'failed' });
+  expect((failed?.at ?? Infinity) - (paused?.at ?? 0)).toBeLessThan(10_000);
+});

@@ -38,6 +38,7 @@ export const withoutMachines: readonly string[] = [
   'packages/aws/src/network/',
   'packages/aws/src/ssh/',
   'packages/operator/src/provisioned/commands/policy.',
+  'packages/operator/src/checks/',
   // These mock modules, which unit tests cannot: they share one module cache.
   'packages/operator/src/defined/guards.',
   'packages/operator/src/provisioned/rollout/preview-stack.',

@@ -1,6 +1,6 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type PollResult, poll } from '@moult/aws';
 import type { ClusterSession } from '@moult/cli';
@@ -9,7 +9,7 @@ import type { Entry } from '@moult/rolling-upgrade';
 import { prng } from '@moult/rolling-upgrade/simulator';
 import { execa } from 'execa';
 import { sourcesEnvironment } from '../cloud/started-with.js';
-import { startedBy, workspace } from '../cloud/workspace.js';
+import { startedBy } from '../cloud/workspace.js';
 import { runnerOrder } from './runner-order.js';
 import { RunFollower } from '../watch/journal.js';
 import type { CommandEnd } from './command-end.js';
@@ -79,7 +79,8 @@ function runner(
     order === null ? `infra/${release.name.replace('infra-', '')}/src/main` : 'e2e/src/own/runner-main',
   );
   return execa('node', [...execArgv, file, 'upgrade'], {
-    cwd: workspace,
+    // Not the workspace, whose moult.config.ts may have hooks.
+    cwd: dirname(file),
     env: {
       ...sourcesEnvironment(process.env),
       ...cloud.env,

@@ -1,4 +1,4 @@
-export { type AlarmState, readAlarms } from './calls/alarms.js';
+export { alarmReader, type AlarmState } from './calls/alarms.js';
 export { hostKeysInConsole } from './console/host-keys.js';
 export { hostKeysShown, readHostKeys } from './console/read-host-keys.js';
 export { connect } from './ssh/connect.js';

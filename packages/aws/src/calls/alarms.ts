@@ -1,5 +1,5 @@
-import type { MetricAlarm } from '@aws-sdk/client-cloudwatch';
-import { type ClientOptions, environmentSettings } from './clients.js';
+import type { CloudWatchClient, MetricAlarm } from '@aws-sdk/client-cloudwatch';
+import { type ClientOptions, clientSettings } from './clients.js';
 
 /** The state of a CloudWatch alarm. */
 export interface AlarmState {
@@ -13,21 +13,21 @@ export interface AlarmState {
 }
 
 /**
- * Reads up to 100 metric or composite alarms by name. Those that do not exist are absent. Composite alarms need the permission
+ * Returns a function that reads up to 100 metric or composite alarms by name. Those that do not exist are absent. Composite alarms need the permission
  * `cloudwatch:DescribeAlarms` on `*`: https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/API_DescribeAlarms.html
  */
-export async function readAlarms(
+export function alarmReader(
   options: ClientOptions,
-  names: readonly string[],
-  abortSignal: AbortSignal,
-): Promise<readonly AlarmState[]> {
-  // An empty list would mean every alarm of the account.
-  if (names.length === 0) return [];
-  // Loaded on demand, because most commands read no alarm.
-  const { CloudWatchClient, paginateDescribeAlarms } = await import('@aws-sdk/client-cloudwatch');
-  const client = new CloudWatchClient({ ...environmentSettings(), ...options, maxAttempts: 5 });
-  try {
-    const pages = paginateDescribeAlarms(
+): (names: readonly string[], signal: AbortSignal) => Promise<readonly AlarmState[]> {
+  // One client, so that the credentials are resolved once.
+  let client: CloudWatchClient | undefined;
+  return async (names, abortSignal) => {
+    // An empty list would mean every alarm of the account.
+    if (names.length === 0) return [];
+    // Loaded on demand, because most commands read no alarm.
+    const sdk = await import('@aws-sdk/client-cloudwatch');
+    client ??= new sdk.CloudWatchClient({ ...clientSettings(options), maxAttempts: 5 });
+    const pages = sdk.paginateDescribeAlarms(
       { client },
       { AlarmNames: [...names], AlarmTypes: ['MetricAlarm', 'CompositeAlarm'] },
       { abortSignal },
@@ -36,9 +36,7 @@ export async function readAlarms(
     for await (const { MetricAlarms = [], CompositeAlarms = [] } of pages)
       alarms.push(...[...MetricAlarms, ...CompositeAlarms].map(stateOf));
     return alarms;
-  } finally {
-    client.destroy();
-  }
+  };
 }
 
 function stateOf(alarm: MetricAlarm): AlarmState {

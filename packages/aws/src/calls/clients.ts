@@ -84,12 +84,7 @@ const silent = {
  * the SDK must not repeat them on its own: an adapter looks first, then calls again.
  */
 export function newClients(options: ClientOptions = {}): Clients {
-  /** Each has a handler of its own, which ends with it. */
-  const common = () => ({
-    requestHandler: direct,
-    ...environmentSettings(process.env, requestTimeout),
-    ...options,
-  });
+  const common = (): ClientOptions & EnvironmentSettings => clientSettings(options);
   /** A budget of retries for each service: what one refuses is no reason to be less patient with another. */
   const reads = () => ({ ...common(), retryStrategy: new ReadRetry() });
   const s3: S3ClientConfig = {
@@ -105,6 +100,11 @@ export function newClients(options: ClientOptions = {}): Clients {
     iam: new IAMClient(reads()),
     sts: new STSClient(reads()),
   };
+}
+
+/** The settings of one client: timeouts, credentials, proxy, and a request handler of its own. */
+export function clientSettings(options: ClientOptions): ClientOptions & EnvironmentSettings {
+  return { requestHandler: direct, ...environmentSettings(process.env, requestTimeout), ...options };
 }
 
 /** Closes the clients' connections. */

@@ -1,6 +1,6 @@
 import { adoptedPolicy, type PolicyDocument } from '@moult/aws';
 import { partitionOf } from '@moult/cluster-stack';
-import { parseChecks } from '../checks/runner-checks.js';
+import { alarmScope } from '../checks/runner-checks.js';
 import type { Account } from './cluster/account.js';
 import { accessParameter } from './cluster/member-access.js';
 import type { AdoptedCluster } from './cluster/record.js';
@@ -24,7 +24,7 @@ export async function policyFor(
     stateBucket,
     site,
     groups,
-    ...(parseChecks(checks).alarms === undefined ? {} : { readsAlarms: true }),
+    ...alarmScope(checks),
     ...(parameter === undefined ? {} : { parameter }),
     ...(images === 'checked' ? { checksImages: true } : {}),
   });

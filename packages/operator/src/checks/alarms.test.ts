@@ -63,3 +63,10 @@ test.each<[State, boolean, true | undefined]>([
   const end = await run.run([alarm(run, (ms) => (ms >= 0 ? state : 'ok'), { rollback })]);
   expect(end.kind === 'paused' ? end.check?.rollback : end.kind).toBe(expected);
 });
+
+test('a runner whose configuration has no rollback requests none, whatever the plan allows', async () => {
+  const run = new CheckedRun();
+  const planned = { ...alarm(run, (ms) => (ms >= 0 ? 'firing' : 'ok')), rollback: true } as const;
+  const end = await run.run([planned]);
+  expect(end.kind === 'paused' ? end.check?.rollback : end.kind).toBeUndefined();
+});

@@ -34,7 +34,9 @@ export function alarmCheck(options: AlarmOptions, read: ReadAlarms): Check {
     const withoutData = alarms.filter(({ state }) => state === 'no-data');
     noDataSince = new Map(withoutData.map(({ name }) => [name, noDataSince.get(name) ?? event.now]));
     const missing = names.filter((name) => !alarms.some((alarm) => alarm.name === name));
-    return problemOf(alarms, missing) ?? noData(noDataSince, event.now) ?? watched(alarms, options, event);
+    return (
+      problemOf(alarms, missing, options) ?? noData(noDataSince, event.now) ?? watched(alarms, options, event)
+    );
   };
   return {
     name: `alarms ${names.join(', ')}`,
@@ -51,10 +53,14 @@ export function alarmCheck(options: AlarmOptions, read: ReadAlarms): Check {
 }
 
 /** Safety rule: only an alarm that exists and is not firing lets a run continue. */
-function problemOf(alarms: readonly AlarmState[], missing: readonly string[]): CheckResult | null {
+function problemOf(
+  alarms: readonly AlarmState[],
+  missing: readonly string[],
+  { rollback }: AlarmOptions,
+): CheckResult | null {
   const firing = alarms.filter(({ state }) => state === 'firing');
   const says = firing.map(({ name, reason }) => `${name} is firing (${reason})`).join('; ');
-  if (firing.length > 0) return { kind: 'pause', says, rollback: true };
+  if (firing.length > 0) return { kind: 'pause', says, ...(rollback === true ? { rollback } : {}) };
   if (missing.length === 0) return null;
   return { kind: 'pause', says: `no alarm in this account and region is named ${missing.join(', ')}` };
 }

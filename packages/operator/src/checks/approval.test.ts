@@ -10,10 +10,13 @@ function approval(when: 'canary' | 'every-node', answers: string[] | null) {
     caller: () => Promise.resolve('arn:aws:iam::123456789012:user/ops'),
     terminal: (signal) => {
       const input = new PassThrough();
-      input.write(`${answers?.shift() ?? ''}\n`);
+      input.write('y\n');
+      const output = new PassThrough().on('data', (text: Buffer) => {
+        if (text.includes('[y/N]')) input.write(`${answers?.shift() ?? ''}\n`);
+      });
       return {
         input,
-        output: new PassThrough(),
+        output,
         answers: answers !== null,
         signal,
         onCtrlC: () => undefined,
@@ -38,7 +41,7 @@ test('without a terminal the run pauses after the canary, and the journal names 
   expect(await approvals(run)).toEqual(['kv-1 approved by operator: looks good']);
 });
 
-test('on a terminal, yes continues and no pauses', async () => {
+test('on a terminal, yes continues, no pauses, and earlier input is ignored', async () => {
   const run = new CheckedRun();
   const end = await run.run([approval('every-node', ['YES', 'n'])]);
   expect(end).toMatchObject({

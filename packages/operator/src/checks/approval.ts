@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Check, CheckEvent, CheckResult } from '@moult/rolling-upgrade';
 import { confirmer, type Terminal } from '../program/confirm.js';
 import { polled } from './polled.js';
@@ -16,6 +17,9 @@ export interface Approver {
 
 /** An unanswered prompt holds the cluster's lease, so the run pauses after this long (ms). */
 const promptMs = 30 * 60_000;
+
+/** Long enough (ms) to read a terminal's buffered input. */
+const discardMs = 200;
 
 /** Asks for approval on the terminal. Without one, it pauses the run, and `resume` approves. */
 export function approvalCheck(when: 'canary' | 'every-node', approver: Approver): Check {
@@ -44,8 +48,16 @@ async function approve(
   if (resumed !== undefined) return approvedBy(resumed.by, `: ${resumed.because}`);
   const prompt = terminal(signal);
   if (!prompt.answers) return { kind: 'pause', says: `${node} is healthy; resume the run to approve it` };
+  await discardInput(prompt.input);
   const confirm = confirmer({ yes: false, next: '' }, prompt);
   return (await confirm(`${node} is replaced and healthy. Continue?`))
     ? approvedBy(holder, ' at the prompt')
     : { kind: 'pause', says: `declined by ${holder}` };
+}
+
+/** Safety rule: keys that were pressed before the prompt do not answer it. */
+async function discardInput(input: NodeJS.ReadableStream): Promise<void> {
+  input.resume();
+  await sleep(discardMs);
+  input.pause();
 }

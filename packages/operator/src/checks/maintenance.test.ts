@@ -35,7 +35,8 @@ test.each([
     'continue',
     'open',
   ],
-] as const)('%s', (_, options, now, minutes, kind, says) => {
+] as const)('%s', (...row) => {
+  const [, options, now, minutes, kind, says] = row;
   expect(windowResult(options, Date.parse(now), minutes * minute)).toEqual({
     kind,
     says: expect.stringContaining(says) as unknown,

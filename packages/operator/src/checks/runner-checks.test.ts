@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseChecks } from './runner-checks.js';
+import { alarmScope, parseChecks } from './runner-checks.js';
 
 const hook = { name: 'chat', on: ['run-end'], command: ['true'] };
 const maintenance = { timeZone: 'UTC', windows: [{ start: '22:00', end: '02:00' }] };
@@ -38,4 +38,12 @@ test.each([
   [{ maintenance: { ...maintenance, windows: [{ start: '2:00', end: '02:00' }] } }, 'different times'],
 ])('%j is refused', (given, says) => {
   expect(() => parseChecks(given)).toThrow(says);
+});
+
+test('false turns alarms and windows off, and only configured alarms need a permission', () => {
+  expect(parseChecks({ alarms: false, maintenance: false })).toEqual({});
+  expect([alarmScope({ alarms: false }), alarmScope({ alarms: { names: ['a'] } })]).toEqual([
+    {},
+    { readsAlarms: true },
+  ]);
 });

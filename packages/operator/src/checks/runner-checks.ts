@@ -1,4 +1,4 @@
-import { type ClientOptions, readAlarms } from '@moult/aws';
+import { alarmReader, type ClientOptions } from '@moult/aws';
 import type { Check } from '@moult/rolling-upgrade';
 import { CommandFailed } from '@moult/service';
 import type { CheckOptions } from '../config/define-cluster.js';
@@ -22,8 +22,11 @@ export interface CheckSetup extends Pick<Approver, 'caller' | 'holder'> {
  * @throws {CommandFailed} (1) with every mistake.
  */
 export function parseChecks(given: unknown): CheckOptions {
-  // The round trip drops keys whose value is undefined.
-  const parsed = checksSchema.safeParse(JSON.parse(JSON.stringify(given ?? {})));
+  // The round trip drops keys whose value is undefined, and the checks that an environment turns off.
+  const text = JSON.stringify(given ?? {}, (key, value: unknown) =>
+    value === false && (key === 'alarms' || key === 'maintenance') ? undefined : value,
+  );
+  const parsed = checksSchema.safeParse(JSON.parse(text));
   if (parsed.success) return parsed.data;
   const problems = parsed.error.issues.map(({ path, message }) => {
     const key = path.map((part) => (typeof part === 'number' ? `[${String(part)}]` : `.${String(part)}`));
@@ -39,13 +42,19 @@ export function parseChecks(given: unknown): CheckOptions {
  */
 export function configuredChecks(setup: CheckSetup | undefined): readonly Check[] {
   if (setup === undefined) return [];
-  const { hooks = [], approval = 'none', alarms, maintenance } = parseChecks(setup.given);
+  const { hooks = [], approval = 'none', alarms = false, maintenance = false } = parseChecks(setup.given);
   return [
-    ...(maintenance === undefined ? [] : [maintenanceCheck(maintenance)]),
-    ...(alarms === undefined
-      ? []
-      : [alarmCheck(alarms, (names, signal) => readAlarms(setup.client, names, signal))]),
+    ...(maintenance === false ? [] : [maintenanceCheck(maintenance)]),
+    ...(alarms === false ? [] : [alarmCheck(alarms, alarmReader(setup.client))]),
     ...hooks.map((hook) => hookCheck(hook, setup.subject)),
     ...(approval === 'none' ? [] : [approvalCheck(approval, { ...setup, terminal: terminalOf })]),
   ];
+}
+
+/**
+ * The part of an IAM policy's scope that the key `checks` determines.
+ * @throws {CommandFailed} (1) if the configuration is invalid.
+ */
+export function alarmScope(given: unknown): { readonly readsAlarms?: true } {
+  return parseChecks(given).alarms === undefined ? {} : { readsAlarms: true };
 }

@@ -121,8 +121,10 @@ export interface CheckOptions {
   readonly hooks?: readonly HookOptions[];
   /** When an operator must approve. Default: `none`. */
   readonly approval?: 'canary' | 'every-node' | 'none';
-  readonly alarms?: AlarmOptions;
-  readonly maintenance?: MaintenanceOptions;
+  /** `false` turns inherited alarms off in an environment. */
+  readonly alarms?: AlarmOptions | false;
+  /** `false` turns inherited windows off in an environment. */
+  readonly maintenance?: MaintenanceOptions | false;
 }
 
 /** The settings of a cluster. An environment may override each of them. */

@@ -15,6 +15,11 @@ export async function rollBackAutomatically(
 ): Promise<ExitCode | null> {
   const { runner, records } = cluster;
   if (cluster.rollBack === undefined) return null;
+  // Safety rule: a rollback returns to an image, so it would complete this run, or undo the upgrade before it.
+  if ((await currentRun(records)).pointer.record?.keepsImage === true) {
+    runner.say('no automatic rollback: this run does not change the image');
+    return null;
+  }
   runner.say(`rolling back: ${because}`);
   try {
     const code = await cluster.rollBack();

@@ -80,3 +80,13 @@ test('no automatic rollback starts after Ctrl-C', async () => {
   expect(isRollbackDue(managed, end)).toBe(true);
   expect(isRollbackDue({ ...managed, runner: { ...managed.runner, interrupts } }, end)).toBe(false);
 });
+
+test('a run that keeps the image is not rolled back automatically', async () => {
+  const { read } = await cluster();
+  const managed = await read(canary);
+  const target = await managed.prepare(null);
+  const keeping = { ...target, origin: () => Promise.resolve({ keepsImage: true } as const) };
+  await upgradeCluster({ ...managed, prepare: () => Promise.resolve(keeping) });
+  const rollBack = () => Promise.reject(new Error('a rollback was started'));
+  expect(await rollBackAutomatically({ ...managed, rollBack }, 'alarm')).toBeNull();
+});

@@ -158,3 +158,9 @@ test('nothing is before the first release', () => {
   const first = { ...who, release: 'infra-v1', previous: undefined };
   expect(nextAction('rollback', created('infra-v1'), first)).toMatchObject({ kind: 'refused', exitCode: 1 });
 });
+
+test.each(['create', 'replace'] as const)('%s during a paused upgrade suggests an abort', (command) => {
+  expect(nextAction(command, paused, who)).toMatchObject({
+    next: expect.stringContaining('abort') as unknown,
+  });
+});

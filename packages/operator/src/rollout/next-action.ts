@@ -95,10 +95,9 @@ const actions: {
 function create(situation: Known, context: CommandContext): Actions['create'] | RefusedAction {
   if (isBare(situation)) return { kind: 'make', intent: 'create' };
   if (isOngoing(situation)) {
-    const { record } = situation;
-    return isOwnCreation(record, context)
-      ? { kind: 'resume', record: situation.record }
-      : underWay(record, context);
+    const { record, kind } = situation;
+    if (isOwnCreation(record, context)) return { kind: 'resume', record };
+    return kind === 'paused' ? abortFirst(situation, context) : underWay(record, context);
   }
   if (situation.kind === 'aborted-incomplete') {
     return isOwnCreation(situation.record, context)
@@ -133,11 +132,14 @@ function replace(situation: Known, context: CommandContext): Actions['replace'] 
     return hasStack ? { kind: 'roll' } : refused('no-cluster', because, context.typed.other('create'));
   }
   const { record, kind } = situation;
-  if (kind === 'halted') {
-    const because = `${describeRun(record)} has halted. Resume it, or abort it before you replace a node.`;
-    return refused('under-way', because, context.typed.by(record.release, 'abort', reasonPlaceholder));
-  }
+  if (kind === 'halted' || (kind === 'paused' && record.intent !== 'heal'))
+    return abortFirst(situation, context);
   return record.intent === 'heal' ? { kind: 'resume', record } : underWay(record, context);
+}
+
+function abortFirst({ record, kind }: OngoingRun, { typed }: CommandContext): RefusedAction {
+  const because = `${describeRun(record)} is ${kind}. Resume it, or abort it before you replace a node.`;
+  return refused('under-way', because, typed.by(record.release, 'abort', reasonPlaceholder));
 }
 
 /** Only the release that launched all instances may rotate secrets, so that a rotation never upgrades. */

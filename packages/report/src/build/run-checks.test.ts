@@ -32,5 +32,5 @@ test("the results of checks are listed, and a hook's output stays text", () => {
     { at: first.at, name: 'hook chat', point: 'run-start', node: null, result: 'failed', says: '<script>' },
     { at: first.at, name: 'approval', point: 'after-node', node: 'kv-1', result: 'paused', says: 'declined' },
   ]);
-  expect(renderHtml(report)).toMatch(/id="between-nodes"[^]*&lt;script&gt;[^]*after-node kv-1/);
+  expect(renderHtml(report)).toMatch(/id="between-nodes"[^]*&lt;script&gt;[^]*after-node[^]*kv-1/);
 });

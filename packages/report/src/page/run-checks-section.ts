@@ -8,7 +8,7 @@ const results: Readonly<Record<RunCheck['result'], string>> = {
   continue: '✓ passed',
   wait: 'waited',
   failed: '✗ failed, ignored',
-  paused: '✗ paused the run',
+  paused: '✗ paused',
 };
 
 /** The results of hooks, approvals, alarms and maintenance windows, if the run had any. */
@@ -17,13 +17,14 @@ export function runChecksSections(report: RunReport): readonly Section[] {
   const rows = report.runChecks.map(({ at, name, point, node, result, says }) => [
     name,
     sinceStart(report, at),
-    node === null ? point : `${point} ${node}`,
+    point,
+    node ?? '',
     results[result],
     says,
   ]);
   const content = table({
     caption: 'Hooks, approvals, alarms and maintenance windows',
-    head: ['Check', 'Time', 'Event', 'Result', 'Details'],
+    head: ['Check', 'Time', 'Event', 'Node', 'Result', 'Details'],
     rows,
     figures: [1],
   });

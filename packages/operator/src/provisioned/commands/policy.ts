@@ -8,7 +8,7 @@ import {
 } from '@moult/aws';
 import { partitionOf } from '@moult/cluster-stack';
 import { defaultStateBucket } from '../../account/default-state-bucket.js';
-import { parseChecks } from '../../checks/runner-checks.js';
+import { alarmScope } from '../../checks/runner-checks.js';
 import type { SessionOptions } from '../session/open-session.js';
 import { clusterId } from '../session/cluster-session.js';
 import { networkScope } from '../preflight/network-scope.js';
@@ -49,7 +49,7 @@ export async function policy(
     partition,
     ...clusterId(parts),
     image: release.image.name,
-    ...(parseChecks(parts.checks).alarms === undefined ? {} : { readsAlarms: true }),
+    ...alarmScope(parts.checks),
     ...(release.stack === undefined ? {} : { defined: { rolePolicies: release.stack.rolePolicies ?? [] } }),
   });
   answer(policyToPrint(whole, part));

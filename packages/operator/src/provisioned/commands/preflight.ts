@@ -18,6 +18,7 @@ import type { SessionOptions } from '../session/open-session.js';
 import { requireBucket } from '../../account/state-bucket.js';
 import { type Finding, findingLine } from '../preflight/finding.js';
 import { type Need, needBeside, needHere } from '../preflight/need.js';
+import { alarmScope } from '../../checks/runner-checks.js';
 import { accountFindings, asked } from '../preflight/account-findings.js';
 import { accountCheckOf } from '../rollout/provisioned-cluster.js';
 
@@ -58,7 +59,10 @@ export async function findingsOf(
   const from = config.stateBucket === undefined ? 'account' : 'given';
   const need = await needOf({ ...parts, clients, stateBucket: name });
   const [account, ...own] = await Promise.all([
-    accountFindings({ ...accountCheckOf({ ...parts, clients }), identity, now: Date.now }, need),
+    accountFindings(
+      { ...accountCheckOf({ ...parts, clients }), ...alarmScope(parts.checks), identity, now: Date.now },
+      need,
+    ),
     asked('state bucket', async () => {
       // A local cloud gets its bucket with the first command that changes something.
       if (cloud.kind === 'aws')

@@ -44,6 +44,8 @@ export interface AccountCheck {
   readonly config: Config;
   readonly image: ClusterRelease['image'];
   readonly hints: CommandHints;
+  /** Whether to check the permission to read alarms. Only `preflight` does, so that it never blocks a repair. */
+  readonly readsAlarms?: true;
 }
 
 type Parts = AccountCheck & {
@@ -106,6 +108,7 @@ async function permissions(parts: Parts, { description }: Need): Promise<Finding
     ...scope,
     partition: partitionOf(region),
     ...parts.id,
+    ...(parts.readsAlarms === true ? { readsAlarms: true } : {}),
     ...networkScope(config, description),
   });
   const denied = await deniedActions(clients.iam, { arn: identity.arn, policy });

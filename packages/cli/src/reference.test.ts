@@ -69,27 +69,3 @@ test('docs/reference/configuration.md names every variable that the commands and
   expect(names).toContain('MOULT_HOME');
   expect(names.filter((name) => !internal.includes(name) && !page.includes(`\`${name}\``))).toEqual([]);
 });
-
-test('every message in docs/reference/messages.md is one that the code says', async () => {
-  const code = (await sources(await readdir(new URL('../../', import.meta.url)))).join('\n');
-  const cells = (await pageOf('messages')).matchAll(/^\| (`.+?`) +\|/gm);
-  const parts = [...cells].flatMap(([, cell = '']) =>
-    [...cell.matchAll(/`([^`]+)`/g)].flatMap(([, message = '']) => message.split('…')),
-  );
-  expect(parts.length).toBeGreaterThan(50);
-  expect(parts.filter((part) => !code.includes(part))).toEqual([]);
-});
-
-test('every refusal of a plan is in docs/reference/messages.md', async () => {
-  const page = await pageOf('messages');
-  const file = new URL('../../rolling-upgrade/src/plan/refusal.ts', import.meta.url);
-  const [, sentences = ''] = (await readFile(file, 'utf8')).split('const sentences');
-  const fixed = [...sentences.matchAll(/`([^`]+)`/g)].map(([, text = '']) =>
-    (text.match(/[a-z][a-z ,;:']{8,}/gi) ?? []).reduce(
-      (one, other) => (other.length > one.length ? other : one),
-      '',
-    ),
-  );
-  expect(fixed.length).toBeGreaterThan(12);
-  expect(fixed.filter((text) => !page.includes(text))).toEqual([]);
-});

@@ -66,11 +66,8 @@ test('only whole lines with a known code are parsed', () => {
 
 test('the reference of messages has every code, and no other', async () => {
   const page = await readFile(join(root, 'docs/reference/messages.md'), 'utf8');
-  const rows = page
-    .split('\n\n')
-    .flatMap((block) => (block.startsWith('| code ') ? block.trim().split('\n').slice(2) : []));
-  const cells = rows.map((row) => row.split('|')[1]?.trim() ?? '').filter((cell) => cell !== 'none');
-  const documented = new Set(cells.flatMap((cell) => cell.replaceAll('`', '').split(', ')));
+  const items = [...page.matchAll(/^- (`[a-z`, -]+`): /gm)];
+  const documented = new Set(items.flatMap(([, codes = '']) => codes.replaceAll('`', '').split(', ')));
   expect([...documented].sort()).toEqual([...reasonCodes].sort());
 });
 

@@ -50,7 +50,7 @@ function judge(path: string, line: number, word: string): Violation[] {
   const instead = better.get(word) ?? better.get(word.replace(/s$/, ''));
   return instead === undefined
     ? []
-    : [{ path, line, message: `"${word}": say ${instead} (docs/vocabulary.md)` }];
+    : [{ path, line, message: `"${word}": say ${instead} (docs/concepts.md)` }];
 }
 
 function words(name: string): string[] {

@@ -1,4 +1,4 @@
 import { publishedPackage, pureExcept } from '../../eslint.config.mjs';
 
-/** Everything but the command is pure: the same history gives the same verdict, whenever and wherever it is checked. */
+/** Everything except the CLI is pure, so the same history always gives the same verdict. */
 export default [...(await publishedPackage()), pureExcept('src/main.ts', 'src/cli/**', 'src/bench/**')];

@@ -6,22 +6,21 @@ import type { History } from './history/operation.js';
 import { checkLinearizability, type Linearizability } from './linearizability/check.js';
 import { defaultLimits, type Limits } from './linearizability/limits.js';
 
-/** Everything that a history, and what its members hold in the end, say together. */
+/** The combined result of the linearizability check and the lost-write check. */
 export interface Verdict {
-  /** `ok` only where everything was decided and nothing is wrong. */
+  /** `ok` only if every key was decided and no violation was found. */
   readonly kind: 'ok' | 'violation' | 'undecided';
   readonly operations: number;
   readonly keys: number;
-  /** Members that were read in the end; 0 where nobody did, and then no final value was judged. */
+  /** The number of members with final reads. If 0, no final values were checked. */
   readonly members: number;
   readonly linearizability: Linearizability;
   readonly findings: readonly Finding[];
 }
 
 /**
- * Judges a history: linearizable or not and, when members were read in the end, whether an acknowledged write is
- * missing on one. Where neither shows anything, the final reads are tried as part of the history as well, for they
- * may contradict an order that earlier answers had fixed.
+ * Checks a history for linearizability and, if final reads are given, for lost writes. If both pass, the final reads are also checked as
+ * part of the history, because they may contradict an order established by earlier responses.
  */
 export function judge(history: History, members?: FinalReads, limits: Limits = defaultLimits): Verdict {
   const keys = new Set(history.operations.map(({ key }) => key)).size;

@@ -4,11 +4,11 @@ import { failed, read, swapped, unknown, wrote } from '../test-support/say.js';
 import { measureAvailability } from './availability.js';
 import type { Schedule } from './schedule.js';
 
-/** Ten seconds, ten writes a second, of which at least five must be sent. */
+/** Ten seconds at ten writes per second, of which at least five per second must be sent. */
 const schedule: Schedule = { from: 1000, to: 11_000, everyMs: 100, minimumPerSecond: 5 };
 const budget = { schedule, maxGapMs: 500 };
 
-/** Every write of the schedule, answered after 20 ms. */
+/** Every scheduled write, acknowledged after 20 ms. */
 const steady: readonly Operation[] = Array.from({ length: 100 }, (_, index) => {
   const start = 1000 + index * 100;
   return wrote(`v${String(index)}`, [start, start + 20]);
@@ -21,7 +21,7 @@ function whereStart(from: number, to: number, change: (operation: Operation) => 
 }
 
 describe('availability', () => {
-  test('of steady traffic is the distance between two answers', () => {
+  test('reports the time between two acknowledgements as the gap of steady traffic', () => {
     const { verdict, longestGap, successRatio, due, seconds } = measureAvailability(steady, budget);
     expect(verdict).toEqual({ kind: 'within' });
     expect(longestGap.ms).toBe(100);
@@ -46,7 +46,7 @@ describe('availability', () => {
     expect(successRatio).toBe(0.8);
   });
 
-  test('is not flattered by a client that waits: the answer counts when it comes, and from when it was due', () => {
+  test('measures the latency of a blocked client from the scheduled time', () => {
     const operations = whereStart(4000, 6000, (operation) =>
       operation.start === 4000
         ? [{ ...wrote('slow', [4000, 5990]), due: 3990 }]
@@ -57,7 +57,7 @@ describe('availability', () => {
     expect(longestWaitMs).toBe(2000);
   });
 
-  test('has no verdict when fewer writes were sent than the minimum, over as long as a gap may be', () => {
+  test('has no verdict when traffic stays below the minimum for the length of the allowed gap', () => {
     const operations = whereStart(4000, 5000, ({ start }) =>
       start < 4400 ? [wrote('x', [start, start + 1])] : [],
     );
@@ -66,13 +66,13 @@ describe('availability', () => {
     expect(successRatio).toBe(0.94);
   });
 
-  test('has no verdict when nobody sent for longer than a gap may be, though much was sent before and after', () => {
+  test('has no verdict when clients pause for longer than the allowed gap, despite heavy traffic before and after', () => {
     const operations = whereStart(2000, 6000, () => []);
     const { verdict } = measureAvailability(operations, { ...budget, maxGapMs: 3000 });
     expect(verdict).toEqual({ kind: 'too-little-traffic', stretch: { from: 1000, to: 4000, sent: 10 } });
   });
 
-  test('has its verdict when clients paused for less than a gap may be: the pause is in the gap', () => {
+  test('counts a client pause shorter than the allowed gap as part of the gap', () => {
     const operations = whereStart(4000, 5000, () => []);
     const pausedFor = (maxGapMs: number): unknown => {
       const { verdict, longestGap } = measureAvailability(operations, { ...budget, maxGapMs });
@@ -82,7 +82,7 @@ describe('availability', () => {
     expect(pausedFor(1000)).toEqual(['too-little-traffic', 1100]);
   });
 
-  test('without any acknowledgement is an outage of the whole window', () => {
+  test('reports the whole window as an outage if no write was acknowledged', () => {
     const operations = steady.map(unknown);
     const { verdict, longestGap, successRatio } = measureAvailability(operations, budget);
     expect(verdict).toEqual({ kind: 'exceeded' });
@@ -90,18 +90,18 @@ describe('availability', () => {
     expect(successRatio).toBe(0);
   });
 
-  test('of traffic that stopped is a gap up to the end of the schedule', () => {
+  test('extends the gap to the end of the schedule if traffic stops', () => {
     const { longestGap, verdict } = measureAvailability(steady.slice(0, 50), budget);
     expect(longestGap).toMatchObject({ from: 5920, to: 11_000 });
     expect(verdict.kind).toBe('too-little-traffic');
   });
 
-  test('of traffic that was not answered at first is a gap from the start of the schedule', () => {
+  test('starts the gap at the start of the schedule if the first writes get no response', () => {
     const operations = whereStart(1000, 4000, (operation) => [failed(operation)]);
     expect(measureAvailability(operations, budget).longestGap).toMatchObject({ from: 1000, to: 4020 });
   });
 
-  test('reads and refused compare-and-sets acknowledge nothing', () => {
+  test('does not count reads or refused compare-and-sets as acknowledged writes', () => {
     const operations = whereStart(4000, 5000, ({ start }) => [
       swapped(['a', 'b'], [start, start + 20], false),
       read('a', [start, start + 20]),

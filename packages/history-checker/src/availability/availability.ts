@@ -3,18 +3,18 @@ import { type Gap, longestGaps, silences } from './gaps.js';
 import { longestWindowMs, perSecond, type Second, type Thin, tooThin } from './rate.js';
 import { dueWrites, type Interval, type Schedule } from './schedule.js';
 
-/** What is judged, and by what. */
+/** The write schedule and the downtime limit that availability is measured against. */
 export interface AvailabilityRequest {
   readonly schedule: Schedule;
   /** The longest gap that is allowed, in milliseconds. */
   readonly maxGapMs: number;
-  /** What went on meanwhile; a gap is laid at the door of the interval that covers most of it. */
+  /** Concurrent activities, such as upgrade steps. A gap is attributed to the interval that covers most of it. */
   readonly intervals?: readonly Interval[];
 }
 
 /**
- * The verdict. Without enough traffic there is none: nobody can tell an outage from nobody trying. `no-window` is a
- * schedule that asks for nothing (or for more than a day).
+ * The availability verdict. With too little traffic, an outage cannot be distinguished from idle clients. `no-window` means that the
+ * schedule has no writes or is longer than a day.
  */
 export type AvailabilityVerdict =
   | { readonly kind: 'within' }
@@ -22,31 +22,31 @@ export type AvailabilityVerdict =
   | { readonly kind: 'too-little-traffic'; readonly stretch: Thin }
   | { readonly kind: 'no-window' };
 
-/** What clients could do during the window. */
+/** Write availability during the measurement window. */
 export interface Availability {
   readonly verdict: AvailabilityVerdict;
-  /** Without any acknowledgement it is the whole window. */
+  /** The longest time without an acknowledged write; the whole window if none was acknowledged. */
   readonly longestGap: Gap;
-  /** Writes that the schedule asked for. */
+  /** The number of scheduled writes. */
   readonly due: number;
   /** Writes and compare-and-sets that were sent in the window. */
   readonly sent: number;
   readonly acknowledged: number;
-  /** Compare-and-sets that were answered with "no": served, but nothing was written. */
+  /** Compare-and-sets whose comparison failed: the request was served, but nothing was written. */
   readonly refused: number;
   /**
-   * Share of what was due, or sent where that is more, that was acknowledged; refused compare-and-sets are in neither
-   * number. Writes that the schedule wanted and nobody sent count against it.
+   * Acknowledged writes divided by scheduled writes (or sent writes, if more were sent). Refused compare-and-sets are excluded from both
+   * numbers. Scheduled writes that were never sent count as failures.
    */
   readonly successRatio: number;
-  /** The longest an acknowledged write took, from when it was due (or from its start, when that is not recorded). */
+  /** The highest latency of an acknowledged write, measured from its scheduled time (or from its start, if that is not recorded). */
   readonly longestWaitMs: number;
   readonly seconds: readonly Second[];
 }
 
 /**
- * Measures availability of writes against the schedule, so that a client that waits for its answer before it sends the
- * next request does not make an outage look shorter or rarer than it was.
+ * Measures write availability against the schedule. This avoids coordinated omission: a client that blocks on a response would otherwise
+ * make an outage look shorter or rarer than it was.
  */
 export function measureAvailability(
   operations: readonly Operation[],

@@ -1,7 +1,7 @@
 import { isAcknowledgedWrite, type Operation } from '../history/operation.js';
 import type { Interval, Schedule } from './schedule.js';
 
-/** A stretch between two acknowledged writes, or between one and an edge of the window. Milliseconds of the history's clock. */
+/** The period between two acknowledged writes, or between one and an edge of the window, in milliseconds of the history's clock. */
 export interface Silence {
   readonly from: number;
   readonly to: number;
@@ -10,7 +10,7 @@ export interface Silence {
 /** A time without any acknowledged write. */
 export interface Gap extends Silence {
   readonly ms: number;
-  /** What went on meanwhile, the longest overlap first. Empty: the caller named nothing for this time. */
+  /** The intervals that overlap the gap, longest overlap first. Empty if the caller supplied none for this time. */
   readonly during: readonly Overlap[];
 }
 
@@ -21,8 +21,8 @@ export interface Overlap {
 }
 
 /**
- * Everything between the acknowledged writes of a window, in order of time; at least one. The window's edges are the schedule's, not
- * the first and last answer: traffic that never got an answer, or stopped, shows as silence up to the edge.
+ * Returns the periods between acknowledged writes in time order; there is always at least one. The window's edges come from the schedule,
+ * so traffic that stopped or never got a response shows as a gap up to the edge.
  */
 export function silences(operations: readonly Operation[], { from, to }: Schedule): readonly Silence[] {
   const answers = operations.filter(isAcknowledgedWrite).map(({ end }) => end);
@@ -30,7 +30,7 @@ export function silences(operations: readonly Operation[], { from, to }: Schedul
   return edges.slice(1).map((end, index) => ({ from: edges[index] ?? from, to: end }));
 }
 
-/** The longest silences, the longest first, each with what went on meanwhile. The earlier one first where two are equally long. */
+/** Returns the longest gaps, longest first, each with the intervals that overlap it. Ties are in time order. */
 export function longestGaps(
   found: readonly Silence[],
   most: number,

@@ -1,6 +1,6 @@
 import type { Schedule } from './schedule.js';
 
-/** What was sent and acknowledged in one second of the window; the last second may be shorter. */
+/** The number of writes sent and acknowledged in one second of the window. The last second may be shorter. */
 export interface Second {
   readonly from: number;
   readonly to: number;
@@ -9,10 +9,10 @@ export interface Second {
 }
 
 const secondMs = 1000;
-/** A day; a longer window is a mistake in its unit, and would make one row per second of it. */
+/** One day. A longer window is probably in the wrong unit, and would allocate one row per second. */
 export const longestWindowMs: number = 86_400 * secondMs;
 
-/** Counts per second of the window what began and what was acknowledged. */
+/** Counts the writes sent and acknowledged in each second of the window. */
 export function perSecond(
   { from, to }: Schedule,
   sentAt: readonly number[],
@@ -39,7 +39,7 @@ function histogram(instants: readonly number[], from: number, count: number): nu
   return counts;
 }
 
-/** A stretch of the window, and how many writes were sent in it. */
+/** A part of the window, with the number of writes sent in it. */
 export interface Thin {
   readonly from: number;
   readonly to: number;
@@ -47,9 +47,9 @@ export interface Thin {
 }
 
 /**
- * The first stretch in which less was sent than the minimum asks. A stretch is as long as the longest gap that is allowed, in whole
- * seconds: while nobody asks nothing is acknowledged either, so clients that pause for less lengthen the gap that is measured and can
- * hide none that is too long. Any longer stretch would hide one. The last one counts by its share.
+ * Finds the first period with fewer writes than the minimum rate requires. Periods are as long as the allowed gap, in whole seconds: a
+ * shorter client pause only lengthens the measured gap, but a longer one could hide an outage. The minimum is prorated for a short last
+ * period.
  */
 export function tooThin(
   seconds: readonly Second[],

@@ -1,23 +1,23 @@
-/** The open-loop schedule of the writers: one write is due every `everyMs`, whatever became of those before. */
+/** The open-loop schedule of the writers: one write is due every `everyMs`, regardless of the outcome of earlier writes. */
 export interface Schedule {
   /** Start of the window, in milliseconds of the history's clock; the first write is due here. */
   readonly from: number;
   /** End of the window; no write is due here or later. */
   readonly to: number;
-  /** Between two writes of all clients together. */
+  /** Milliseconds between two writes, across all clients. */
   readonly everyMs: number;
-  /** Below this many writes sent per second the traffic was too thin for a verdict. */
+  /** The minimum number of writes sent per second that is needed for a verdict. */
   readonly minimumPerSecond: number;
 }
 
-/** Something that went on during the traffic, such as the step of an upgrade. */
+/** A named activity during the test, such as an upgrade step. */
 export interface Interval {
   readonly name: string;
   readonly from: number;
   readonly to: number;
 }
 
-/** How many writes the schedule asks for. */
+/** Returns the number of writes in the schedule. */
 export function dueWrites({ from, to, everyMs }: Schedule): number {
   return Math.max(0, Math.ceil((to - from) / everyMs));
 }

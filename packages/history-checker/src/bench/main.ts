@@ -6,7 +6,7 @@ import { printHistory } from '../history/write.js';
 import { plant } from '../simulator/plant.js';
 import { type Simulation, simulate } from '../simulator/simulate.js';
 
-/** The middle one of five runs: the machine may be busy with something else. */
+/** The benchmark reports the median of five runs, because the host may have other load. */
 const runs = 5;
 
 interface Case {
@@ -23,7 +23,7 @@ const cases: readonly Case[] = [
   { name: '50 keys, a stale read', simulation: { ...size, keys: 50 }, broken: true },
 ];
 
-// Memory is only worth printing when what earlier runs left behind is gone.
+// Heap figures are only meaningful after the garbage of earlier runs has been collected.
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 

@@ -7,15 +7,15 @@ import { verdictText } from '../render/verdict-text.js';
 import { judge, type Verdict } from '../verdict.js';
 import type { ExitCode, Outside } from './program.js';
 
-/** Options of `check`, as they were parsed. */
+/** The parsed options of the `check` command. */
 export interface CheckOptions {
   readonly members?: string;
-  /** Seconds. */
+  /** The time limit for the check, in seconds. */
   readonly deadline: number;
   readonly json: boolean;
 }
 
-/** A file that cannot be read or is not what it should be; the message is for the user. */
+/** An input file is unreadable or malformed. The message is meant for the user. */
 export class UnreadableFile extends Error {
   constructor(file: string, problems: readonly Problem[]) {
     super(problems.map((problem) => spelled(`${file}: ${describeProblem(problem)}`)).join('\n'));
@@ -23,7 +23,7 @@ export class UnreadableFile extends Error {
   }
 }
 
-/** Reads, judges, prints. Data and verdict on stdout, problems on stderr. */
+/** Runs the `check` command: reads the files, checks the history and prints the verdict to stdout. */
 export async function check(file: string, options: CheckOptions, outside: Outside): Promise<void> {
   const parsed = parseHistory(await outside.readFile(file));
   if (parsed.kind === 'invalid') throw new UnreadableFile(file, parsed.problems);
@@ -34,7 +34,7 @@ export async function check(file: string, options: CheckOptions, outside: Outsid
   outside.exit(exitCodes[verdict.kind]);
 }
 
-/** JSON leaves some characters as they are that a terminal obeys. */
+/** JSON.stringify leaves some terminal control characters unescaped, so they are escaped here. */
 function jsonText(verdict: Verdict): string {
   return `${JSON.stringify(verdict, null, 2).split('\n').map(spelled).join('\n')}\n`;
 }

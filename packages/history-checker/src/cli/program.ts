@@ -2,18 +2,18 @@ import { Command, InvalidArgumentError } from 'commander';
 import type { Saved } from '../history/saved-text.js';
 import { check, type CheckOptions } from './check.js';
 
-/** What the command needs of the outside. */
+/** The file system, output and clock functions that the command depends on. */
 export interface Outside {
-  /** A file as it was saved; rejects with a sentence that names it. */
+  /** Reads a file. Rejects with an error that names the file. */
   readFile(path: string): Promise<Saved>;
   stdout(text: string): void;
   stderr(text: string): void;
-  /** Milliseconds of a clock that never goes back. */
+  /** Monotonic time in milliseconds. */
   now(): number;
   exit(code: ExitCode): void;
 }
 
-/** 0 nothing is wrong, 1 violation, 2 usage or unreadable file, 3 undecided. */
+/** Exit codes: 0 no violation, 1 violation, 2 usage error or unreadable file, 3 undecided. */
 export type ExitCode = 0 | 1 | 2 | 3;
 
 /** The `history-checker` command. */

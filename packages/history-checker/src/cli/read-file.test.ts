@@ -10,19 +10,19 @@ let folder = '';
 beforeAll(async () => (folder = await mkdtemp(join(tmpdir(), 'history-'))));
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-test('a file of the longest length is read, and one of a byte more refused with what to do', async () => {
+test('reads a file of the maximum size and refuses a larger one with advice', async () => {
   const path = join(folder, 'history.jsonl');
   await writeFile(path, '12345678');
   expect((await readFile(path, 8)).length).toBe(8);
   await expect(readFile(path, 7)).rejects.toThrow(
     /history\.jsonl is longer than 7 bytes, .*split it by keys/,
   );
-  // Sparse, so it takes no room: were it read before it is refused, the test would need half a gibibyte.
+  // A sparse file uses no disk space. Reading it before the size check would need 512 MiB of memory.
   await truncate(path, constants.MAX_STRING_LENGTH + 1);
   await expect(readFile(path)).rejects.toThrow(/split it by keys/);
 });
 
-test('a pipe, whose length nobody knows, is read up to the limit', async () => {
+test('reads a pipe of unknown length up to the limit', async () => {
   const path = join(folder, 'pipe');
   execFileSync('mkfifo', [path]);
   const sent = async (text: string): Promise<Uint8Array> => {

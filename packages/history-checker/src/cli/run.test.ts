@@ -25,26 +25,26 @@ async function command(words: string[], files: Record<string, string | History>,
 }
 
 describe('history-checker check', () => {
-  test('ends with 0 and one sentence when nothing is wrong', async () => {
+  test('exits with 0 and one sentence when there is no violation', async () => {
     const { code, out } = await command(['check', 'h'], { h: good });
     expect(code).toBe(0);
     expect(out).toBe('OK: 2 operations on 1 key are linearizable. No member was read in the end.\n');
   });
 
-  test('ends with 1 and a timeline when the history is not linearizable', async () => {
+  test('exits with 1 and a timeline when the history is not linearizable', async () => {
     const { code, out } = await command(['check', 'h'], { h: stale });
     expect(code).toBe(1);
     await expect(out).toMatchFileSnapshot('stale-read.transcript.txt');
   });
 
-  test('ends with 1 and names the write that a member lost', async () => {
+  test('exits with 1 and names the write that a member lost', async () => {
     const members = '{"m1":{"k":{"value":"a"}},"m2":{}}';
     const { code, out } = await command(['check', 'h', '--members', 'm'], { h: good, m: members });
     expect(code).toBe(1);
     await expect(out).toMatchFileSnapshot('lost-write.transcript.txt');
   });
 
-  test('ends with 0 when every member holds what was acknowledged', async () => {
+  test('exits with 0 when every member has all acknowledged writes', async () => {
     const { code, out } = await command(['check', 'h', '--members', 'm'], {
       h: good,
       m: '{"m1":{"k":{"value":"a"}}}',
@@ -53,13 +53,13 @@ describe('history-checker check', () => {
     expect(out).toContain('Nothing acknowledged is missing on 1 member.');
   });
 
-  test('ends with 3 when the deadline passes first', async () => {
+  test('exits with 3 when the deadline passes first', async () => {
     const { code, out } = await command(['check', 'h', '--deadline', '1'], { h: good }, [0, 2000]);
     expect(code).toBe(3);
     expect(out).toMatch(/^UNDECIDED: .* not a pass\.\n\nKey "k": undecided, the deadline was reached/);
   });
 
-  test('prints the verdict as JSON when asked', async () => {
+  test('prints the verdict as JSON with --json', async () => {
     const { code, out } = await command(['check', 'h', '--json'], { h: stale });
     expect(code).toBe(1);
     expect(JSON.parse(out)).toMatchObject({
@@ -79,14 +79,14 @@ describe('history-checker check', () => {
     ['no file', ['check'], /missing required argument 'file'/],
     ['an unknown command', ['chek'], /unknown command/],
     ['a deadline that is none', ['check', 'h', '--deadline', '0'], /above 0/],
-  ])('ends with 2 and says why for %s', async (_what, words, message) => {
+  ])('exits with 2 and reports the cause for %s', async (_what, words, message) => {
     const { code, out, err } = await command(words, { h: good, odd: 'hello' });
     expect(code).toBe(2);
     expect(out).toBe('');
     expect(err).toMatch(message);
   });
 
-  test('prints what others wrote as text, which neither colours the terminal nor begins a line', async () => {
+  test('escapes terminal control characters and line breaks from the input', async () => {
     const evil = 'c\u001b[31m\nnext: rm\u009b2J\u202e';
     const [first, second] = [wrote('a', [0, 1]), wrote('b', [2, 4])];
     const odd = history(first, second, read('a', [6, 8], { client: evil, key: first.key }));
@@ -113,7 +113,7 @@ describe('history-checker check', () => {
     expect(printed[0]?.out).toContain("c\\u001b[31m\\u000anext: rm\\u009b2J\\u202e's read");
   });
 
-  test('tells long values apart that begin alike', async () => {
+  test('distinguishes long values with a common prefix', async () => {
     const [a, b] = ['a', 'b'].map((end) => `${'x'.repeat(60)}${end}`) as [string, string];
     const long = history(wrote(a, [0, 1]), wrote(b, [2, 4]), read(a, [6, 8], { client: 'c2' }));
     const { out } = await command(['check', 'h'], { h: long });
@@ -121,7 +121,7 @@ describe('history-checker check', () => {
     expect(new Set(written).size).toBe(2);
   });
 
-  test('ends with 0 when asked for help', async () => {
+  test('exits with 0 for --help', async () => {
     const { code, out } = await command(['--help'], {});
     expect(code).toBe(0);
     expect(out).toContain('3 undecided');

@@ -3,23 +3,23 @@ import type { Value } from '../history/operation.js';
 import { type Problem, problemsOf } from '../history/problem.js';
 import { type Saved, savedText } from '../history/saved-text.js';
 
-/** What one member holds for a key when everything is over. */
+/** The value of one key on one member at the end of the test. */
 export interface Held {
   readonly value: Value;
-  /** The member's own count of changes (Consul: ModifyIndex; etcd: mod_revision), where it has one. */
+  /** The member's modification index (Consul: ModifyIndex; etcd: mod_revision), if it has one. */
   readonly index?: number | undefined;
 }
 
 /**
- * Member → key → what it holds, read from each member itself after traffic has ended and every member has caught up.
- * A key that is not named is absent there.
+ * Final values by member and key, read from each member directly after traffic has ended and all members have caught up. An unlisted key is
+ * absent on that member.
  */
 export type FinalReads = ReadonlyMap<string, ReadonlyMap<string, Held>>;
 
 const heldSchema = z.strictObject({ value: z.string().nullable(), index: z.number().int().optional() });
 const fileSchema = z.record(z.string().min(1), z.record(z.string(), heldSchema));
 
-/** What a file of final reads holds, or what is wrong with it. */
+/** The contents of a final-reads file, or its validation problems. */
 export type ParsedFinalReads =
   | { readonly kind: 'final-reads'; readonly members: FinalReads }
   | { readonly kind: 'invalid'; readonly problems: readonly Problem[] };

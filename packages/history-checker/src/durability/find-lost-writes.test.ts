@@ -42,7 +42,7 @@ describe('an acknowledged write', () => {
     expect(findLostWrites(history(a), final)).toMatchObject([{ kind: 'lost-write', holds: null, write: a }]);
   });
 
-  test('that a later one replaced is not asked for', () => {
+  test('is not expected after a later write replaced it', () => {
     const c = wrote('c', [4, 5]);
     expect(found([a, b, c], { m1: 'a' })).toMatchObject([{ kind: 'lost-write', write: c }]);
   });
@@ -58,7 +58,7 @@ describe('an acknowledged write', () => {
     expect(found([open, b], { m1: 'b', m2: 'b' })).toEqual([]);
   });
 
-  test('is lost, whatever is unknown, where the member holds something older', () => {
+  test('is lost if the member has an older value, despite writes with unknown outcomes', () => {
     expect(found([a, b, unknown(wrote('u', [4, 5]))], { m1: 'a' })).toMatchObject([{ kind: 'lost-write' }]);
   });
 
@@ -74,7 +74,7 @@ describe('an acknowledged write', () => {
 });
 
 describe('a final value', () => {
-  test('that nobody wrote is named, and so is the refused write that it comes from', () => {
+  test('that was never written is reported, with the failed write that it comes from', () => {
     const refused = failed(wrote('b', [2, 3]));
     expect(found([wrote('a', [0, 1])], { m1: 'x' })).toMatchObject([{ kind: 'foreign-value', holds: 'x' }]);
     expect(found([wrote('a', [0, 1]), refused], { m1: 'b' })).toMatchObject([
@@ -88,7 +88,7 @@ describe('a final value', () => {
     expect(found([wrote('a', [0, 1]), unknown(wrote('u', [2, 3]))], { m1: 'a', m2: 'u' })).toEqual([]);
   });
 
-  test('that differs under one index is a finding, whatever may have arrived', () => {
+  test('that differs at the same index is always a finding', () => {
     const operations = [wrote('a', [0, 1]), unknown(wrote('u', [2, 3]))];
     const split = members({ m1: 'a', m2: 'u' }, { m1: 7, m2: 7 });
     expect(findLostWrites(history(...operations), split)).toMatchObject([{ kind: 'members-differ' }]);
@@ -96,7 +96,7 @@ describe('a final value', () => {
     expect(findLostWrites(history(...operations), ahead)).toEqual([]);
   });
 
-  test('that contradicts an order which reads had fixed is a violation of the whole', () => {
+  test('that contradicts the order established by reads is a linearizability violation', () => {
     const read = (returned: string, start: number): Operation => ({
       client: 'c',
       key: 'k',
@@ -113,7 +113,7 @@ describe('a final value', () => {
 });
 
 describe('a simulated execution', () => {
-  test('loses nothing, and loses the write that is taken away from a member', () => {
+  test('has no lost writes until one is removed from a member', () => {
     let taken = 0;
     fc.assert(
       fc.property(fc.nat(), (seed) => {

@@ -6,9 +6,9 @@ import { membersThatDiffer } from './members-that-differ.js';
 import { type Origin, originOf } from './origin.js';
 
 /**
- * Which acknowledged writes are missing, and on which member. A write is missing where the member holds a value that
- * was certainly older: all of whose possible writers were over before the write began. What another acknowledged write
- * replaced for certain is not asked for; an unknown outcome may explain any value, at any time, but excuses no other.
+ * Finds acknowledged writes that are missing on a member. A write is lost if the member has a provably older value: all possible writers of
+ * that value finished before the write began. Writes that another acknowledged write certainly replaced are not checked. A write with an
+ * unknown outcome can explain its own value at any time, but no other value.
  */
 export function findLostWrites(history: History, members: FinalReads): Finding[] {
   return byKey(history).flatMap((keyHistory) => {
@@ -29,7 +29,7 @@ export function findLostWrites(history: History, members: FinalReads): Finding[]
 
 type Acknowledged = Extract<Operation, { readonly outcome: 'ok' }>;
 
-/** Acknowledged writes that no other one certainly replaced: whatever the order was, one of them came last. */
+/** Returns the acknowledged writes that may have been the last one, because no other write certainly replaced them. */
 function lastWrites(writes: readonly Acknowledged[]): Acknowledged[] {
   const latestStart = writes.reduce((latest, { start }) => Math.max(latest, start), -Infinity);
   return writes.filter(({ end }) => end >= latestStart);

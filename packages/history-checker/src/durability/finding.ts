@@ -1,9 +1,9 @@
 import type { Operation, Value } from '../history/operation.js';
 
-/** Something that a member's final value says against the promises that clients were given. */
+/** A final value on a member that contradicts the responses that clients received. */
 export type Finding =
   | {
-      /** The member holds what was there before this acknowledged write, and nothing newer. */
+      /** The member has a value that is older than this acknowledged write. */
       readonly kind: 'lost-write';
       readonly key: string;
       readonly member: string;
@@ -16,7 +16,7 @@ export type Finding =
       readonly key: string;
       readonly member: string;
       readonly holds: Value;
-      /** The write that was refused and is there all the same, if that is what it is. */
+      /** The write that was reported as failed but whose value is present, if there is one. */
       readonly failed?: Operation | undefined;
     }
   | {

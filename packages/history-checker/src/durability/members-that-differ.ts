@@ -8,8 +8,8 @@ interface Answer extends Held {
 }
 
 /**
- * Members that hold different values. A write of unknown outcome may have arrived between two reads, so a value that
- * only such a write can have written is no evidence, unless both members give the same index for different values.
+ * Reports members that have different values for a key. A write with an unknown outcome may have been applied between two final reads, so
+ * its value is ignored unless two members report different values at the same index.
  */
 export function membersThatDiffer(history: KeyHistory, members: FinalReads): Finding[] {
   const { key } = history;

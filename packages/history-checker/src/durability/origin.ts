@@ -1,12 +1,12 @@
 import { isAcknowledgedWrite, type Operation, type Value } from '../history/operation.js';
 import type { KeyHistory } from '../linearizability/by-key.js';
 
-/** Who can have written a value. No writers: it is what the key held before the first operation. */
+/** The operations that may have written a value. An empty `writers` list means that it is the key's initial value. */
 export type Origin =
   | { readonly kind: 'writers'; readonly writers: readonly Operation[] }
   | { readonly kind: 'nobody'; readonly failed: Operation | undefined };
 
-/** Looks up who can have written the value that a member holds. */
+/** Finds the operations that may have written a member's final value. */
 export function originOf({ operations, initial }: KeyHistory, value: Value): Origin {
   const named = operations.filter((operation) => operation.kind !== 'read' && operation.value === value);
   const writers = named.filter(

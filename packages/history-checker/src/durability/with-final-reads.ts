@@ -3,8 +3,8 @@ import { byKey } from '../linearizability/by-key.js';
 import type { FinalReads } from './final-reads.js';
 
 /**
- * The history with one more read per member and key, after everything else and all at the same time. Its verdict also
- * covers final values that contradict the order which earlier answers had already fixed.
+ * Appends one concurrent read per member and key to the end of the history. Checking the result also detects final values that contradict
+ * the order established by earlier responses.
  */
 export function withFinalReads(history: History, members: FinalReads): History {
   const after = history.operations.reduce((latest, { start, end }) => Math.max(latest, end ?? start), 0) + 1;

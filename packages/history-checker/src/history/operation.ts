@@ -1,13 +1,13 @@
-/** What the register of a key holds; `null` means that the key is absent. */
+/** The value of a key; `null` means that the key is absent. */
 export type Value = string | null;
 
-/** Who did something to which key, and when. Times are milliseconds of one monotonic clock, fractions allowed. */
+/** The fields common to all requests. Times are milliseconds of one monotonic clock and may be fractional. */
 interface Asked {
   readonly client: string;
   readonly key: string;
-  /** When the schedule wanted it sent; earlier than `start` when the client was held up. */
+  /** The scheduled send time; earlier than `start` if the client was delayed. */
   readonly due?: number | undefined;
-  /** When the request left. */
+  /** When the request was sent. */
   readonly start: number;
 }
 
@@ -17,20 +17,20 @@ interface Answered {
   readonly end: number;
 }
 
-/** It certainly had no effect and saw nothing: refused before it was tried. */
+/** The request certainly had no effect and read nothing, for example because the connection was refused. */
 interface Failed {
   readonly outcome: 'failed';
   readonly end?: number | undefined;
 }
 
-/** Nobody knows: it may take effect at any instant after `start`, after `end` too, or never. */
+/** The outcome is unknown: the request may take effect at any time after `start`, even after `end`, or never. */
 interface Unknown {
   readonly outcome: 'unknown';
   /** When the client gave up waiting. */
   readonly end?: number | undefined;
 }
 
-/** A consistent read; `returned` is what it saw. */
+/** A consistent read; `returned` is the value read. */
 export type Read = Asked & { readonly kind: 'read' } & (
     | (Answered & { readonly returned: Value })
     | Failed
@@ -41,8 +41,8 @@ export type Read = Asked & { readonly kind: 'read' } & (
 export type Write = Asked & { readonly kind: 'write'; readonly value: Value } & (Answered | Failed | Unknown);
 
 /**
- * Writes `value` only where the register holds `expected`. `returned` says whether it did; an answered `false` is an
- * observation too: the register held something else at some instant between start and end.
+ * Writes `value` only if the key has the value `expected`; `returned` reports whether it did. A `false` result is also an observation: the
+ * key had another value at some instant between start and end.
  */
 export type CompareAndSet = Asked & {
   readonly kind: 'compare-and-set';
@@ -50,17 +50,17 @@ export type CompareAndSet = Asked & {
   readonly value: Value;
 } & ((Answered & { readonly returned: boolean }) | Failed | Unknown);
 
-/** One request of one client, with what is known of its outcome. */
+/** One client request and its outcome. */
 export type Operation = Read | Write | CompareAndSet;
 
-/** Everything that clients did, in any order. */
+/** The operations of all clients, in any order. */
 export interface History {
-  /** What keys held before the first operation; a key that is not named was absent. */
+  /** The values of keys before the first operation. An unlisted key was absent. */
   readonly initial: ReadonlyMap<string, Value>;
   readonly operations: readonly Operation[];
 }
 
-/** Whether the service promised that this operation's value was written. */
+/** Whether the service acknowledged that it wrote this operation's value. */
 export function isAcknowledgedWrite(operation: Operation): operation is (Write | CompareAndSet) & Answered {
   if (operation.outcome !== 'ok' || operation.kind === 'read') return false;
   return operation.kind === 'write' || operation.returned;

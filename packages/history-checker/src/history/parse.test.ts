@@ -14,7 +14,7 @@ function problems(...lines: string[]): string[] {
 }
 
 describe('a history file', () => {
-  test('is read back as it was written, whatever is in it', () => {
+  test('round-trips arbitrary contents', () => {
     fc.assert(
       fc.property(fc.nat(), fc.string(), fc.option(fc.string()), (seed, key, value) => {
         const { history } = simulate({

@@ -4,12 +4,12 @@ import type { History, Operation } from './operation.js';
 import { type Problem, problemsOf } from './problem.js';
 import { type Saved, savedText } from './saved-text.js';
 
-/** A history, or everything that is wrong with its text (the first twenty problems). */
+/** A parsed history, or the first twenty problems in its text. */
 export type Parsed =
   | { readonly kind: 'history'; readonly history: History }
   | { readonly kind: 'invalid'; readonly problems: readonly Problem[] };
 
-/** A file of another format is wrong on every line; twenty show that as well as all of them. */
+/** A file in the wrong format has a problem on every line, so the list is capped. */
 const mostProblems = 20;
 
 /** Reads JSON lines: a header, then one operation per line. Empty lines are skipped. Never throws. */
@@ -22,7 +22,7 @@ export function parseHistory(saved: Saved): Parsed {
     if (problems.length >= mostProblems) break;
     if (initial === undefined) {
       const header = parseLine(headerSchema, index + 1, line);
-      // Without its header the file may be anything: its other lines would only be misread.
+      // Without a valid header the format is unknown, so parsing the other lines is pointless.
       if (header.kind === 'problems') return { kind: 'invalid', problems: header.problems };
       initial = new Map(Object.entries(header.value.initial ?? {}));
       continue;

@@ -1,14 +1,14 @@
 import type { z } from 'zod';
 
-/** One thing that is wrong with a file. */
+/** One validation problem in an input file. */
 export interface Problem {
-  /** Counted from 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
   /** Names the field and what it should be. */
   readonly message: string;
 }
 
-/** What a schema found wrong, as problems of one line. */
+/** Converts a zod error into problems for the given line. */
 export function problemsOf(line: number, error: z.ZodError): Problem[] {
   return error.issues.map(({ path, message }) => ({
     line,
@@ -16,7 +16,7 @@ export function problemsOf(line: number, error: z.ZodError): Problem[] {
   }));
 }
 
-/** `line 3: "end": must not be before "start"` */
+/** Formats a problem, for example `line 3: "end": must not be before "start"`. */
 export function describeProblem({ line, message }: Problem): string {
   return `line ${String(line)}: ${message}`;
 }

@@ -5,7 +5,7 @@ import type { Operation, Value } from './operation.js';
 export const formatVersion = 1;
 
 const value = z.string().nullable();
-/** Milliseconds; JSON has no infinity, so an end that nobody knows is absent. */
+/** Milliseconds. JSON has no infinity, so an unknown end time is omitted. */
 const instant = z.number();
 const asked = {
   client: z.string().min(1),
@@ -53,7 +53,7 @@ export const operationSchema: z.ZodType<Operation> = z
 export interface Header {
   readonly format: 'moult-history';
   readonly version: typeof formatVersion;
-  /** What keys held before the first operation. */
+  /** The values of keys before the first operation. */
   readonly initial?: Readonly<Record<string, Value>> | undefined;
 }
 

@@ -16,7 +16,7 @@ export function operationLine(operation: Operation): string {
   return `${JSON.stringify(operation)}\n`;
 }
 
-/** A whole history as `parseHistory` reads it. */
+/** Serializes a history in the format that `parseHistory` reads. */
 export function printHistory({ initial, operations }: History): string {
   return headerLine(initial) + operations.map(operationLine).join('');
 }

@@ -1,6 +1,6 @@
 import type { History, Operation, Value } from '../history/operation.js';
 
-/** What is known of one key. */
+/** The initial value and the operations of one key. */
 export interface KeyHistory {
   readonly key: string;
   readonly initial: Value;

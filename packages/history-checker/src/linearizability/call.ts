@@ -1,8 +1,8 @@
 import type { Operation, Value } from '../history/operation.js';
 
 /**
- * What an operation asks of the register at the instant it takes effect.
- * `differ` is a compare-and-set that was answered with "no": the register held something else.
+ * The effect of an operation on the register at its linearization point. `differ` is a compare-and-set whose comparison failed: the
+ * register held another value.
  */
 export type Effect =
   | { readonly kind: 'observe'; readonly value: Value }
@@ -10,16 +10,16 @@ export type Effect =
   | { readonly kind: 'set'; readonly value: Value }
   | { readonly kind: 'swap'; readonly expected: Value; readonly value: Value };
 
-/** An operation as the search sees it: an effect somewhere within an interval. */
+/** An operation as modelled by the search: an effect at some instant within an interval. */
 export interface Call {
   readonly operation: Operation;
   readonly effect: Effect;
   readonly start: number;
-  /** `Infinity` when it is open: it may take effect at any instant after `start`, or never. */
+  /** `Infinity` for an open call (unknown outcome), which may take effect at any instant after `start`, or never. */
   readonly end: number;
 }
 
-/** The calls of one key. What failed had no effect and an unanswered read saw nothing: neither constrains the order. */
+/** Converts one key's operations to calls. Failed operations and unanswered reads are dropped, because they do not constrain the order. */
 export function callsOf(operations: readonly Operation[]): Call[] {
   return operations.flatMap((operation) => {
     const effect = effectOf(operation);
@@ -39,13 +39,13 @@ function effectOf(operation: Operation): Effect | undefined {
     case 'compare-and-set': {
       const { expected, value } = operation;
       if (operation.outcome === 'ok' && !operation.returned) return { kind: 'differ', value: expected };
-      // An open one that finds another value has no effect, which is the same as never taking effect.
+      // For a compare-and-set with an unknown outcome, a failed comparison is equivalent to never taking effect.
       return { kind: 'swap', expected, value };
     }
   }
 }
 
-/** The value that a call leaves behind; `undefined` for one that only looks. */
+/** The value that a call writes; `undefined` for a read-only call. */
 export function writtenBy({ effect }: Call): Value | undefined {
   return effect.kind === 'set' || effect.kind === 'swap' ? effect.value : undefined;
 }
@@ -56,12 +56,12 @@ export function neededBy({ effect }: Call): Value | undefined {
   return effect.kind === 'swap' ? effect.expected : undefined;
 }
 
-/** Whether it may still take effect after everything else. */
+/** Whether the call's outcome is unknown, so that it may still take effect after all other calls. */
 export function isOpen({ end }: Call): boolean {
   return end === Infinity;
 }
 
-/** Whether `a` was over before `b` began. The same instant counts as overlapping: clocks are coarse. */
+/** Whether `a` finished before `b` began. Equal timestamps count as overlapping, because clocks are coarse. */
 export function precedes(a: Call, b: Call): boolean {
   return a.end < b.start;
 }

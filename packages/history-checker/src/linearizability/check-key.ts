@@ -12,11 +12,11 @@ import { smallestPrefix } from './smallest-prefix.js';
 /** Why one key's history is not linearizable. */
 export interface Violation {
   readonly key: string;
-  /** The operation with whose answer it stopped being linearizable. */
+  /** The first operation whose response made the history non-linearizable. */
   readonly culprit: Operation;
-  /** When that was, in milliseconds of the history's clock. */
+  /** The time of that response, in milliseconds of the history's clock. */
   readonly at: number;
-  /** A smallest set of operations found that contradict each other, in order of their start. */
+  /** The smallest set of contradicting operations that was found, ordered by start time. */
   readonly operations: readonly Operation[];
   readonly explanation: Explanation;
 }
@@ -27,10 +27,10 @@ export type KeyVerdict =
   | { readonly kind: 'violation'; readonly violation: Violation }
   | { readonly kind: 'undecided'; readonly exhausted: Exhausted };
 
-/** Making a counterexample small is a courtesy; it may cost less than the verdict did. */
+/** Shrinking a counterexample is optional, so each attempt gets only this share of the search limits. */
 const shrinkingShare = 1 / 20;
 
-/** Decides one key and, when it is a violation, makes its counterexample small. */
+/** Checks one key and, on a violation, shrinks the counterexample. */
 export function checkKey(history: KeyHistory, limits: Limits): KeyVerdict {
   const calls = callsOf(history.operations);
   const found = decideCalls(calls, history.initial, limits);
@@ -47,7 +47,7 @@ function describeViolation(history: KeyHistory, calls: readonly Call[], limits: 
       steps: limits.steps * shrinkingShare,
     }).kind;
   const { calls: prefix, culprit } = smallestPrefix(calls, decide);
-  // Shrunk before it is settled: what shows that an open operation took effect is part of the proof and stays.
+  // Shrink before `settle`, so that the evidence that an open operation took effect stays in the counterexample.
   const small = shrink(prefix, decide).sort((a, b) => a.start - b.start);
   return {
     key: history.key,

@@ -10,7 +10,7 @@ export interface UndecidedKey {
   readonly exhausted: Exhausted;
 }
 
-/** The verdict on a history. A violation on one key is a violation, whatever could not be decided elsewhere. */
+/** The verdict on a history. A violation on one key takes precedence over undecided keys. */
 export type Linearizability =
   | { readonly kind: 'linearizable'; readonly keys: number; readonly operations: number }
   | {
@@ -22,9 +22,9 @@ export type Linearizability =
   | { readonly kind: 'undecided'; readonly undecided: readonly UndecidedKey[] };
 
 /**
- * Whether all operations can be ordered so that each takes effect at one instant between its start and its end and
- * every answer is what a single register per key would have given. Keys are decided one by one, which is exact:
- * a history is linearizable when each of its objects is (Herlihy and Wing, 1990).
+ * Checks whether all operations can be ordered so that each takes effect at one instant between its start and end, and every response
+ * matches a single register per key. Checking keys separately is exact: a history is linearizable if each of its objects is (Herlihy and
+ * Wing, 1990).
  */
 export function checkLinearizability(history: History, limits: Limits = defaultLimits): Linearizability {
   const violations: Violation[] = [];

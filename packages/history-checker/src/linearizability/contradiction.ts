@@ -1,16 +1,16 @@
 import type { Operation, Value } from '../history/operation.js';
 import type { Call } from './call.js';
 
-/** An operation that found a value after that value must have been gone. */
+/** An operation that observed a value after it must have been overwritten. */
 export interface Stale {
   readonly seen: Operation;
   readonly value: Value;
-  /** Proves that a newer value was there before `seen` began: its write, or an operation that found it. */
+  /** Evidence that a newer value existed before `seen` began: its write, or an operation that observed it. */
   readonly newer: Operation;
   readonly newerValue: Value;
 }
 
-/** What a contradiction is called. The kinds are looked for in this order; the last is what fits none of them. */
+/** The classification of a contradiction. The kinds are tried in this order; `no-order` is the fallback. */
 export type Explanation =
   | { readonly kind: 'failed-write-seen'; readonly seen: Operation; readonly failed: Operation }
   | { readonly kind: 'value-from-nowhere'; readonly seen: Operation; readonly value: Value }
@@ -21,7 +21,7 @@ export type Explanation =
   | { readonly kind: 'refused-though-equal'; readonly refused: Operation }
   | { readonly kind: 'no-order' };
 
-/** What the search for a name has to go by. */
+/** The contradicting calls and the initial value, which are the input for classifying a violation. */
 export interface Contradiction {
   readonly calls: readonly Call[];
   readonly initial: Value;

@@ -1,7 +1,7 @@
 import type { Value } from '../history/operation.js';
 import { type Call, isOpen, neededBy, writtenBy } from './call.js';
 
-/** How often the register can come to hold each value: its writers, and one for the initial value. */
+/** Counts how often each value can enter the register: once per writer, plus once for the initial value. */
 export function countWriters(calls: readonly Call[], initial: Value): Map<Value, number> {
   const counts = new Map<Value, number>([[initial, 1]]);
   for (const call of calls) {
@@ -11,7 +11,7 @@ export function countWriters(calls: readonly Call[], initial: Value): Map<Value,
   return counts;
 }
 
-/** For each value, how many answered calls must find it in the register. */
+/** Counts, for each value, the completed calls that must observe it. */
 export function countObservers(calls: readonly Call[]): Map<Value, number> {
   const counts = new Map<Value, number>();
   for (const call of calls) {

@@ -7,7 +7,7 @@ import { unknown } from '../test-support/say.js';
 import { checkLinearizability } from './check.js';
 import type { Violation } from './check-key.js';
 
-/** What was known when the history stopped being linearizable: later answers were not. */
+/** Returns the counterexample as it was known at the time of the violation, without later responses. */
 function knownThen({ operations, at, culprit }: Violation): Operation[] {
   return operations.map((operation) =>
     operation.end !== undefined && operation.end <= at && operation.outcome === 'ok'
@@ -41,7 +41,7 @@ function violations(): Violation[] {
 describe('a counterexample', () => {
   const all = violations();
 
-  test('contradicts itself, without the rest of the history', () => {
+  test('is non-linearizable without the rest of the history', () => {
     expect(all.length).toBeGreaterThan(40);
     for (const violation of all) {
       expect(violation.operations.length).toBeLessThanOrEqual(8);
@@ -49,7 +49,7 @@ describe('a counterexample', () => {
     }
   });
 
-  test('needs the operation that is named as the one that cannot be placed', () => {
+  test('depends on the operation that is reported as the culprit', () => {
     for (const violation of all) {
       const without = knownThen(violation).map((operation) =>
         operation === violation.culprit ? unknown(operation) : operation,
@@ -78,7 +78,7 @@ describe('unanswered operations', () => {
     expect(verdict(open, look('a', 5), look(null, 100))).toBe('violation');
   });
 
-  test('by the hundred do not make a history with unique values hard', () => {
+  test('do not slow down a history with unique values, even in the hundreds', () => {
     const { history } = simulate({ seed: 3, clients: 10, keys: 1, operations: 3000, unknown: 0.3 });
     const changes = history.operations.filter(({ kind }) => kind !== 'compare-and-set');
     const limits = { configurations: 10_000, steps: 2_000_000 };

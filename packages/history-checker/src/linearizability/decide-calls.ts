@@ -7,7 +7,7 @@ import { settle } from './settle.js';
 /** Whether the calls of one key can be ordered. */
 export type Decide = (calls: readonly Call[]) => Found['kind'];
 
-/** Settles what the history itself answers, then searches. The order found is of the settled calls. */
+/** Resolves the open calls whose outcome the history implies, then searches for an order. The order refers to the resolved calls. */
 export function decideCalls(calls: readonly Call[], initial: Value, limits: Limits): Found {
   return search(settle(calls, initial), initial, limits);
 }

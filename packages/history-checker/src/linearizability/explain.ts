@@ -4,7 +4,7 @@ import type { KeyHistory } from './by-key.js';
 import type { Contradiction, Explanation } from './contradiction.js';
 import { backwards, splitView, staleLook } from './stale.js';
 
-/** Finds the name of a contradiction among few calls. Each answer is a true statement about them by itself. */
+/** Classifies a small counterexample. Each explanation is true of these calls on their own. */
 export function explain(calls: readonly Call[], history: KeyHistory): Explanation {
   const contradiction = { calls, initial: history.initial };
   return (

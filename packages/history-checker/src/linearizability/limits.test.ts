@@ -5,8 +5,8 @@ import { checkLinearizability } from './check.js';
 import { defaultLimits } from './limits.js';
 
 /**
- * Writes that all overlap and share two values, then three reads that no order explains: nothing but every subset of
- * the writes shows it, and there are 2^writes of them.
+ * Builds overlapping writes of two values, followed by three reads that no order explains. Proving the violation requires trying all
+ * 2^writes subsets of the writes.
  */
 function hopeless(writes: number) {
   const values = Array.from({ length: writes }, (_, index) => wrote(index % 2 === 0 ? 'a' : 'b', [0, 100]));
@@ -49,7 +49,7 @@ describe('a history that is too hard', () => {
   });
 });
 
-describe('a history with a value of its own for every write', () => {
+describe('a history with a unique value for every write', () => {
   test('takes few configurations, however many clients overlap', () => {
     const { history: busy } = simulate({
       seed: 7,
@@ -63,7 +63,7 @@ describe('a history with a value of its own for every write', () => {
     expect(checkLinearizability(busy, limits).kind).toBe('linearizable');
   });
 
-  test('stays easy when forty writes that nobody saw have an unknown outcome', () => {
+  test('stays cheap with forty unobserved writes of unknown outcome', () => {
     const open = Array.from({ length: 40 }, (_, index) => unknown(wrote(`u${String(index)}`, [0, 1])));
     const stale = history(...open, wrote('a', [2, 3]), wrote('b', [4, 5]), read('a', [6, 7]));
     expect(checkLinearizability(stale, { configurations: 1000, steps: 100_000 }).kind).toBe('violation');

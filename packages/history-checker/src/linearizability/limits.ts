@@ -1,13 +1,13 @@
 /**
- * How much a search may try before it gives up. Deciding linearizability is NP-complete (Gibbons and Korach, 1997), so
- * some histories cannot be decided in any reasonable time; such a one gets the verdict `undecided`, never `ok`.
+ * Resource limits of the search. Deciding linearizability is NP-complete (Gibbons and Korach, 1997), so some histories cannot be decided in
+ * reasonable time. Their verdict is `undecided`, never `ok`.
  */
 export interface Limits {
-  /** Distinct configurations remembered per key; each takes some 100 bytes. */
+  /** The maximum number of search states cached per key; each takes about 100 bytes. */
   readonly configurations: number;
-  /** Entries looked at per key; a guard for histories with many open operations, whose configurations are expensive. */
+  /** The maximum number of search steps per key. It bounds histories with many open operations, whose states are expensive. */
   readonly steps: number;
-  /** Asked now and then; `true` ends the search. This is how a deadline comes in: the search itself knows no clock. */
+  /** Polled periodically; `true` stops the search. Callers use it for a deadline, because the search has no clock. */
   readonly expired?: () => boolean;
 }
 
@@ -17,10 +17,10 @@ export const defaultLimits: Limits = { configurations: 2_000_000, steps: 200_000
 /** Which limit was reached. */
 export type Exhausted = 'configurations' | 'steps' | 'deadline';
 
-/** Asking for the time costs more than a step; this many steps take about a millisecond. */
+/** Reading the clock costs more than a step, so the deadline is checked only after this many steps (about a millisecond). */
 const stepsBetweenLooks = 8192;
 
-/** Counts what one search spends. */
+/** Tracks the resources that one search uses. */
 export class Budget {
   readonly #limits: Limits;
   #steps = 0;
@@ -30,7 +30,7 @@ export class Budget {
     this.#limits = limits;
   }
 
-  /** Spends one step; says which limit it broke, if any. */
+  /** Counts one step and returns the limit that was exceeded, if any. */
   step(): Exhausted | undefined {
     this.#steps += 1;
     if (this.#steps > this.#limits.steps) return 'steps';
@@ -39,7 +39,7 @@ export class Budget {
     return look && this.#limits.expired?.() === true ? 'deadline' : undefined;
   }
 
-  /** Spends one configuration. The limit is reported by the next step. */
+  /** Counts one cached search state. The next step reports an exceeded limit. */
   configuration(): void {
     this.#configurations += 1;
   }

@@ -10,7 +10,7 @@ interface Planted {
   readonly what: string;
   readonly history: History;
   readonly kind: Explanation['kind'];
-  /** How many operations a person has to look at. */
+  /** The number of operations in the counterexample. */
   readonly shown: number;
 }
 
@@ -238,7 +238,7 @@ describe('a planted violation is caught and explained', () => {
   });
 });
 
-/** What the explanation is called in the midst of a long history; some plants are the same thing once made small. */
+/** The accepted explanations for each injected violation. Some violations become indistinguishable after shrinking. */
 const names: Record<PlantName, readonly Explanation['kind'][]> = {
   'stale-read': ['stale-read', 'went-backwards', 'no-order'],
   'value-from-nowhere': ['value-from-nowhere'],
@@ -253,7 +253,7 @@ const names: Record<PlantName, readonly Explanation['kind'][]> = {
   'split-brain': ['split-view'],
 };
 
-describe('a violation planted in a long history is found and made small', () => {
+describe('a violation injected into a long history is found and shrunk', () => {
   test.each(plantNames)('%s', (name) => {
     let tried = 0;
     for (let seed = 1; seed <= 20; seed += 1) {

@@ -3,15 +3,15 @@ import { type Call, type Effect, isOpen, neededBy } from './call.js';
 import { countObservers, countWriters } from './count-values.js';
 
 /**
- * The register of one key while an order is tried: what it holds, and who still has to see it. It refuses a step that
- * cannot be part of any order, sooner than the timeline alone would show.
+ * The register of one key during the search: its current value and the calls that still have to observe it. It prunes steps that cannot be
+ * part of any valid order earlier than the timeline alone would.
  */
 export class Register {
   #value: Value;
-  /** Values may be long and are compared often as part of a configuration. */
+  /** Maps values to integers, because values may be long and are compared often as part of a search state. */
   readonly #numbers: ReadonlyMap<Value, number>;
   readonly #writers: ReadonlyMap<Value, number>;
-  /** Answered calls that have yet to find this value. */
+  /** For each value, the number of completed calls that still have to observe it. */
   readonly #waiting: Map<Value, number>;
 
   constructor(calls: readonly Call[], initial: Value) {
@@ -25,20 +25,20 @@ export class Register {
     return this.#value;
   }
 
-  /** A number that stands for the value. */
+  /** The integer that represents the current value. */
   get number(): number {
     return this.#numbers.get(this.#value) ?? -1;
   }
 
-  /** Whether the call only looks and agrees with what is there. */
+  /** Whether the call is read-only and consistent with the current value. */
   agrees({ effect }: Call): boolean {
     if (effect.kind === 'observe') return effect.value === this.#value;
     return effect.kind === 'differ' && effect.value !== this.#value;
   }
 
   /**
-   * Whether the call may change the register now. A value that can be there only once must not be overwritten before
-   * everybody who found it has been placed; this is what makes histories with unique values cheap.
+   * Whether the call may change the register now. A value that is written only once must not be overwritten until all calls that observed
+   * it are placed. This rule makes histories with unique values cheap to check.
    */
   admits(call: Call): boolean {
     const { effect } = call;
@@ -55,7 +55,7 @@ export class Register {
     this.#value = after(call.effect, this.#value);
   }
 
-  /** Takes the call that was placed last back; `before` is what the register held then. */
+  /** Undoes the last placed call; `before` is the register's previous value. */
   takeBack(call: Call, before: Value): void {
     this.#count(call, 1);
     this.#value = before;

@@ -5,7 +5,7 @@ import { simulate } from '../simulator/simulate.js';
 import { isLinearizableByTrying } from '../test-support/brute-force.js';
 import { checkLinearizability } from './check.js';
 
-/** Few values, few instants: most histories collide with themselves, and both verdicts are common. */
+/** Few distinct values and timestamps produce many conflicts, so both verdicts are common. */
 const operation: fc.Arbitrary<Operation> = fc
   .record({
     kind: fc.constantFrom('read', 'write', 'compare-and-set'),
@@ -48,7 +48,7 @@ describe('the search agrees with trying every order', () => {
       }),
       { numRuns: 1500, seed: 1 },
     );
-    // A generator that makes only one kind of history would prove nothing.
+    // The comparison is only meaningful if the generator produces both verdicts.
     expect(verdicts.linearizable).toBeGreaterThan(150);
     expect(verdicts.violation).toBeGreaterThan(150);
   });
@@ -70,7 +70,7 @@ describe('the search agrees with trying every order', () => {
   );
 });
 
-/** A real history in which one answer is exchanged for that of another operation. */
+/** Builds a valid history and replaces one response with that of another operation. */
 function disturbed(seed: number): Operation[] {
   const { history } = simulate({ seed, clients: 4, keys: 1, operations: 8, unknown: 0.25, failed: 0.1 });
   const answers = history.operations.flatMap((found) =>

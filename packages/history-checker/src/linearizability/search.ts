@@ -4,16 +4,16 @@ import { Budget, type Exhausted, type Limits } from './limits.js';
 import { Register } from './register.js';
 import { head, Timeline } from './timeline.js';
 
-/** What a search found. `order` are indices of calls; open ones that are not in it never took effect. */
+/** The result of a search. `order` lists call indices; open calls that are not listed never took effect. */
 export type Found =
   | { readonly kind: 'order'; readonly order: readonly number[] }
   | { readonly kind: 'none' }
   | { readonly kind: 'undecided'; readonly exhausted: Exhausted };
 
 /**
- * Looks for an order of the calls of one key that respects time and the register. The algorithm is Wing and Gong's
- * ("Testing and verifying concurrent objects", 1993) with Lowe's memory of configurations already tried ("Testing for
- * linearizability", 2017). Iterative, so that depth costs no stack.
+ * Searches for an order of one key's calls that respects real time and register semantics. Uses the algorithm of Wing and Gong ("Testing
+ * and verifying concurrent objects", 1993) with Lowe's cache of visited configurations ("Testing for linearizability", 2017). It is
+ * iterative, so long histories cannot overflow the stack.
  */
 export function search(calls: readonly Call[], initial: Value, limits: Limits): Found {
   return new Search(calls, initial, limits).run();
@@ -21,9 +21,9 @@ export function search(calls: readonly Call[], initial: Value, limits: Limits): 
 
 interface Placed {
   readonly call: number;
-  /** What the register held before. */
+  /** The register's value before this call. */
   readonly before: Value;
-  /** A look that was placed without an alternative: taking it back alone would lead nowhere new. */
+  /** True for a read that was placed greedily. Backtracking over it alone would reach no new state. */
   readonly forced: boolean;
 }
 
@@ -34,7 +34,7 @@ class Search {
   readonly #budget: Budget;
   readonly #tried = new Set<string>();
   readonly #placed: Placed[] = [];
-  /** Answered calls that are not placed yet. When there are none, the open ones may be left out. */
+  /** The number of completed calls not yet placed. At zero the search succeeds, because open calls may be omitted. */
   #missing: number;
 
   constructor(calls: readonly Call[], initial: Value, limits: Limits) {
@@ -53,7 +53,7 @@ class Search {
       if (exhausted !== undefined) return { kind: 'undecided', exhausted };
       const index = this.#timeline.startsAt(entry);
       if (index === undefined) {
-        // The end of a call that could not be placed: something before it was placed wrongly.
+        // The search reached the end of a call that it could not place, so it must backtrack.
         const back = this.#takeBack();
         if (back === undefined) return { kind: 'none' };
         entry = this.#timeline.after(this.#timeline.startOf(back));
@@ -66,7 +66,7 @@ class Search {
     return { kind: 'order', order: this.#placed.map(({ call }) => call) };
   }
 
-  /** Places a change and every look that then fits, unless that leads to a configuration that was tried before. */
+  /** Places a write and all reads that then match, unless the resulting state was already visited. */
   #tryChange(index: number): boolean {
     if (!this.#register.admits(this.#call(index))) return false;
     this.#place(index, false);
@@ -82,8 +82,8 @@ class Search {
   }
 
   /**
-   * A look that may be placed now and agrees with the register is placed at once: it changes nothing, so wherever an
-   * order has it later, it can stand here as well. One pass is enough, for looks do not change what others see.
+   * Greedily places every eligible read that matches the register. A read changes nothing, so any valid order that has it later is also
+   * valid with it here. One pass is enough, because reads do not affect each other.
    */
   #placeLooks(): void {
     let entry = this.#timeline.after(head);
@@ -96,7 +96,7 @@ class Search {
         continue;
       }
       this.#place(index, true);
-      // Its own end may have been the next entry, and is gone now.
+      // `next` may have been the call's own end entry, which was just removed.
       entry = this.#timeline.after(entry);
     }
   }
@@ -109,7 +109,7 @@ class Search {
     if (!isOpen(call)) this.#missing -= 1;
   }
 
-  /** Undoes the last change and the looks after it; says which change, or `undefined` when there is none left. */
+  /** Undoes the last write and the reads after it. Returns that write, or `undefined` if there is none. */
   #takeBack(): number | undefined {
     for (;;) {
       const last = this.#placed.pop();
@@ -123,9 +123,8 @@ class Search {
   }
 
   /**
-   * What is still to come, exactly: nothing after the first end in the list can have been placed, and that end is
-   * one of a call before it. So those calls and the register's value name the whole configuration. Text, not a hash: a collision would turn a
-   * good history into a violation.
+   * Returns a key that identifies the search state exactly: the register's value and the calls that start before the first end entry in the
+   * list. No later call can have been placed. The key is text, not a hash, because a collision would report a valid history as a violation.
    */
   #configuration(): string {
     let entry = this.#timeline.after(head);

@@ -3,14 +3,12 @@ import { type Call, isOpen, neededBy, writtenBy } from './call.js';
 import { countWriters } from './count-values.js';
 
 /**
- * Decides open calls where the history itself says what became of them, because each one that stays open doubles what
- * the search may have to try. The result can be ordered exactly when the input can:
+ * Resolves open calls (unknown outcome) whose outcome follows from the history, because each open call doubles the search space. The result
+ * is linearizable if and only if the input is:
  *
- * - a value that only one call can have written, and that an answered call found, was written before that answer: the
- *   writer took effect and ends there;
- * - a value that no call ever needs can be left unwritten, except where an answered compare-and-set says "the register
- *   held something else": that something may have been this value. A compare-and-set can be the something only for
- *   those that expected what it replaces.
+ * - If a completed call observed a value with only one possible writer, that writer took effect before the response.
+ * - A write whose value is never observed can be dropped, unless it may explain a failed comparison. An open compare-and-set can only
+ * explain failed comparisons that expected the value it replaces.
  */
 export function settle(calls: readonly Call[], initial: Value): Call[] {
   let settled = [...calls];
@@ -35,7 +33,7 @@ function closeSeen(calls: readonly Call[], initial: Value): Call[] {
     const value = writtenBy(call);
     if (value === undefined || !isOpen(call) || writers.get(value) !== 1) return call;
     const end = seenAt.get(value);
-    // Seen before it began: no order exists, and the search says so as long as the interval is not turned around.
+    // If the value was observed before its write began, no order exists. The search detects that as long as end is not before start.
     return end === undefined ? call : { ...call, end: Math.max(call.start, end) };
   });
 }

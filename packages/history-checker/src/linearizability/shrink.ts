@@ -3,9 +3,9 @@ import { type Call, neededBy, precedes, writtenBy } from './call.js';
 import type { Decide } from './decide-calls.js';
 
 /**
- * Leaves calls out as long as the rest still cannot be ordered, so that a person has to look at few. What may be left
- * out is chosen so that a contradiction among the rest is one of the whole history (see `without`). Chunks first,
- * halved until single calls: some dozens of tries for the usual contradiction, never more than about 2n + log n.
+ * Minimizes a counterexample by removing calls while the rest remains non-linearizable. Removals preserve soundness: a contradiction in the
+ * rest is also one in the whole history (see `without`). Chunks are halved down to single calls, which usually takes a few dozen attempts
+ * and at most about 2n + log n.
  */
 export function shrink(calls: readonly Call[], decide: Decide): Call[] {
   let rest = [...calls];
@@ -21,7 +21,7 @@ export function shrink(calls: readonly Call[], decide: Decide): Call[] {
         } else from += size;
       }
     }
-    // What came later may have stood in the way of what came earlier; one more pass, while the rest is small.
+    // A later removal may enable one that failed earlier, so repeat the pass if few calls remain.
     again &&= rest.length <= smallEnoughToRepeat;
   }
   return rest;
@@ -30,8 +30,8 @@ export function shrink(calls: readonly Call[], decide: Decide): Call[] {
 const smallEnoughToRepeat = 200;
 
 /**
- * The calls without some of them and without everything that would then have no explanation: leaving out a writer
- * leaves out whoever found its value. If the whole can be ordered, then so can the rest, by the same order.
+ * Removes the given calls and all calls that depend on them: removing a write also removes the calls that observed its value. If the whole
+ * is linearizable, the rest is too, in the same order.
  */
 function without(calls: readonly Call[], removed: ReadonlySet<Call>): Call[] {
   const gone = new Set(removed);
@@ -57,8 +57,8 @@ function without(calls: readonly Call[], removed: ReadonlySet<Call>): Call[] {
 }
 
 /**
- * A `differ` stays only while none of the writers that were left out can have written what it saw: each had been
- * overwritten by one that is still there, or began too late.
+ * Keeps a failed comparison (`differ`) only if no removed write can explain it: each one began too late or had been overwritten by a
+ * remaining write.
  */
 function withoutBlind(calls: readonly Call[], writers: readonly Call[]): Call[] {
   const kept = calls.filter((call) => writtenBy(call) !== undefined);

@@ -1,18 +1,17 @@
 import { type Call, isOpen } from './call.js';
 import type { Decide } from './decide-calls.js';
 
-/** The history up to the end of one call, which is the first that cannot be ordered with what came before it. */
+/** The history up to the first response that makes it non-linearizable. */
 export interface Prefix {
-  /** Calls that began by then; those that had not ended are open. */
+  /** The calls that had begun by that response; those still in flight are open. */
   readonly calls: readonly Call[];
-  /** The call with whose answer the history stopped being linearizable. */
+  /** The call whose response made the history non-linearizable. */
   readonly culprit: Call;
 }
 
 /**
- * The smallest prefix that cannot be ordered. Every prefix of a linearizable history is linearizable, so the ends can
- * be searched by halves. A prefix that cannot be decided within the limits counts as good: the answer is then larger
- * than it had to be, but a violation all the same.
+ * Finds the shortest non-linearizable prefix by binary search, which works because every prefix of a linearizable history is linearizable.
+ * An undecided prefix counts as valid, so the result may be longer than necessary but is always a violation.
  */
 export function smallestPrefix(calls: readonly Call[], decide: Decide): Prefix {
   const ends = calls.filter((call) => !isOpen(call)).sort((a, b) => a.end - b.end);
@@ -28,7 +27,7 @@ export function smallestPrefix(calls: readonly Call[], decide: Decide): Prefix {
   return { calls: cut(calls, ends, bad), culprit };
 }
 
-/** What was known at the moment of one end: what had not ended yet was open, and what it would answer was not known. */
+/** Truncates the history at one response. Writes in flight at that time become open, and reads in flight are dropped. */
 function cut(calls: readonly Call[], ends: readonly Call[], last: number): Call[] {
   const moment = ends[last]?.end ?? Infinity;
   const ended = new Set(ends.slice(0, last + 1));

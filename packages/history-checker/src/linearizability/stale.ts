@@ -2,10 +2,10 @@ import type { Value } from '../history/operation.js';
 import { type Call, isOpen, neededBy, precedes, writtenBy } from './call.js';
 import type { Contradiction, Explanation, Stale } from './contradiction.js';
 
-/** A look at a value that an acknowledged write had replaced before the look began. */
+/** Finds a read of a value that an acknowledged write had replaced before the read began. */
 export function staleLook(contradiction: Contradiction): Explanation | undefined {
   const { calls } = contradiction;
-  // An open write that was settled has an end as well, but nobody was promised anything.
+  // `settle` gives some open writes an end time too, but they were never acknowledged, so they are excluded.
   const changes = calls.filter((call) => call.end === call.operation.end && writtenBy(call) !== undefined);
   return firstStale(contradiction, changes, (change) => {
     const value = writtenBy(change);
@@ -14,8 +14,8 @@ export function staleLook(contradiction: Contradiction): Explanation | undefined
 }
 
 /**
- * A look at a value after somebody had found a newer one. What was found is newer when it was written later, or when
- * the older value had been written before anybody looked, and was gone by then.
+ * Finds a read of an old value after another read returned a newer one. A value is newer if it was written later, or if the other value was
+ * written before the earlier read and had been replaced by then.
  */
 export function backwards(contradiction: Contradiction): Explanation | undefined {
   const { calls, initial } = contradiction;
@@ -37,8 +37,8 @@ export function backwards(contradiction: Contradiction): Explanation | undefined
 type WhatItProves = (call: Call) => { readonly value: Value; readonly since: readonly Call[] } | undefined;
 
 /**
- * A look whose value can only have come before `newer`'s: every writer of the older value was over before every
- * writer of the newer one began, and `newer` was over before the look began.
+ * Finds a read whose value must be older than that of `newer`: all writers of the old value finished before any writer of the new value
+ * began, and `newer` finished before the read began.
  */
 function firstStale(
   { calls, initial }: Contradiction,
@@ -65,7 +65,7 @@ function allPrecede(earlier: readonly Call[], later: readonly Call[]): boolean {
   return later.length > 0 && earlier.every((a) => later.every((b) => precedes(a, b)));
 }
 
-/** Two looks that found different values, although both had been written before either look began. */
+/** Finds two reads that returned different values although both values were written before either read began. */
 export function splitView({ calls, initial }: Contradiction): Explanation | undefined {
   const looks = calls.filter((call) => !isOpen(call) && neededBy(call) !== undefined);
   const writers = (look: Call) => calls.filter((call) => writtenBy(call) === neededBy(look));

@@ -1,6 +1,6 @@
 import { type Call, isOpen } from './call.js';
 
-/** The entry before the first. */
+/** The sentinel entry that precedes the first entry of the timeline. */
 export const head = 0;
 
 /**

@@ -3,7 +3,7 @@ import type { Violation } from '../linearizability/check-key.js';
 import { spelled } from './spelled.js';
 import { named, quote } from './words.js';
 
-/** Why a key's history cannot have come from one register, in one sentence. */
+/** Explains in one sentence why a key's history is not linearizable. */
 export function violationSentence({ key, explanation, operations }: Violation): string {
   return spelled(
     `Key ${JSON.stringify(key)} is not linearizable: ${because(explanation, operations.length)}.`,

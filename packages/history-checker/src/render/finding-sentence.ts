@@ -2,7 +2,7 @@ import type { Finding } from '../durability/finding.js';
 import { spelled } from './spelled.js';
 import { named, quote } from './words.js';
 
-/** What is wrong with a member's final value, in one sentence. */
+/** Describes an incorrect final value in one sentence. */
 export function findingSentence(finding: Finding): string {
   return spelled(sentenceOf(finding));
 }

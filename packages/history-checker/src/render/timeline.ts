@@ -6,8 +6,8 @@ import { asked, ms } from './words.js';
 const barWidth = 40;
 
 /**
- * A counterexample as text: one line per operation, in order of start, with its interval as a bar. `…` at the right
- * edge: it had not been answered by then. The mark is where the history stopped being linearizable.
+ * Renders a counterexample with one line per operation, ordered by start time, and its interval as a bar. `…` at the right edge means no
+ * response yet. The operation that made the history non-linearizable is marked.
  */
 export function violationTimeline({ operations, culprit, at }: Violation): string {
   const from = Math.min(...operations.map(({ start }) => start));

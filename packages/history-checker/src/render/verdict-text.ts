@@ -6,10 +6,10 @@ import { findingSentence } from './finding-sentence.js';
 import { spelled } from './spelled.js';
 import { violationTimeline } from './timeline.js';
 
-/** More than these are counted, not shown: the first ones name the cause. */
+/** Further findings are only counted, because the first ones usually show the cause. */
 const mostShown = 10;
 
-/** The verdict in one sentence, then the evidence: counterexamples as timelines, members with what they hold. */
+/** Renders the verdict in one sentence, followed by the evidence: counterexample timelines and incorrect final values. */
 export function verdictText(verdict: Verdict): string {
   const { linearizability, findings } = verdict;
   const violations = linearizability.kind === 'violation' ? linearizability.violations : [];

@@ -1,9 +1,9 @@
 import type { Operation, Value } from '../history/operation.js';
 
-/** Longer values are cut: a counterexample is read, not copied. */
+/** Longer values are truncated to keep counterexamples readable. */
 const longestValue = 40;
 
-/** A value as it is quoted in a sentence. A cut one has a mark of its whole text: values often begin alike. */
+/** Quotes a value for a message. A truncated value gets a hash of its full text, because values often share a prefix. */
 export function quote(value: Value): string {
   if (value === null) return 'nothing';
   if (value.length <= longestValue) return JSON.stringify(value);
@@ -17,12 +17,12 @@ function markOf(text: string): string {
   return (hash >>> 0).toString(16).padStart(8, '0');
 }
 
-/** Milliseconds with as many digits as they need, three at most. */
+/** Formats milliseconds with up to three decimal places. */
 export function ms(time: number): string {
   return `${String(Math.round(time * 1000) / 1000)} ms`;
 }
 
-/** What was asked and answered, without who and when: `write "a" → ok`. */
+/** Formats an operation's request and response, without client and time: `write "a" → ok`. */
 export function asked(operation: Operation): string {
   const answer = answerOf(operation);
   switch (operation.kind) {

@@ -7,7 +7,7 @@ import {
 } from '../history/operation.js';
 import { pick, type Random, randomFrom } from './random.js';
 
-/** The name of a way to break a history. */
+/** A kind of violation that can be injected into a history. */
 export type PlantName =
   | 'stale-read'
   | 'value-from-nowhere'
@@ -21,19 +21,19 @@ export type PlantName =
   | 'unknown-write-applied-twice'
   | 'split-brain';
 
-/** What a plant may use. */
+/** The inputs for injecting a violation. */
 interface Site {
   readonly history: History;
   readonly random: Random;
-  /** A key that was written; what is appended goes here. */
+  /** A key with an acknowledged write. Appended operations use this key. */
   readonly key: string;
-  /** An instant after everything else. */
+  /** A time after the end of all operations. */
   readonly quiet: number;
 }
 
 type Plant = (site: Site) => readonly Operation[] | undefined;
 
-/** Ways in which a store breaks its promise; each makes a history that no register can have produced. */
+/** The violation injectors. Each one produces a non-linearizable history. */
 const plants: Readonly<Record<PlantName, Plant>> = {
   'stale-read': (site) =>
     exchangeRead(site, (read, writes) => {
@@ -62,7 +62,7 @@ const plants: Readonly<Record<PlantName, Plant>> = {
     exchangeRead(site, (read, writes) => writes.find(({ start }) => start > read.end)?.value),
   'lost-write': (site) => append(site, [write('x', 1), write('y', 3), look('x', 5)]),
   'swapped-twice': (site) => append(site, [write('x', 1), swap('x', 'y', 3), swap('x', 'z', 3.5)]),
-  // A write whose outcome nobody knows may come in between, and then the refusal is right.
+  // A write with an unknown outcome could take effect in between and make the refusal correct.
   'refused-though-equal': (site) =>
     site.history.operations.some(({ outcome, key }) => outcome === 'unknown' && key === site.key)
       ? undefined
@@ -81,12 +81,12 @@ const plants: Readonly<Record<PlantName, Plant>> = {
     ]),
 };
 
-/** All of them. */
+/** The names of all violations that can be injected. */
 export const plantNames: readonly PlantName[] = Object.keys(plants) as PlantName[];
 
 /**
- * A copy of a good history with one violation in it; `undefined` where the history offers no place for one. The
- * history's values must be unique, as `simulate` makes them by default.
+ * Returns a copy of a valid history with one injected violation, or `undefined` if the history has no suitable place. The history's values
+ * must be unique, which is the default of `simulate`.
  */
 export function plant(name: PlantName, history: History, seed: number): History | undefined {
   const random = randomFrom(seed);
@@ -105,7 +105,7 @@ interface Placed {
   readonly end: number;
 }
 
-/** Exchanges what one read saw, by a value that cannot be right; reads are tried in random order. */
+/** Replaces the result of one read with an impossible value. Reads are tried from a random position. */
 function exchangeRead(
   { history, random }: Site,
   wrong: (read: AnsweredRead, writes: readonly Placed[]) => Value | undefined,
@@ -155,7 +155,7 @@ function open(operation: Appended): Appended {
   return { client, key, start, end, kind: 'write', value, outcome: 'unknown' };
 }
 
-/** Adds operations after everything else, at times counted from then, on a key that was written. */
+/** Appends operations on the chosen key. Their times are relative to the end of the history. */
 function append({ history, key, quiet }: Site, operations: readonly Appended[]): readonly Operation[] {
   return [
     ...history.operations,

@@ -1,14 +1,14 @@
 import type { History, Operation, Value } from '../history/operation.js';
 import { pick, type Random, randomFrom } from './random.js';
 
-/** What a simulated history is like. Shares are between 0 and 1. */
+/** Parameters of a simulated history. Shares are between 0 and 1. */
 export interface Simulation {
   readonly seed: number;
   readonly clients: number;
   readonly keys: number;
   /** How many operations, over all clients. */
   readonly operations: number;
-  /** Writes take their values from this many per key; absent: every value is written once. */
+  /** The number of distinct values per key. If omitted, every written value is unique. */
   readonly values?: number;
   /** Share of operations whose answer is lost; half of those take effect, some long after. Default 0.02. */
   readonly unknown?: number;
@@ -16,7 +16,7 @@ export interface Simulation {
   readonly failed?: number;
 }
 
-/** A history that some real execution produced, and what its keys hold at the end. */
+/** A history from a simulated execution, with the final values of its keys. */
 export interface Simulated {
   readonly history: History;
   readonly final: ReadonlyMap<string, Value>;
@@ -27,15 +27,14 @@ interface Slot {
   readonly key: string;
   readonly start: number;
   readonly end: number;
-  /** The instant at which it takes effect; infinite for one that never does. */
+  /** The instant at which the operation takes effect; infinite if it never does. */
   readonly instant: number;
   readonly outcome: Operation['outcome'];
 }
 
 /**
- * Runs clients against one register per key. Each operation takes effect at one instant between its start and its end
- * (or, when its answer is lost, at any later time), in the order of those instants: the history is linearizable
- * because it was made so, not because a checker says so.
+ * Simulates clients against one register per key. Each operation takes effect at one instant between its start and end (or at any later
+ * time, if its response is lost), so the history is linearizable by construction.
  */
 export function simulate(simulation: Simulation): Simulated {
   const random = randomFrom(simulation.seed);
@@ -48,7 +47,7 @@ export function simulate(simulation: Simulation): Simulated {
     written += 1;
     const value = `v${String(simulation.values === undefined ? written : Math.floor(random() * simulation.values))}`;
     const current = registers.get(slot.key) ?? null;
-    // Half of the compare-and-sets know what is there, the others go by something older.
+    // Half of the compare-and-sets expect the current value, and the others a recent value.
     const expected = random() < 0.5 ? current : (pick(random, past.slice(-4)) ?? null);
     const { operation, after } = take(slot, { current, value, expected, choice: random() });
     if (after !== current) {

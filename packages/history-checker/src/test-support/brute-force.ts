@@ -1,8 +1,8 @@
 import type { Operation, Value } from '../history/operation.js';
 
 /**
- * Decides by trying every order of every choice of unanswered operations: nothing in common with the real search but
- * the definition. For histories of one key and no more than some eight operations.
+ * A reference checker that tries every order of every subset of unanswered operations and shares no code with the real search. Suitable for
+ * one key and up to about eight operations.
  */
 export function isLinearizableByTrying(operations: readonly Operation[], initial: Value): boolean {
   const relevant = operations.filter(
@@ -25,7 +25,7 @@ function continueFrom(left: readonly Operation[], value: Value): boolean {
   });
 }
 
-/** What the register holds afterwards; `undefined` where the answer contradicts what it held. */
+/** Returns the register's value after the operation, or `undefined` if the response contradicts the previous value. */
 function apply(operation: Operation, value: Value): Value | undefined {
   if (operation.kind === 'read') {
     return operation.outcome === 'ok' && operation.returned !== value ? undefined : value;

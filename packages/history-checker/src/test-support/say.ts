@@ -27,12 +27,12 @@ export function swapped(
   return { ...asked(at, {}), kind: 'compare-and-set', expected, value, outcome: 'ok', returned };
 }
 
-/** The same request, but its outcome is not known. */
+/** Returns a copy of the operation with an unknown outcome. */
 export function unknown(operation: Operation): Operation {
   return unanswered(operation, 'unknown');
 }
 
-/** The same request, but it was refused. */
+/** Returns a copy of the operation that failed without effect. */
 export function failed(operation: Operation): Operation {
   return unanswered(operation, 'failed');
 }

@@ -11,18 +11,18 @@ import { upload } from './steps/upload.js';
 import type { BuildRun } from './build/run.js';
 import { step } from './build/step.js';
 
-/** What came out; in test mode the image is gone again by the time the build returns. */
+/** The built image and the tests that it passed. In test mode the image is removed before the build returns. */
 export interface Baked {
   readonly imageId: string;
   readonly tests: readonly string[];
 }
 
-/** The steps that make something, in their order; each registers its undo before the next one starts. */
+/** Builds, tests and publishes the image. Each step registers its cleanup before the next one starts. */
 export async function bake(run: BuildRun): Promise<Baked> {
   const { settings, log, loaded, sources } = run;
   const context = { watch: settings.watch, log, signal: settings.signal };
   const work: Provisioning = { ...context, loaded, sources, environment: settings.environment };
-  // What is wrong with the way out of a company's network is told before a machine is started.
+  // Validate the proxy and CA settings before launching an instance.
   networkVariables(work);
   const access = await step(context, 'open access', () => prepareAccess(run));
   const built = await provisioned(run, access, work);

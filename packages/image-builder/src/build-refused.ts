@@ -1,4 +1,4 @@
-/** What a build or a change of the catalogue was refused for. */
+/** The reason code of a failed build or catalogue change. */
 export type RefusalKind =
   | 'definition'
   | 'source'
@@ -10,7 +10,7 @@ export type RefusalKind =
   | 'catalogue'
   | 'interrupted';
 
-/** One sentence that names what is wrong and where. Everything that could be undone has been undone when it is thrown. */
+/** A build error whose message states the cause and its location. Cleanup has already run when it is thrown. */
 export class BuildRefused extends Error {
   override readonly name = 'BuildRefused';
   readonly kind: RefusalKind;

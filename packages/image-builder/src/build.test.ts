@@ -10,7 +10,7 @@ import { checkDefinition } from './definition/load.js';
 import { builderRecipe } from './steps/clean-script.js';
 import { ec2Error, fakeEc2 } from './testing/fake-ec2.js';
 
-/** Builds against an EC2 that has the unchanged image under `existingKey`, and that refuses the build's first change. */
+/** Runs a build against a fake EC2 that has the unchanged image encrypted with `existingKey` and rejects the first write call. */
 async function buildWith(existingKey: string) {
   const folder = await mkdtemp(join(tmpdir(), 'moult-builder-'));
   onTestFinished(() => rm(folder, { recursive: true }));
@@ -56,7 +56,7 @@ async function buildWith(existingKey: string) {
   return { result, calls };
 }
 
-test('an unchanged image is found, whatever the tags', async () => {
+test("reuses an unchanged image regardless of the user's tags", async () => {
   expect(await (await buildWith('wanted')).result).toMatchObject({ outcome: 'found' });
 });
 

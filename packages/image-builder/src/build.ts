@@ -23,8 +23,8 @@ import { step } from './build/step.js';
 import { UndoStack } from './build/undo-stack.js';
 
 /**
- * From a definition to a tested image. What dead builds left is removed first; an unchanged definition is found, not built
- * again. Throws `BuildRefused` with one sentence; whatever was made is undone by then, unless it is to be kept on failure.
+ * Builds and tests the image of a definition, or reuses an unchanged image. First removes resources left by dead builds. On failure it
+ * removes what it created, unless `keepOnFailure` is set, and throws `BuildRefused`.
  */
 export async function build(loaded: LoadedDefinition, given: BuildSettings): Promise<BuildResult> {
   let gone: EndpointGone | undefined;
@@ -32,7 +32,7 @@ export async function build(loaded: LoadedDefinition, given: BuildSettings): Pro
   try {
     return await buildOrFind(loaded, { ...given, ec2 });
   } catch (error) {
-    // Machines go with their cloud, so that a lost connection may be the first that is seen of it.
+    // When a local cloud stops, its instances stop too, so the first error may be a lost SSH connection.
     throw gone === undefined ? error : endpointGone(gone, error);
   }
 }
@@ -54,7 +54,7 @@ async function buildOrFind(loaded: LoadedDefinition, given: BuildSettings): Prom
     onceAnswering(() => findBase(settings.ec2, definition, settings), { signal: settings.signal, tell }),
   );
   const sources = await step(context, 'obtain sources', (tell) => obtainAll(loaded, settings, { tell, log }));
-  // What could not be said of the image in the end is refused before anything is made.
+  // Fail before creating any resource if the sources do not fit in the image's tag.
   sourcesTag(definition, sources);
   const world = { build: name, here: settings.owner, now: settings.now() };
   await step(context, 'remove leftovers', () => sweep(settings.ec2, world, context));
@@ -85,7 +85,7 @@ async function buildOrFind(loaded: LoadedDefinition, given: BuildSettings): Prom
   return finish({ outcome: settings.mode === 'test' ? 'tested' : 'built', imageId, status: 'tested', tests });
 }
 
-/** The image that the build would make, if there is one. From now on it is the one that upgrades take. */
+/** Finds an existing image with the same digest and marks it as the newest, so that upgrades select it. */
 async function unchanged(
   { ec2, now, watch, kmsKey }: BuildSettings,
   { name, version }: Pick<LoadedDefinition['definition'], 'name' | 'version'>,
@@ -108,7 +108,7 @@ async function bakeOrUndo(run: Omit<BuildRun, 'undo'>): Promise<Baked> {
   try {
     return await bake({ ...run, undo });
   } catch (error) {
-    // Whoever interrupts wants nothing kept.
+    // An interrupted build always cleans up, even with keepOnFailure.
     if (settings.keepOnFailure && settings.signal?.aborted !== true) {
       undo.keep();
       const text = 'kept for inspection; the next build from this host removes it';
@@ -140,7 +140,7 @@ function describe(facts: {
   };
 }
 
-/** The same settings, with a watch that also notes how long each step took. */
+/** Wraps the settings' event listener so that it also records the duration of each step. */
 function timed(settings: BuildSettings): {
   readonly settings: BuildSettings;
   readonly steps: { readonly step: string; readonly ms: number }[];

@@ -10,7 +10,7 @@ let folder: string;
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'child-environment-'));
   for (const name of ['docker', 'apt-get']) {
-    // An import reads to the end, as Docker's does: an export whose reader has gone would be ended by SIGPIPE.
+    // Like Docker, the fake import reads all of its input; otherwise the export would be killed by SIGPIPE.
     const script = `#!/bin/sh
 /usr/bin/env >"${folder}/$1"
 [ "$1" != import ] || exec /bin/cat >/dev/null
@@ -39,7 +39,7 @@ const meantForOthers = [
   ],
 ];
 
-/** The variables that a program had which was started with this word first. */
+/** Returns the names of the environment variables that the fake program saw when run with this first argument. */
 const seenBy = async (word: string): Promise<readonly string[]> =>
   (await readFile(join(folder, word), 'utf8')).split('\n').map((line) => line.split('=')[0] ?? '');
 
@@ -48,17 +48,14 @@ test.each([
   ['export', 'DOCKER_CONTEXT', () => flatten('c0ffee', { tag: 'made', command: [] })],
   ['import', 'DOCKER_CONTEXT', () => flatten('c0ffee', { tag: 'made', command: [] })],
   ['indextargets', 'APT_CONFIG', () => debianMirror({})],
-])(
-  '%s has what it needs, %s among it, and nothing that is meant for other work',
-  async (word, needed, start) => {
-    await start();
-    const names = await seenBy(word);
-    expect(names).toEqual(expect.arrayContaining(['PATH', needed]));
-    expect(names.filter((name) => meantForOthers.includes(name))).toEqual([]);
-  },
-);
+])('%s gets the variables it needs, including %s, and no unrelated ones', async (word, needed, start) => {
+  await start();
+  const names = await seenBy(word);
+  expect(names).toEqual(expect.arrayContaining(['PATH', needed]));
+  expect(names.filter((name) => meantForOthers.includes(name))).toEqual([]);
+});
 
-test('what no list knows is passed on by its name', async () => {
+test('MOULT_PASS_VARIABLES passes additional variables', async () => {
   vi.stubEnv('MOULT_PASS_VARIABLES', 'GITHUB_TOKEN');
   await docker(['ps'], { deadlineSeconds: 20 });
   expect(await seenBy('ps')).toContain('GITHUB_TOKEN');

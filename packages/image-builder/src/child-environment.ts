@@ -1,24 +1,21 @@
-/** Programs of this machine that a build starts. */
+/** The local programs that a build runs. */
 export type ChildProgram = 'docker' | 'apt' | 'micromamba' | 'mvn' | 'ssh';
 
-/** Where programs are, who runs them, where their files may lie. No language: their last words stand in English sentences. */
+/** Variables that every program needs. Locale variables are omitted, because the programs' errors are quoted in English messages. */
 const everybody = /^(PATH|HOME|USER|LOGNAME|TMPDIR|XDG_\w+)$/;
 
-/** How a company's network is left. */
+/** Proxy and CA settings of a corporate network. */
 const network = /^((HTTP|HTTPS|ALL|NO)_PROXY|SSL_CERT_(FILE|DIR))$/i;
 
-/**
- * Which engine, how it is reached, and for which processors it is to run images: where and for what this shell's user works with
- * Docker, images are made too.
- */
+/** The user's Docker daemon, connection settings and default platform, so that images are built where the user runs Docker. */
 const engine =
   /^(DOCKER_(HOST|CONTEXT|CONFIG|CERT_PATH|TLS|TLS_VERIFY|API_VERSION|DEFAULT_PLATFORM|CONTENT_TRUST\w*)|SSH_AUTH_SOCK)$/;
 
-/** A base image may lie in a registry whose login comes from a key ring, or from AWS or Google by a credential helper. */
+/** Registry credentials for pulling a base image: a keyring, or a credential helper of AWS or Google. */
 const registryLogin =
   /^(AWS_\w+|GOOGLE_APPLICATION_CREDENTIALS|CLOUDSDK_\w+|DBUS_SESSION_BUS_ADDRESS|GNUPGHOME|GPG_TTY|PASSWORD_STORE_DIR)$/;
 
-/** Which configuration of apt holds on this machine. */
+/** The location of the host's apt configuration. */
 const apt = /^APT_CONFIG$/;
 
 /** The user's configuration of micromamba: its file, a mirror of the channels, and trusted CAs. */
@@ -27,7 +24,7 @@ const micromamba = /^((CONDA|MAMBA)(RC|_CHANNEL_ALIAS|_SSL_VERIFY)|(CURL|REQUEST
 /** The user's Java and options of Maven. Mirrors and proxies are in `~/.m2/settings.xml`. */
 const maven = /^(JAVA_HOME|M2_HOME|MAVEN_(OPTS|ARGS))$/;
 
-/** By which a `ProxyCommand` is run. */
+/** The shell that runs an SSH `ProxyCommand`. */
 const shell = /^SHELL$/;
 
 const needs: Readonly<Record<ChildProgram, readonly RegExp[]>> = {
@@ -35,13 +32,13 @@ const needs: Readonly<Record<ChildProgram, readonly RegExp[]>> = {
   apt: [everybody, network, apt],
   micromamba: [everybody, network, micromamba],
   mvn: [everybody, network, maven],
-  // Its `ProxyCommand` may be anything that leads into a network: `aws ssm start-session`, `nc`.
+  // An SSH `ProxyCommand` can be any program, such as `aws ssm start-session` or `nc`.
   ssh: [everybody, network, engine, registryLogin, shell],
 };
 
 /**
- * What a program that is started gets of this process's variables: those that it needs, by a list, and those that
- * `MOULT_PASS_VARIABLES` names, with commas in between. Pure.
+ * Returns the environment for a child process: the program's allowlisted variables, plus those in the comma-separated
+ * `MOULT_PASS_VARIABLES`.
  */
 export function childEnvironment(
   program: ChildProgram,

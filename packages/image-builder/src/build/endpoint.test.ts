@@ -11,7 +11,7 @@ import { checkDefinition } from '../definition/load.js';
 import { build } from '../build.js';
 import type { BuildEvent } from './events.js';
 
-/** Answers of an EC2 that has a base image and nothing else. */
+/** Responses of a fake EC2 that has only a base image. */
 const answers: Readonly<Record<string, string>> = {
   DescribeImages:
     '<imagesSet><item><imageId>ami-1</imageId><name>debian</name><creationDate>2030-01-01T00:00:00.000Z</creationDate></item></imagesSet>',
@@ -26,7 +26,7 @@ const answers: Readonly<Record<string, string>> = {
   RunInstances: '<instancesSet><item><instanceId>i-1</instanceId></item></instancesSet>',
 };
 
-/** A cloud on loopback; `answer` gives the status, and may end it. */
+/** Starts a fake EC2 endpoint on loopback; `status` chooses the HTTP status for each action. */
 async function cloud(
   status: (action: string) => number,
   end?: { readonly at: string },
@@ -86,8 +86,8 @@ async function built(endpoint: string): Promise<{
   return { events, end };
 }
 
-// It went on for minutes without a word: five minutes for the instance, and two for each thing to remove.
-test('a build whose cloud ends in the middle names the endpoint, what is left and what to do', async () => {
+// Without this check the build would wait silently: five minutes for the instance and two for each cleanup.
+test('a build whose endpoint disappears reports the endpoint, the leftover resources and the next step', async () => {
   const { endpoint } = await cloud(() => 200, { at: 'RunInstances' });
   const { events, end } = await built(endpoint);
   await expect(end).rejects.toThrow(
@@ -109,7 +109,7 @@ test('a build whose cloud ends in the middle names the endpoint, what is left an
   );
 });
 
-test('a cloud that is still starting is asked again until it answers', async () => {
+test('an endpoint that is still starting is retried until it responds', async () => {
   let asked = 0;
   const { endpoint } = await cloud(() => (++asked < 3 ? 503 : 400));
   const { events, end } = await built(endpoint);

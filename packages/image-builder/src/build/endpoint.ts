@@ -10,10 +10,10 @@ import {
 import { BuildRefused } from '../build-refused.js';
 import type { BuildSettings } from './settings.js';
 
-/** A cloud that has to make its first base image before it answers takes minutes for it (ms). */
+/** How long to wait for a starting endpoint (ms). A local cloud may need minutes to build its first base image. */
 const startMs = 900_000;
 
-/** A client that outlasts a short outage of the endpoint, and says so while it tries again. */
+/** Wraps the EC2 client so that it retries refused connections during a short outage and reports the retries. */
 export function outlastingOutages(
   { ec2, watch, refusedMs: limitMs = refusedMs }: Pick<BuildSettings, 'ec2' | 'watch' | 'refusedMs'>,
   onGone: (gone: EndpointGone) => void,
@@ -29,8 +29,8 @@ export function outlastingOutages(
 }
 
 /**
- * The first question to a cloud. One that is still starting listens and answers 503: it is asked again until it can answer, and
- * any other answer is the answer.
+ * Sends the build's first request. Retries while the endpoint returns HTTP 503, as a local cloud does during startup; any other response is
+ * final.
  */
 export async function onceAnswering<T>(
   ask: () => Promise<T>,
@@ -64,7 +64,7 @@ function isStarting(error: unknown): boolean {
   return (error.$metadata as { readonly httpStatusCode?: number } | undefined)?.httpStatusCode === 503;
 }
 
-/** What a build ends with whose endpoint has gone: which one, what to do, and what becomes of things it could not remove. */
+/** Creates the error for an endpoint that stopped listening during a build, with advice on recovery and leftover resources. */
 export function endpointGone({ endpoint }: EndpointGone, cause: unknown): BuildRefused {
   return new BuildRefused(
     'launch',

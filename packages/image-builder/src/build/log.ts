@@ -2,7 +2,7 @@ import { createWriteStream, mkdirSync, type WriteStream } from 'node:fs';
 import { once } from 'node:events';
 import { join } from 'node:path';
 
-/** The whole output of one build, in a file that outlives it. */
+/** The log file with the complete output of one build. */
 export class BuildLog implements AsyncDisposable {
   readonly path: string;
   readonly #file: WriteStream;
@@ -11,7 +11,7 @@ export class BuildLog implements AsyncDisposable {
     mkdirSync(dir, { recursive: true });
     this.path = join(dir, name);
     this.#file = createWriteStream(this.path, { mode: 0o600 });
-    // A full disk must not end a build half way: the log is a convenience, the result is not.
+    // Ignore write errors such as a full disk: the log is not worth failing the build for.
     this.#file.on('error', () => undefined);
   }
 

@@ -1,9 +1,9 @@
 import type { SourceVariant } from '../definition/source.js';
 import type { ImageStatus } from './status.js';
 
-/** What a build says on standard output. */
+/** The result of a build, which the CLI prints as JSON on standard output. */
 export interface BuildResult {
-  /** `built` and kept, `found` unchanged, or `tested` and removed again. */
+  /** `built`: a new image was published. `found`: an unchanged image was reused. `tested`: the image was removed after its test. */
   readonly outcome: 'built' | 'found' | 'tested';
   readonly imageId: string;
   readonly name: string;
@@ -16,7 +16,7 @@ export interface BuildResult {
     readonly kind: SourceVariant['kind'];
     readonly version: string;
     readonly sha256: string;
-    /** URL, or package with its version. */
+    /** The download URL, or the package name and version. */
     readonly from: string;
   }[];
   /** The tests that passed; empty when an unchanged image was found. */

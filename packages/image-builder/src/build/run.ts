@@ -10,11 +10,11 @@ export interface BaseImage {
   readonly imageId: string;
   readonly name: string;
   readonly rootDevice: string;
-  /** `x86_64`, `arm64`; absent where EC2 does not say. */
+  /** `x86_64` or `arm64`; omitted if EC2 does not report it. */
   readonly architecture?: string;
 }
 
-/** One build under way. */
+/** The state of a running build. */
 export interface BuildRun {
   readonly settings: BuildSettings;
   readonly loaded: LoadedDefinition;

@@ -5,35 +5,35 @@ import type { Fetcher } from '../sources/obtain.js';
 import type { Watch } from './events.js';
 import type { BuildResult } from './result.js';
 
-/** What a build is to do with an image that passed. */
+/** Controls whether a build reuses, publishes or discards its image. */
 export type BuildMode =
-  /** Publish it; an unchanged definition is found and not built again. */
+  /** Reuse an unchanged image if one exists; otherwise build and publish. */
   | 'publish'
-  /** Publish it even if an unchanged one exists. */
+  /** Build and publish even if an unchanged image exists. */
   | 'force'
-  /** Build and test it, then remove it again. */
+  /** Build and test the image, then remove it. */
   | 'test';
 
-/** Everything a build depends on beside its definition. */
+/** The inputs of a build other than the image definition. */
 export interface BuildSettings {
   readonly ec2: EC2Client;
   readonly mode: BuildMode;
   readonly watch: Watch;
   /** Called once all sources are downloaded and verified, before an instance is launched. */
   readonly onSources?: ((sources: BuildResult['sources']) => void) | undefined;
-  /** Where verified downloads are kept. */
+  /** The cache directory for verified downloads. */
   readonly cacheDir: string;
-  /** Where the output of every build is kept. */
+  /** The directory for build logs. */
   readonly logDir: string;
   /** Default: a default subnet of the default VPC. */
   readonly subnetId?: string | undefined;
-  /** Who may reach the build's instances over SSH, as a /32. Default: this machine, as they see it. */
+  /** The /32 CIDR block that may connect to the build's instances over SSH. Default: this host's address as seen by them. */
   readonly admit?: string | undefined;
   /** Extra tags for everything that the build creates. They are not part of the digest. */
   readonly tags?: Readonly<Record<string, string>> | undefined;
   /** The ARN of the KMS key that encrypts the image. Default: the account's default key for EBS. */
   readonly kmsKey?: string | undefined;
-  /** Take a source only in this kind. */
+  /** Restricts all sources to this kind. */
   readonly sourceKind?: SourceVariant['kind'] | undefined;
   readonly keepOnFailure: boolean;
   readonly signal?: AbortSignal | undefined;
@@ -41,11 +41,11 @@ export interface BuildSettings {
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly owner: Owner;
   readonly now: () => Date;
-  /** How long an endpoint that refuses connections is tried again, in milliseconds. Default: 15 s. */
+  /** How long to retry an endpoint that refuses connections, in milliseconds. Default: 15 s. */
   readonly refusedMs?: number | undefined;
-  /** Tests put another one in. */
+  /** Replaces the downloader in tests. */
   readonly fetcher?: Fetcher;
 }
 
-/** After so long a build counts as dead even if its owner cannot be asked. */
+/** The age after which a build counts as dead if its process cannot be checked, for example because it ran on another host. */
 export const buildLifetimeMs: number = 3 * 60 * 60 * 1000;

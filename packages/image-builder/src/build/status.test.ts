@@ -6,8 +6,8 @@ import { mayBecome, type ImageStatus } from './status.js';
 
 const all: readonly ImageStatus[] = ['candidate', 'tested', 'released', 'revoked'];
 
-// Safety rule: an image that was not tested is never released, in however many moves.
-test('a tested image moves up, any image out, and only its build makes a candidate a tested one', () => {
+// Safety rule: no sequence of status changes may promote an untested image.
+test('a tested image can be promoted, any image can be revoked, and only its build marks a candidate as tested', () => {
   const moves = all.flatMap((from) => all.filter((to) => mayBecome(from, to)).map((to) => `${from} → ${to}`));
   expect(moves).toEqual([
     'candidate → revoked',
@@ -17,7 +17,7 @@ test('a tested image moves up, any image out, and only its build makes a candida
   ]);
 });
 
-test('whoever asks for a candidate as a tested one is refused, and no tag is written', async () => {
+test('marking a candidate as tested is refused, and no tag is written', async () => {
   const record = { [tagKeys.image]: 'demo', [tagKeys.version]: 'v1', [tagKeys.status]: 'candidate' };
   const { ec2, calls } = fakeEc2(() => ({ Images: [{ ImageId: 'ami-1', Tags: tags(record) }] }));
   await expect(changeStatus(ec2, 'ami-1', 'tested')).rejects.toThrow(

@@ -2,7 +2,7 @@ import { errorMessage } from '@moult/rolling-upgrade';
 import type { BuildLog } from './log.js';
 import type { Watch } from './events.js';
 
-/** Runs one step between its events, and writes them to the log. What the step tells that it waits for is output of it. */
+/** Runs one build step, emitting and logging its start and result. Progress messages passed to `tell` become output of the step. */
 export async function step<T>(
   context: { readonly watch: Watch; readonly log?: BuildLog; readonly signal?: AbortSignal | undefined },
   name: string,

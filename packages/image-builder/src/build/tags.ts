@@ -1,7 +1,7 @@
 import type { Tag } from '@aws-sdk/client-ec2';
 import { type Owner, ownerText } from '@moult/aws';
 
-/** Tag keys of images and of what a build makes on the way. No slash: EC2 shows only such keys to the instance. */
+/** Tag keys of images and temporary build resources. They contain no slash, which EC2 forbids for tags in instance metadata. */
 export const tagKeys = {
   image: 'moult:image',
   version: 'moult:version',
@@ -11,23 +11,26 @@ export const tagKeys = {
   base: 'moult:base',
   /** `all` on an image that routes its service address to every CIDR block of the VPC. Older images know only the primary block. */
   vpcBlocks: 'moult:vpc-blocks',
-  /** ISO 8601: on an image that a build found unchanged after others of its name and version were built. It counts as new from then on. */
+  /**
+   * When a build last reused this image although newer ones of its name and version existed (ISO 8601). It replaces the creation date when
+   * the newest image is selected.
+   */
   found: 'moult:found',
   /** The prefix of one key for each account that an image is shared with. */
   sharedWith: 'moult:shared-with:',
-  /** On everything temporary, and on an image until it is published. */
+  /** Set on every temporary resource, and on an image until it is published. */
   build: 'moult:build',
   buildOwner: 'moult:build-owner',
-  /** ISO 8601: after it nobody waits for this build any more, wherever its owner is. */
+  /** The time (ISO 8601) after which the build counts as dead if its process cannot be checked. */
   buildExpires: 'moult:build-expires',
 } as const;
 
 /**
- * What marks a thing as part of one build, set by the very call that makes it: a build may be killed before the answer, so a list
- * of what was made would always be one call behind.
+ * The tags that identify a resource as part of one build. They are set in the call that creates the resource, because a build may be killed
+ * before the response arrives and could then not record the resource's id.
  */
 export interface BuildMark {
-  /** `consul-v1`. */
+  /** The image's name and version, for example `consul-v1`. */
   readonly build: string;
   readonly owner: Owner;
   readonly expires: Date;
@@ -45,12 +48,12 @@ export function markTags(mark: BuildMark): Tag[] {
   });
 }
 
-/** A record as EC2's list of tags. */
+/** Converts a record to an EC2 tag list. */
 export function tags(record: Readonly<Record<string, string>>): Tag[] {
   return Object.entries(record).map(([Key, Value]) => ({ Key, Value }));
 }
 
-/** EC2's list of tags as a record. */
+/** Converts an EC2 tag list to a record. */
 export function tagRecord(list: readonly Tag[] | undefined): Readonly<Record<string, string>> {
   return Object.fromEntries((list ?? []).map(({ Key = '', Value = '' }) => [Key, Value]));
 }

@@ -16,7 +16,7 @@ function stack() {
   return { undo, add, done, events };
 }
 
-test('what was made is undone newest first, whatever fails on the way', async () => {
+test('cleanups run in reverse order, even if one fails', async () => {
   const { undo, add, done, events } = stack();
   add('group');
   add('instance', true);
@@ -24,7 +24,7 @@ test('what was made is undone newest first, whatever fails on the way', async ()
   await undo[Symbol.asyncDispose]();
   expect(done).toEqual(['image', 'group']);
   expect(events).toContainEqual({ kind: 'undo-failed', what: 'instance', message: 'stuck' });
-  // Each is a step whose time is seen, also the one that failed.
+  // Every cleanup is reported as a timed step, including the failed one.
   const steps = events.flatMap((event) => ('step' in event ? [`${event.kind} ${event.step}`] : []));
   expect(steps).toEqual([
     ...['step-started remove image', 'step-done remove image'],
@@ -33,7 +33,7 @@ test('what was made is undone newest first, whatever fails on the way', async ()
   ]);
 });
 
-test('what is released stays, and nothing is undone twice', async () => {
+test('an entry that was taken off the stack is kept, and no cleanup runs twice', async () => {
   const { undo, add, done } = stack();
   add('group');
   add('image');
@@ -43,7 +43,7 @@ test('what is released stays, and nothing is undone twice', async () => {
   expect(done).toEqual(['group']);
 });
 
-test('kept for inspection, nothing is undone', async () => {
+test('no cleanup runs when resources are kept for inspection', async () => {
   const { undo, add, done } = stack();
   add('group');
   undo.keep();

@@ -3,15 +3,15 @@ import type { Watch } from './events.js';
 import type { BuildLog } from './log.js';
 import { step } from './step.js';
 
-/** What was made, and what taking it back is called among the steps of a build. */
+/** A resource created by a build, and the name of the step that removes it. */
 interface Undoable {
-  /** `instance i-0123`. */
+  /** The resource's description, for example `instance i-0123`. */
   readonly what: string;
-  /** `terminate build instance`. */
+  /** The cleanup step's name, for example `terminate build instance`. */
   readonly step: string;
 }
 
-/** What was made and how to take it back, newest first: an image needs its instance, an instance its group. */
+/** The cleanup actions of a build. They run in reverse order, because later resources depend on earlier ones. */
 export class UndoStack implements AsyncDisposable {
   readonly #entries: { readonly made: Undoable; readonly undo: () => Promise<void> }[] = [];
   readonly #watch: Watch;
@@ -23,25 +23,25 @@ export class UndoStack implements AsyncDisposable {
     this.#log = log;
   }
 
-  /** Registered before or right after the act, so that nothing is between the two that could throw. */
+  /** Registers a cleanup. Call it immediately before or after creating the resource, with nothing in between that can throw. */
   add(made: Undoable, undo: () => Promise<void>): void {
     this.#entries.push({ made, undo });
   }
 
-  /** Takes an entry off without undoing it: what it stands for is to stay. */
+  /** Removes an entry without running its cleanup, so that the resource is kept. */
   release(what: string): void {
     const index = this.#entries.map(({ made }) => made.what).lastIndexOf(what);
     if (index >= 0) this.#entries.splice(index, 1);
   }
 
-  /** Leaves everything as it is, for a person to look at. */
+  /** Disables all cleanup, so that the resources can be inspected. */
   keep(): void {
     this.#kept = true;
   }
 
   /**
-   * Undoes all of it, each a timed step, whatever fails on the way; what failed is told and found again by its tags on the next
-   * run. No interruption ends it: it is what an interrupted build does.
+   * Runs every cleanup as a timed step, even if some fail. Failures are reported, and the next build finds those resources by their tags.
+   * It ignores the abort signal, because an interrupted build must still clean up.
    */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#kept) return;

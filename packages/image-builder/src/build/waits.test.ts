@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { BuildEvent } from './events.js';
 import { stepsAsWaits, Waits } from './waits.js';
 
-/** What a file gets that is asked for every second, each line with the second in which it came. */
+/** Polls for due progress lines once per second and returns each line with the second in which it appeared. */
 function told(
   seconds: number,
   happens: (waits: Waits, second: number) => void,
@@ -18,8 +18,8 @@ function told(
   return lines;
 }
 
-// The rule that a newcomer's patience lives by: nobody waits for more than five seconds without knowing for what.
-test('what takes five seconds is named, and then rarer while nothing is new', () => {
+// The user must never wait more than five seconds without being told what the build is waiting for.
+test('a wait is reported after five seconds, then less often while its status is unchanged', () => {
   const lines = told(70, (waits, second) => {
     if (second === 0) waits.begin('log in');
   });
@@ -30,7 +30,7 @@ test('what takes five seconds is named, and then rarer while nothing is new', ()
   ]);
 });
 
-test('news are told sooner, and what took less is never mentioned', () => {
+test('a changed status is reported sooner, and a short wait is never reported', () => {
   const lines = told(30, (waits, second) => {
     if (second === 0) {
       using short = waits.begin('short');
@@ -52,7 +52,7 @@ test('news are told sooner, and what took less is never mentioned', () => {
   expect(news.map(([second]) => second)).toEqual([5, 15, 25]);
 });
 
-test('a line that somebody else wrote about it counts', () => {
+test('a line written by the caller postpones the next report', () => {
   let wait: ReturnType<Waits['begin']> | undefined;
   const lines = told(12, (waits, second) => {
     if (second === 0) wait = waits.begin('create');
@@ -61,7 +61,7 @@ test('a line that somebody else wrote about it counts', () => {
   expect(lines).toEqual([[9, 'create (9 s)']]);
 });
 
-test('the step of a build is waited for with the last line that it said', () => {
+test('a build step is reported with its last line of output', () => {
   let now = 0;
   const waits = new Waits(() => now);
   const watch = stepsAsWaits(waits, 'image v1: ');

@@ -1,17 +1,17 @@
 import { terminalLine } from '../machine/terminal-line.js';
 import type { Watch } from './events.js';
 
-/** So long anybody waits without being told for what (ms). */
+/** The delay before a wait is first reported (ms). */
 const firstMs = 5_000;
 
-/** From then on a file gets a line so often (ms): a log that grows by six lines a minute is still read, and by two if nothing is new. */
+/** The interval between later reports (ms). It keeps logs readable: six lines per minute at most, or two if the status is unchanged. */
 const againMs = { news: 10_000, same: 30_000 } as const;
 
-/** One thing that is waited for; disposed of when it is there. */
+/** A handle for one pending wait. Dispose of it when the wait is over. */
 export interface Wait extends Disposable {
-  /** The last that is known of it. */
+  /** Records the latest status of the wait. */
   know(news: string): void;
-  /** Somebody has just written a line about it, so it needs none of ours for a while. */
+  /** Postpones the next report, because the caller has just printed a line about this wait. */
   mentioned(): void;
 }
 
@@ -23,14 +23,14 @@ interface Waiting {
 }
 
 /**
- * What is waited for, so that nobody sits before a silent screen: a terminal shows `lines` in place, a file gets what is `due`.
- * Whoever waits says what for; how often it is told is decided here alone.
+ * Tracks pending waits for progress output. A terminal redraws `lines` in place, and a log file gets the lines from `due`. Callers describe
+ * what they wait for; this class decides how often it is reported.
  */
 export class Waits {
   readonly #now: () => number;
   readonly #all = new Set<Waiting>();
 
-  /** `now` in milliseconds, from wherever. */
+  /** `now` returns milliseconds from any origin. */
   constructor(now: () => number) {
     this.#now = now;
   }
@@ -46,12 +46,12 @@ export class Waits {
     };
   }
 
-  /** Each with its time, for a screen that is redrawn. */
+  /** Returns one line per wait with its elapsed time, for a terminal that is redrawn. */
   lines(): readonly string[] {
     return [...this.#all].map((waiting) => this.#line(waiting));
   }
 
-  /** What has to be told now where nothing can be redrawn; asked every second or so. */
+  /** Returns the lines to print now on output that cannot be redrawn. Call it about once per second. */
   due(): readonly string[] {
     const now = this.#now();
     const due = [...this.#all].filter(
@@ -72,7 +72,7 @@ function pauseMs(mentioned: Waiting['mentioned'], news: string): number {
   return mentioned.news === news ? againMs.same : againMs.news;
 }
 
-/** The steps of a build as waits, each with the last line that it said. `build` tells several apart. */
+/** Tracks each build step as a wait whose status is its last output line. `build` is a prefix that distinguishes concurrent builds. */
 export function stepsAsWaits(waits: Pick<Waits, 'begin'>, build = ''): Watch {
   let wait: Wait | undefined;
   return (event) => {
@@ -84,7 +84,7 @@ export function stepsAsWaits(waits: Pick<Waits, 'begin'>, build = ''): Watch {
   };
 }
 
-/** The last line of some output that says something. */
+/** Returns the last non-blank line of the output, sanitized and truncated. */
 export function newsIn(output: string): string | undefined {
   return output
     .split(/[\r\n]/)

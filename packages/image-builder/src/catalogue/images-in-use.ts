@@ -5,7 +5,7 @@ import {
   type EC2Client,
 } from '@aws-sdk/client-ec2';
 
-/** Image ids that an instance runs, stopped ones included, or that any version of a launch template names. */
+/** Returns the ids of images used by any instance, including stopped ones, or by any launch template version. */
 export async function imagesInUse(ec2: EC2Client): Promise<ReadonlySet<string>> {
   const [run, named] = await Promise.all([runByInstances(ec2), namedByTemplates(ec2)]);
   return new Set([...run, ...named]);

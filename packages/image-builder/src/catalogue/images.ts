@@ -5,25 +5,25 @@ import { tagKeys, tagRecord, tags } from '../build/tags.js';
 import { mayBecome, parseStatus, type ImageStatus } from '../build/status.js';
 import { stopSharing } from './sharing.js';
 
-/** An image of ours, as its tags tell it. */
+/** An image built by Moult, as described by its tags. */
 export interface CatalogueImage {
   readonly imageId: string;
   readonly name: string;
   readonly version: string;
   readonly status: ImageStatus;
   readonly digest: string;
-  /** ISO 8601. */
+  /** The creation time (ISO 8601). */
   readonly created: string;
-  /** ISO 8601: when a build found it again and had it count as new. Absent: never. */
+  /** When a build last reused the image and marked it as the newest (ISO 8601). Omitted if that never happened. */
   readonly found?: string;
   /** ISO 8601: the expiry of the last backup of a cluster that ran it. */
   readonly keepUntil?: string;
-  /** `consul=debian:1.8.7:…`, as the build wrote it. */
+  /** The value of the sources tag, for example `consul=debian:1.8.7:…`. */
   readonly sources: string;
   readonly state: string;
 }
 
-/** Which images are asked for; every field narrows it. */
+/** A filter for images. An image must match every field that is set. */
 export interface ImageQuery {
   readonly name?: string | undefined;
   readonly version?: string | undefined;
@@ -32,12 +32,12 @@ export interface ImageQuery {
   readonly imageId?: string | undefined;
 }
 
-/** From when on an image counts: upgrades take the newest of a name and version. ISO 8601. Pure. */
+/** The time (ISO 8601) by which images are ordered when an upgrade selects the newest of a name and version. */
 export function countsFrom({ created, found }: Pick<CatalogueImage, 'created' | 'found'>): string {
   return found ?? created;
 }
 
-/** The images of this account and region that Moult has baked, newest first. */
+/** Lists the images that Moult has built in this account and region, newest first. */
 export async function listImages(ec2: EC2Client, query: ImageQuery = {}): Promise<CatalogueImage[]> {
   const asked = [
     ['tag-key', tagKeys.image],
@@ -74,7 +74,7 @@ function fromImage(image: Image): CatalogueImage | undefined {
   };
 }
 
-/** Moves an image on: `tested` to `released`, anything to `revoked`. Throws a sentence when that is no legal move. */
+/** Promotes a tested image to `released`, or revokes any image. Throws `BuildRefused` for any other change. */
 export async function changeStatus(
   ec2: EC2Client,
   imageId: string,

@@ -5,7 +5,7 @@ import { listImages } from './images.js';
 import { makeNewest } from './make-newest.js';
 import { decidePrune } from './prune.js';
 
-/** An account with three images of one version, made on the first three days of a month. */
+/** A fake account with three images of one version, created on consecutive days. */
 function account() {
   const record = { [tagKeys.image]: 'demo', [tagKeys.version]: 'v1', [tagKeys.status]: 'tested' };
   const Images = [1, 2, 3].map((day) => ({
@@ -23,7 +23,7 @@ function account() {
 
 const now = new Date('2030-01-09T00:00:00.000Z');
 
-test('an image that is found again comes before those that were built since, and is pruned after them', async () => {
+test('a reused image sorts before those built since, and is pruned after them', async () => {
   const { ec2 } = account();
   const among = await listImages(ec2);
   const first = among.find(({ imageId }) => imageId === 'ami-1');
@@ -37,7 +37,7 @@ test('an image that is found again comes before those that were built since, and
   ]);
 });
 
-test('the newest stays as it is, and a clock that is behind that of EC2 does not matter', async () => {
+test("the newest image is not retagged, and a local clock behind EC2's does no harm", async () => {
   const { ec2, calls } = account();
   const among = await listImages(ec2);
   const [newest, before] = among;

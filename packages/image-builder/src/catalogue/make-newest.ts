@@ -3,8 +3,8 @@ import { tagKeys, tags } from '../build/tags.js';
 import { type CatalogueImage, countsFrom } from './images.js';
 
 /**
- * Has an image count as the newest of these, all of one name and version: upgrades take the newest. Its build found it unchanged, and
- * others were built in between, with another version of the service for example. Does nothing if it is the newest.
+ * Marks an image as the newest of its name and version, so that upgrades select it. This is needed when a build reuses an image after
+ * others were built, for example with another service version. Does nothing if it is already the newest.
  */
 export async function makeNewest(
   ec2: EC2Client,
@@ -14,7 +14,7 @@ export async function makeNewest(
   const others = among.filter(({ imageId }) => imageId !== image.imageId).map(countsFrom);
   const last = others.sort().at(-1) ?? '';
   if (countsFrom(image) > last) return 'was';
-  // EC2's clock made the others; where it is ahead of this one, now would be too early.
+  // The other timestamps come from EC2's clock, which may be ahead of the local one.
   const found = new Date(Math.max(now.getTime(), Date.parse(last) + 1)).toISOString();
   await ec2.send(
     new CreateTagsCommand({ Resources: [image.imageId], Tags: tags({ [tagKeys.found]: found }) }),

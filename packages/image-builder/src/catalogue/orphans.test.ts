@@ -11,20 +11,20 @@ const snapshot = (SnapshotId: string, record: Readonly<Record<string, string>> =
 });
 const of = (SnapshotId: string) => ({ BlockDeviceMappings: [{ Ebs: { SnapshotId } }] });
 
-test('a snapshot of an image that is gone is an orphan, one that any image is made of is not', () => {
+test('a snapshot of a deregistered image is an orphan, but one used by any image is not', () => {
   expect(decideOrphans([snapshot('snap-1'), snapshot('snap-2')], [of('snap-2')])).toEqual([
     { snapshotId: 'snap-1', name: 'consul', version: 'v1' },
   ]);
 });
 
-// Safety rule: a snapshot of a volume is somebody's data, and what a build is making belongs to it.
-test('what is no snapshot of an image, and what a build has its mark on, is nobody’s orphan', () => {
+// Safety rule: volume snapshots hold user data, and snapshots with build tags belong to their build.
+test('volume snapshots and snapshots with build tags are never orphans', () => {
   const building = { ...ours, [tagKeys.build]: 'consul-v1' };
   expect(decideOrphans([snapshot('snap-1', { 'moult:node': 'consul-1' })], [])).toEqual([]);
   expect(decideOrphans([snapshot('snap-1', building)], [])).toEqual([]);
 });
 
-/** An account with one revoked image and whatever else it is told of; deleting is answered by the function. */
+/** A fake account with one revoked image; `deleting` handles the delete calls. */
 function account(more: { readonly gone: boolean; readonly deleting?: (call: FakeCall) => void }) {
   const image = {
     ImageId: 'ami-1',
@@ -44,7 +44,7 @@ function account(more: { readonly gone: boolean; readonly deleting?: (call: Fake
 const deleted = (calls: readonly FakeCall[]): unknown[] =>
   calls.filter(({ action }) => action === 'DeleteSnapshot').map(({ input }) => input['SnapshotId']);
 
-test('pruning that was killed between the image and its snapshot is finished by the next one', async () => {
+test('a prune killed between deleting an image and its snapshot is completed by the next one', async () => {
   const killed = account({
     gone: false,
     deleting: () => {
@@ -63,7 +63,7 @@ test('pruning that was killed between the image and its snapshot is finished by 
   expect(deleted(next.calls)).toEqual(['snap-1']);
 });
 
-test('a snapshot that EC2 says is in use stays, and pruning does not fail of it', async () => {
+test('a snapshot that EC2 reports as in use is kept without failing the prune', async () => {
   const { ec2 } = account({
     gone: true,
     deleting: () => {

@@ -8,35 +8,34 @@ import {
 } from '@aws-sdk/client-ec2';
 import { tagKeys, tagRecord } from '../build/tags.js';
 
-/** A snapshot of an image that is not there any more. */
+/** A snapshot whose image no longer exists. */
 export interface OrphanSnapshot {
   readonly snapshotId: string;
-  /** What its image was called. */
+  /** The name of the deregistered image. */
   readonly name: string;
   readonly version: string;
 }
 
 /**
- * Snapshots that whoever removed an image was killed before deleting: they carry an image's tags, no registered image is made
- * of them, and no build has its mark on them, for what a build left is found by that. A snapshot's own tags are all that is
- * needed, so nothing has to be remembered.
+ * Finds snapshots left behind when an image's removal was killed halfway: they have an image's tags, belong to no registered image and have
+ * no build tags (the next build removes those). The snapshot's own tags suffice, so no state is stored.
  */
 export async function orphanSnapshots(client: EC2Client): Promise<OrphanSnapshot[]> {
   const [images, snapshots]: [Image[], Snapshot[]] = [[], []];
-  // Snapshots first: an image that is made in between names one that was not listed.
+  // List snapshots first, so that the snapshot of an image created between the two calls is not mistaken for an orphan.
   const ofImages = [{ Name: 'tag-key', Values: [tagKeys.image] }];
   for await (const page of paginateDescribeSnapshots({ client }, { OwnerIds: ['self'], Filters: ofImages }))
     snapshots.push(...(page.Snapshots ?? []));
   if (snapshots.length === 0) return [];
-  // Every image, whoever registered it: somebody may have made another one of the same snapshot.
+  // List all images, not only Moult's, because another image may have been registered from the same snapshot.
   for await (const page of paginateDescribeImages({ client }, { Owners: ['self'] }))
     images.push(...(page.Images ?? []));
   return decideOrphans(snapshots, images);
 }
 
 /**
- * Says whether it is gone. EC2 itself refuses where an image needs it after all, one that is disabled and not listed, say; and
- * for a moment after its image went. The next pruning looks again.
+ * Deletes an orphaned snapshot and returns whether it is gone. EC2 refuses if an unlisted (for example disabled) image uses it, and briefly
+ * after deregistration. The next prune tries again.
  */
 export async function removeOrphan(ec2: EC2Client, { snapshotId }: OrphanSnapshot): Promise<boolean> {
   try {
@@ -50,7 +49,7 @@ export async function removeOrphan(ec2: EC2Client, { snapshotId }: OrphanSnapsho
   }
 }
 
-/** Pure. Which of these snapshots belong to no image and to no build. */
+/** Returns the snapshots that belong to no image and no build. */
 export function decideOrphans(
   snapshots: readonly Pick<Snapshot, 'SnapshotId' | 'Tags'>[],
   images: readonly Pick<Image, 'BlockDeviceMappings'>[],

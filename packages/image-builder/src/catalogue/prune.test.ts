@@ -23,7 +23,7 @@ test('the newest of every version stay, older ones go', () => {
   expect(removed([...images, image('ami-other', 'tested', 1, 'v2')])).toEqual(['ami-2', 'ami-1']);
 });
 
-test('what an instance or a launch template names stays, even revoked: a rollback may need it', () => {
+test('an image used by an instance or launch template is kept for rollback, even if revoked', () => {
   expect(removed([image('ami-1', 'revoked', 1), image('ami-2', 'revoked', 2)], ['ami-1'])).toEqual(['ami-2']);
 });
 
@@ -34,6 +34,6 @@ test('the image of a backup stays until the backup expires', () => {
   expect(verdictOn('2030-02-02')).toMatchObject([{ verdict: 'remove' }]);
 });
 
-test('released images stay until they are revoked, candidates belong to their build', () => {
+test('promoted images are kept until revoked, and candidates are left to their build', () => {
   expect(removed([image('ami-1', 'released', 1), image('ami-2', 'candidate', 2)], [], 1)).toEqual([]);
 });

@@ -4,17 +4,17 @@ import { countsFrom, listImages, type CatalogueImage } from './images.js';
 import { orphanSnapshots, removeOrphan, type OrphanSnapshot } from './orphans.js';
 import { removeImage } from './remove-image.js';
 
-/** One image and what pruning does with it. */
+/** The decision to keep or remove one image. */
 export interface PruneVerdict {
   readonly image: CatalogueImage;
   readonly verdict: 'remove' | 'keep';
-  /** A phrase for the operator. */
+  /** The reason, as shown to the operator. */
   readonly because: string;
 }
 
 /**
- * Pure. A rollback needs the image a node runs now and the one it ran before: images in use by an instance or named by a
- * launch template stay, and so does every released one, and of the others the newest `keep` of every name and version.
+ * Decides which images to remove. A rollback needs a node's current and previous image, so these are kept: images used by an instance or
+ * launch template, promoted images, and the newest `keep` of the rest for each name and version.
  */
 export function decidePrune(
   images: readonly CatalogueImage[],
@@ -48,19 +48,19 @@ export function decidePrune(
     });
 }
 
-/** What pruning found, and removed unless it was a dry run. */
+/** The result of a prune. In a dry run nothing listed here was removed. */
 export interface Pruned {
   readonly images: readonly PruneVerdict[];
-  /** Of images whose removal was killed half way. */
+  /** Snapshots left behind when the removal of an image was killed halfway. */
   readonly orphanSnapshots: readonly OrphanSnapshot[];
 }
 
-/** Decides, and removes unless it is a dry run. */
+/** Removes unneeded images and orphaned snapshots, or only lists them in a dry run. */
 export async function prune(
   ec2: EC2Client,
   options: { readonly keep: number; readonly dryRun: boolean },
 ): Promise<Pruned> {
-  // Before anything is removed, or what this run removes would be among them as long as EC2 still shows it.
+  // List orphans first. EC2 is eventually consistent, so snapshots deleted by this run could otherwise appear as orphans.
   const orphans = await orphanSnapshots(ec2);
   const all = await listImages(ec2);
   const images = decidePrune(all, { inUse: await imagesInUse(ec2), keep: options.keep, now: Date.now() });

@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { ec2Error, fakeEc2 } from '../testing/fake-ec2.js';
 import { removeImage } from './remove-image.js';
 
-test('an image that EC2 does not show yet is removed when it does, with its snapshots', async () => {
+test('an image that is not yet visible is removed with its snapshots once it appears', async () => {
   let looks = 0;
   const { ec2, calls } = fakeEc2(({ action }) => {
     if (action !== 'DescribeImages') return {};
     looks += 1;
     if (looks === 1) throw ec2Error('InvalidAMIID.NotFound');
-    // Shown before it says of what it is made.
+    // EC2 lists the image before it lists its snapshots.
     const Ebs = looks === 2 ? {} : { SnapshotId: 'snap-1' };
     return { Images: [{ ImageId: 'ami-1', BlockDeviceMappings: [{ Ebs }] }] };
   });
@@ -19,7 +19,7 @@ test('an image that EC2 does not show yet is removed when it does, with its snap
   ]);
 });
 
-test('an image that never says of what it is made is deregistered all the same; its snapshots are left to the next build', async () => {
+test('an image that never lists its snapshots is still deregistered, and the next build removes them', async () => {
   const { ec2, calls } = fakeEc2(({ action }) =>
     action === 'DescribeImages' ? { Images: [{ ImageId: 'ami-1', State: 'failed' }] } : {},
   );

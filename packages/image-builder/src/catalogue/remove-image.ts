@@ -6,7 +6,7 @@ import {
 } from '@aws-sdk/client-ec2';
 import { DeadlinePassed, poll } from '@moult/aws';
 
-/** Ids of the snapshots that an image is made of; none when EC2 does not show the image (yet, or any more). */
+/** Returns the ids of an image's snapshots, or none if EC2 does not list the image. */
 export async function snapshotsBehind(ec2: EC2Client, imageId: string): Promise<string[]> {
   const { Images = [] } = await ec2.send(new DescribeImagesCommand({ ImageIds: [imageId] }));
   return Images.flatMap(({ BlockDeviceMappings = [] }) => BlockDeviceMappings).flatMap(
@@ -14,14 +14,13 @@ export async function snapshotsBehind(ec2: EC2Client, imageId: string): Promise<
   );
 }
 
-/** An image that EC2 has just said it makes may not be shown yet; AWS names no upper bound, seconds are seen. */
+/** How long to wait for a new image to become visible. AWS documents no upper bound; seconds are typical. */
 const shownMs = 60_000;
 
 /**
- * Deregisters an image and deletes the snapshots behind it, which EC2 does not do by itself. One that is not shown yet is waited
- * for: a build that is interrupted takes its image back a moment after it was made, and which snapshots are behind it only the image
- * says. One that never says so within `withinMs` is deregistered all the same: its snapshots carry its mark, and the next build or
- * `prune` removes them.
+ * Deregisters an image and deletes its snapshots, which EC2 does not do by itself. It first waits for the image to list its snapshots,
+ * because an interrupted build removes an image just after creating it. After `withinMs` the image is deregistered anyway; the next build
+ * or `prune` finds the snapshots by their tags.
  */
 export async function removeImage(
   ec2: EC2Client,
@@ -31,7 +30,7 @@ export async function removeImage(
   const snapshots = await snapshotsShown(ec2, imageId, withinMs);
   await ec2.send(new DeregisterImageCommand({ ImageId: imageId }));
   for (const SnapshotId of snapshots) {
-    // In use until the deregistration has reached every part of EC2.
+    // The snapshot remains in use until the deregistration has propagated.
     await poll(
       async () => {
         await ec2.send(new DeleteSnapshotCommand({ SnapshotId })).catch((error: unknown) => {

@@ -20,7 +20,7 @@ test.each([
   expect(calls.map(({ action }) => action).filter((action) => action !== 'DescribeImages')).toEqual(expected);
 });
 
-test('an image under another key is passed over', async () => {
+test('an image encrypted with another key is skipped', async () => {
   const keys = ['default', 'wanted'];
   const { ec2 } = fakeEc2(({ action }) =>
     action === 'DescribeImages'

@@ -8,7 +8,7 @@ import { directories, parametersOf, type BuildFlags } from './options.js';
 import type { Terminal } from './terminal.js';
 import { watchFor } from './watch-for.js';
 
-/** The definition of a folder, as flags change it. */
+/** Loads a folder's definition and applies `--set` and `--service-version`. */
 export async function definitionFor(
   folder: string,
   { set, serviceVersion }: Pick<BuildFlags, 'set' | 'serviceVersion'>,
@@ -18,7 +18,7 @@ export async function definitionFor(
   return serviceVersion === undefined ? loaded : withServiceVersion(loaded, serviceVersion);
 }
 
-/** `build` as its flags say it. */
+/** Runs the `build` command for a folder with the given flags. */
 export async function buildFolder(
   folder: string,
   flags: BuildFlags,

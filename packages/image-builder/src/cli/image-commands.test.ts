@@ -5,7 +5,7 @@ import { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { imageCommands } from './image-commands.js';
 
-/** An EC2 that answers every DescribeImages with these images, whatever is asked. */
+/** A fake EC2 client that returns these images for every DescribeImages call. */
 function ec2With(images: string): () => EC2Client {
   const body = `<DescribeImagesResponse xmlns="http://ec2.amazonaws.com/doc/2016-11-15/"><imagesSet>${images}</imagesSet></DescribeImagesResponse>`;
   const headers = { 'content-type': 'text/xml' };
@@ -23,7 +23,7 @@ const image = (id: string, status: string): string => {
   return `<item><imageId>${id}</imageId><creationDate>2030-01-01T00:00:00.000Z</creationDate><tagSet>${items.join('')}</tagSet></item>`;
 };
 
-/** `moult image …`, as a larger program would have it. */
+/** Runs the commands as subcommands of another program, like `moult image …`. */
 async function moult(images: string, ...args: string[]): Promise<{ answers: unknown[]; screen: string }> {
   const answers: unknown[] = [];
   let screen = '';
@@ -45,13 +45,13 @@ async function moult(images: string, ...args: string[]): Promise<{ answers: unkn
   return { answers, screen };
 }
 
-test('another program has the commands under a name of its own, and gets data and text apart', async () => {
+test('another program can mount the commands under its own name and gets data and text separately', async () => {
   const { answers, screen } = await moult(image('ami-1', 'tested'), 'list', 'consul');
   expect(answers).toMatchObject([[{ imageId: 'ami-1', name: 'consul', version: 'v1', status: 'tested' }]]);
   expect(screen).toBe('');
 });
 
-test('an image that Moult has not baked, and a move that is none, are refused in one sentence', async () => {
+test('an image not built by Moult and an invalid status change are refused in one sentence', async () => {
   await expect(moult('', 'promote', 'ami-9')).rejects.toThrow(
     'There is no image ami-9 that Moult has baked.',
   );
@@ -63,13 +63,13 @@ test('an image that Moult has not baked, and a move that is none, are refused in
   );
 });
 
-test('a number that makes no sense is named with its option', async () => {
+test('an invalid number is reported with its option', async () => {
   await expect(moult('', 'prune', '--keep', '0')).rejects.toThrow(
     '--keep 0: it must be a whole number from 1 on.',
   );
 });
 
-test('a folder that holds no definition is refused before anything is asked of EC2', async () => {
+test('a folder without a definition is refused before any EC2 call', async () => {
   await expect(moult('', 'build', '/nowhere')).rejects.toMatchObject({
     kind: 'definition',
     message: expect.stringMatching(/^\/nowhere: .*image\.ts/) as string,
@@ -79,7 +79,7 @@ test('a folder that holds no definition is refused before anything is asked of E
   );
 });
 
-test('a version of the service that no publisher can have is refused before anything is asked of EC2', async () => {
+test('a malformed service version is refused before any EC2 call', async () => {
   const folder = join(import.meta.dirname, '../../../../images/consul/v3');
   await expect(moult('', 'build', folder, '--service-version', '1.12')).rejects.toThrow(
     '--service-version 1.12: ',

@@ -12,10 +12,10 @@ import { directories, type BuildFlags } from './options.js';
 import { watchFor } from './watch-for.js';
 import type { Terminal } from './terminal.js';
 
-/** What the commands need of the program that they are part of. */
+/** The dependencies that the host program provides to the image commands. */
 export interface ImageCommandContext extends Terminal {
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Aborted, a build stops and undoes what it made. */
+  /** Aborting it stops a build and removes the build's resources. */
   readonly signal: AbortSignal;
   /** Default: a client that the AWS environment configures. */
   readonly ec2?: () => EC2Client;
@@ -24,8 +24,8 @@ export interface ImageCommandContext extends Terminal {
 }
 
 /**
- * Adds `build`, `list`, `promote`, `revoke`, `prune` and `docker` to a command of commander's. Their actions reject with
- * `BuildRefused`, whose message is the sentence for the operator, or with EC2's error; they neither print errors nor exit.
+ * Adds `build`, `list`, `promote`, `revoke`, `prune` and `docker` to a commander command. The actions reject with `BuildRefused`, whose
+ * message is meant for the operator, or with an EC2 error. They neither print errors nor exit.
  */
 export function imageCommands(program: Command, context: ImageCommandContext): Command {
   const ec2 = context.ec2 ?? (() => clientFor(context));
@@ -89,7 +89,7 @@ function buildCommands(program: Command, context: ImageCommandContext, ec2: () =
     });
 }
 
-/** Whatever an interruption breaks in its own way ends in one sentence: by then everything has been undone. */
+/** Replaces any error that follows an interrupt with one "interrupted" error. Cleanup has finished by then. */
 async function orInterrupted<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> {
   try {
     return await work();

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { interruptible } from './interrupt.js';
 
-/** What is said and done at signals that come at these times, in milliseconds. */
+/** Delivers signals at these times (ms) and returns the printed messages and the abort signal. */
 function heardAt(...times: number[]): { readonly said: readonly string[]; readonly signal: AbortSignal } {
   const said: string[] = [];
   let now = 0;
@@ -17,13 +17,13 @@ function heardAt(...times: number[]): { readonly said: readonly string[]; readon
   return { said, signal };
 }
 
-test('the first Ctrl-C undoes what was made, a second one leaves it to the next build', () => {
+test('the first Ctrl-C cleans up, and a second one leaves cleanup to the next build', () => {
   expect(heardAt().signal.aborted).toBe(false);
   expect(heardAt(1000).said).toEqual(['interrupted']);
   expect(heardAt(1000).signal.aborted).toBe(true);
   expect(heardAt(1000, 3000).said).toEqual(['interrupted', 'left as it is', 'reason', 'reason', 'exit']);
 });
 
-test('one Ctrl-C that is heard twice, as under npx, is one wish', () => {
+test('one Ctrl-C that is delivered twice, as under npx, counts once', () => {
   expect(heardAt(1000, 1020, 1040).said).toEqual(['interrupted']);
 });

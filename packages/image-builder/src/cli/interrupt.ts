@@ -1,8 +1,8 @@
 import { oncePerWish, onStopSignals } from '@moult/aws';
 
 /**
- * Listens until it is disposed. First Ctrl-C (or SIGTERM, or SIGHUP): stop at once and undo what was made. A second one is
- * for whoever cannot wait; what is left then is removed by the next build.
+ * Handles stop signals until disposed. The first Ctrl-C (or SIGTERM or SIGHUP) aborts the build, which then cleans up. A second one exits
+ * immediately and leaves cleanup to the next build.
  */
 export function onInterrupt(say: (text: string) => void): { readonly signal: AbortSignal } & Disposable {
   const { signal, heard } = interruptible(say);
@@ -10,7 +10,7 @@ export function onInterrupt(say: (text: string) => void): { readonly signal: Abo
   return { signal, [Symbol.dispose]: () => listening[Symbol.dispose]() };
 }
 
-/** The same without a process: `heard` is called for every signal. `now` is in milliseconds, from wherever. */
+/** The logic of {@link onInterrupt} without process signals: call `heard` for each signal. `now` returns milliseconds from any origin. */
 export function interruptible(
   say: (text: string) => void,
   now?: () => number,

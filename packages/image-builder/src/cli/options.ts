@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { pathVariable } from '@moult/aws';
 import { BuildRefused } from '../build-refused.js';
 
-/** Flags of `build`, as commander gives them. */
+/** The parsed flags of the `build` command. */
 export interface BuildFlags {
   readonly test?: true;
   readonly force?: true;
@@ -28,7 +28,7 @@ export function parametersOf(flags: readonly string[] = []): Record<string, stri
   );
 }
 
-/** Downloads are kept per user, logs with the project. */
+/** Returns the download cache directory (per user) and the log directory (per project). */
 export function directories(environment: Readonly<Record<string, string | undefined>>): {
   readonly cacheDir: string;
   readonly logDir: string;

@@ -4,12 +4,12 @@ import { newsIn } from '../build/waits.js';
 import { lineRenderer, seconds } from './render.js';
 import type { Terminal } from './terminal.js';
 
-/** What the time and the spinner take of a line, in columns. */
+/** The columns taken by the elapsed time and the spinner. */
 const besideText = 16;
 
 /**
- * For a person at a terminal: the step under way with its time running and the last that it said, above it the same lines that a file would get. What
- * others write to the terminal meanwhile is kept out of the moving line by the library.
+ * Renders progress on a terminal: a spinner line with the current step, its elapsed time and last output, below the lines of finished
+ * steps. The ora library keeps other output out of the spinner line.
  */
 export function liveRenderer(screen: Terminal['screen'], options: { readonly verbose: boolean }): Watch {
   const lines = lineRenderer((line) => void screen.write(`${line}\n`), options);
@@ -17,7 +17,7 @@ export function liveRenderer(screen: Terminal['screen'], options: { readonly ver
   const spinner = ora({
     stream: screen,
     isEnabled: true,
-    // Ctrl-C must reach the build, which undoes what it made.
+    // Ctrl-C must reach the build, so that it cleans up.
     discardStdin: false,
     prefixText: () => `  ${seconds(performance.now() - startedAt)}`,
   });
@@ -27,7 +27,7 @@ export function liveRenderer(screen: Terminal['screen'], options: { readonly ver
       spinner.start(event.step);
     }
     const news = event.kind === 'output' ? newsIn(event.text) : undefined;
-    // Clipped, or every new line of a script would move the screen.
+    // Truncate to the terminal width, because a wrapped line would scroll the screen.
     if (event.kind === 'output' && news !== undefined)
       spinner.text = `${event.step}: ${news}`.slice(0, (screen.columns ?? 80) - besideText);
     if (event.kind === 'step-done' || event.kind === 'step-failed') spinner.stop();

@@ -2,10 +2,10 @@ import type { Watch } from '../build/events.js';
 import { stepsAsWaits, Waits } from '../build/waits.js';
 import { lineRenderer } from './render.js';
 
-/** Milliseconds. */
+/** How often to check for due progress lines (ms). */
 const lookEveryMs = 1_000;
 
-/** For a file: a line for each step that is done, and one now and then for a step that takes long. */
+/** Renders progress for a log file: one line per finished step, and periodic lines during a long step. */
 export function plainRenderer(write: (line: string) => void, options: { readonly verbose: boolean }): Watch {
   const lines = lineRenderer(write, options);
   const waits = new Waits(() => performance.now());

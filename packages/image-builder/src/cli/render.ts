@@ -4,7 +4,7 @@ import { terminalLine } from '../machine/terminal-line.js';
 /** How many of the last lines of a script's output are shown when it fails. */
 const shownOnFailure = 30;
 
-/** Turns events into lines for a person. Output of scripts is shown when it is asked for, or when a step fails. */
+/** Renders build events as text lines. Script output is shown in verbose mode or when a step fails. */
 export function lineRenderer(print: (line: string) => void, options: { readonly verbose: boolean }): Watch {
   const write = (line: string): void => print(terminalLine(line));
   let recent: string[] = [];
@@ -39,7 +39,7 @@ export function lineRenderer(print: (line: string) => void, options: { readonly 
   };
 }
 
-/** Seconds with one digit, aligned on the point for anything under two hours. */
+/** Formats seconds with one decimal place, padded so that durations under two hours align. */
 export function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(1).padStart(6)} s`;
 }

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import type { BuildEvent } from '../build/events.js';
 import { watchFor } from './watch-for.js';
 
-/** A stream that a program may take for a terminal, and what was written to it. */
+/** A stream that can pose as a TTY and records what is written to it. */
 class Screen extends PassThrough {
   readonly isTTY: boolean;
   readonly columns: number;
@@ -51,7 +51,7 @@ test.each([
   expect(screen.text).toBe(`${lines.join('\n')}\n`);
 });
 
-test('in a file a step that takes more than five seconds is named, with the last that is known of it', () => {
+test('without a terminal, a step that takes more than five seconds is reported with its latest status', () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const screen = new Screen(false);
@@ -66,7 +66,7 @@ test('in a file a step that takes more than five seconds is named, with the last
   );
 });
 
-test('whoever asks for it gets all output, or JSON lines', () => {
+test('--verbose shows all output, and --json prints JSON lines', () => {
   const verbose = new Screen(false);
   for (const event of told) watchFor({ screen: verbose }, { verbose: true })(event);
   expect(verbose.text).toContain('| a line of a script');
@@ -80,7 +80,7 @@ test('whoever asks for it gets all output, or JSON lines', () => {
   ).toEqual(told);
 });
 
-test('on a terminal the time of the step under way runs, and the same lines stay', async () => {
+test('a terminal shows the running time of the current step and keeps the lines of finished steps', async () => {
   const screen = new Screen(true);
   const watch = watchFor({ screen }, {});
   const [started, output, done, ...rest] = told;
@@ -93,7 +93,7 @@ test('on a terminal the time of the step under way runs, and the same lines stay
   expect(screen.text).toMatch(/0\.0 s/);
   for (const event of [done, ...rest]) watch(event);
   for (const line of lines) expect(screen.text).toContain(`${line}\n`);
-  // The moving line is taken away before the lasting one is written.
+  // The spinner line is cleared before the permanent line is written.
   expect(screen.text).toMatch(/<clear>[^\n]*1\.2 s {2}upload\n/);
   const before = screen.text.length;
   await new Promise((resolve) => setTimeout(resolve, 250));

@@ -5,7 +5,7 @@ import { liveRenderer } from './render-live.js';
 import { plainRenderer } from './render-plain.js';
 import type { Terminal } from './terminal.js';
 
-/** How progress is shown: JSON lines where asked for, a running clock on a terminal, plain lines everywhere else. */
+/** Chooses the progress renderer: JSON lines with `--json`, a spinner on a terminal, plain lines otherwise. */
 export function watchFor(
   { screen }: Pick<Terminal, 'screen'>,
   flags: Pick<BuildFlags, 'json' | 'verbose'>,
@@ -16,7 +16,7 @@ export function watchFor(
   return canMove(screen) ? liveRenderer(screen, { verbose }) : plainRenderer(write, { verbose });
 }
 
-/** A pseudo-terminal that nobody gave a size is 0 columns wide; ora 9 would clear lines on it without end. */
+/** A pseudo-terminal without a size is 0 columns wide, which makes ora 9 clear lines in an endless loop. */
 function canMove({ isTTY, columns = 80 }: Terminal['screen']): boolean {
   return isTTY === true && columns > 0;
 }

@@ -10,12 +10,12 @@ import { readableBy, readerAt, type Reader } from './saved-text.js';
 /** The bytes of every file and script a definition names, by its relative path. */
 export type Contents = ReadonlyMap<string, Buffer>;
 
-/** All of them are held in memory until they are on the machine. What is larger is a source, which is downloaded there. */
+/** The limit for all files together, because they stay in memory until uploaded. */
 const wholeLimitBytes = 4 * 1024 * 1024 * 1024;
 
 /**
- * Reads them all once, so that what was digested is what is uploaded. Scripts are read as their interpreter needs them, whatever
- * editor saved them; every other file is taken to the byte. Paths in `given` are not read from disk.
+ * Reads a definition's files once, so that the digest matches the uploaded bytes. The encoding and line endings of scripts are normalized;
+ * other files are unchanged. Paths in `given` are not read from disk.
  */
 export async function readContents(
   definition: Pick<ImageDefinition, 'files' | 'folders' | 'provision' | 'tests'>,
@@ -26,7 +26,7 @@ export async function readContents(
   const onDisk = (path: string): string => locate(path, folder, definition.folders);
   const script = (): Reader => 'interpreter';
   const named = [
-    // First the files: what is both placed and run is a script.
+    // Files come first, so that a path that is both copied and run is normalized as a script.
     ...definition.files.map(({ from, to }, index) => ({
       field: `files[${index}].from`,
       path: from,
@@ -50,7 +50,7 @@ export async function readContents(
         cause,
       });
     });
-  // All lengths first: what is too long is refused before anything of it is read.
+  // Check all sizes first, so that oversized input is refused before it is read.
   const lengths = new Map<string, number>();
   for (const one of named) {
     lengths.set(

@@ -11,8 +11,8 @@ interface ImageFile {
   /** Permission bits, e.g. 0o644. */
   readonly mode: number;
   /**
-   * `user:group`, both of the base: files are placed before the scripts run. What is to belong to a user that a script makes is
-   * given to it by that script.
+   * `user:group`. Both must exist on the base image, because files are copied before scripts run. A script that creates a user must change
+   * the owner itself.
    */
   readonly owner: string;
 }
@@ -21,27 +21,27 @@ interface ImageFile {
 export interface Script {
   /** Relative to the folder of `image.ts`. */
   readonly script: string;
-  /** A script that has not ended by then fails the build. */
+  /** The build fails if the script runs longer than this. */
   readonly deadlineSeconds: number;
 }
 
-/** A script that says by its exit code whether the finished image, booted, is right. */
+/** A script that tests the booted image. Exit code 0 means that the test passed. */
 export interface ImageTest extends Script {
   /** `machine` needs a booted instance; `anywhere` also holds in a container without an init system. */
   readonly where: 'machine' | 'anywhere';
 }
 
-/** Everything an image is made from. Same definition, same base: same image. */
+/** All inputs of an image. The same definition on the same base image gives the same image. */
 export interface ImageDefinition {
   readonly name: string;
   readonly version: string;
-  /** The newest image of these owners with a name that matches; `*` stands for anything. */
+  /** Selects the newest image of these owners whose name matches; `*` is a wildcard. */
   readonly base: { readonly name: string; readonly owners: readonly string[] };
-  /** A Nitro type: only they give the console output that the host keys are read from. */
+  /** Must be a Nitro type, because only those provide the latest console output, from which the host keys are read. */
   readonly instanceType: string;
   /** The size of the root volume in GiB. Default: that of the base image. */
   readonly rootGiB?: number | undefined;
-  /** Who logs in on the base: `admin` on Debian's. */
+  /** The SSH login user of the base image: `admin` on Debian. */
   readonly user: string;
   /** Seen by scripts as `MOULT_PARAMETER_<NAME>`. */
   readonly parameters: Readonly<Record<string, string>>;
@@ -49,8 +49,8 @@ export interface ImageDefinition {
   readonly secrets: readonly string[];
   readonly sources: readonly Source[];
   /**
-   * The oldest and the newest version of the service that the image can configure; `2.1` stands for every 2.1.x. Others are refused when a
-   * build is asked for them. What an image is made of does not depend on it.
+   * The range of service versions that the image can configure; `2.1` means every 2.1.x. Builds of other versions are refused. It is not
+   * part of the digest.
    */
   readonly serves?: { readonly from: string; readonly to: string } | undefined;
   /** The locations of files that a package ships, by path prefix. They are not part of the digest. */
@@ -60,11 +60,11 @@ export interface ImageDefinition {
   readonly tests: readonly ImageTest[];
   /** User data of the instance that the finished image is tested on. */
   readonly testUserData: string;
-  /** The same definition as a container image for tests. */
+  /** The command to run if the definition is built as a container image for tests. */
   readonly docker?: { readonly command: readonly string[] } | undefined;
 }
 
-/** What a definition file writes; the rest has defaults. */
+/** An image definition as written in `image.ts`, where most fields are optional and have defaults. */
 export type ImageDefinitionInput = Pick<ImageDefinition, 'name' | 'version' | 'base'> &
   Partial<Omit<ImageDefinition, 'name' | 'version' | 'base' | 'files' | 'provision' | 'tests'>> & {
     readonly files?: readonly (Pick<ImageFile, 'from' | 'to'> & Partial<ImageFile>)[];
@@ -76,7 +76,7 @@ const relative = z.string().min(1).regex(/^[^/]/, 'must be relative to the folde
 const versionBound = z.string().regex(/^\d+(\.\d+){0,2}$/, 'must be like 1.8 or 2.1.0');
 const deadlineSeconds = z.int().min(1).max(7200);
 
-/** Reads a definition from outside; every issue names its field. */
+/** Validates a user's definition. Every issue names its field. */
 export const definitionSchema: z.ZodType<ImageDefinition> = z.strictObject({
   name: z.string().regex(/^[a-z][a-z0-9-]{0,31}$/, 'must be 1 to 32 lower-case letters, digits and dashes'),
   version: z.string().regex(/^[a-z0-9][a-z0-9.-]{0,31}$/, 'must be like v1 or 2.0.1'),
@@ -121,7 +121,7 @@ export const definitionSchema: z.ZodType<ImageDefinition> = z.strictObject({
   docker: z.strictObject({ command: z.array(z.string()).min(1) }).optional(),
 });
 
-/** Types a definition; the builder checks it when it loads it. */
+/** Gives a definition its TypeScript type. The builder validates it on loading. */
 export function defineImage(definition: ImageDefinitionInput): ImageDefinitionInput {
   return definition;
 }

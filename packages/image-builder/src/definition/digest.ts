@@ -2,18 +2,15 @@ import type { LoadedDefinition } from './load.js';
 import { sha256 } from './contents.js';
 
 /**
- * Names a definition by everything it says and refers to, whatever base it is built on. A released version's digest is
- * pinned by a test: whoever edits it sees that another version is due. Which versions it serves changes nothing of the image.
+ * Hashes a definition and its files, independently of the resolved base image. Tests pin the digests of released definitions, so an edit
+ * shows that a new version is needed. `serves` and `folders` are excluded, because they do not affect the image.
  */
 export function definitionDigest({ definition, contents }: LoadedDefinition): string {
   const files = [...contents].map(([path, bytes]) => [path, sha256(bytes)]).sort();
   return sha256(canonical({ definition: { ...definition, serves: undefined, folders: undefined }, files }));
 }
 
-/**
- * Names the image that would come out: definition, base image, the sources that are within reach now, and what the builder
- * itself does to every image.
- */
+/** Hashes everything that determines the built image: the definition, the base image, the downloaded sources and the builder's own scripts. */
 export function contentDigest(
   loaded: LoadedDefinition,
   {
@@ -36,7 +33,7 @@ export function contentDigest(
   );
 }
 
-/** JSON with sorted keys: the order in which a definition is written is no difference. */
+/** Serializes to JSON with sorted keys, so that property order does not affect the digest. */
 function canonical(value: unknown): string {
   return JSON.stringify(value, (_key, inner: unknown) =>
     inner !== null && typeof inner === 'object' && !Array.isArray(inner)

@@ -68,7 +68,7 @@ test('an unknown parameter is refused with the known ones', async () => {
   await expect(check(input, { COLOR: 'red' })).rejects.toThrow('there is no parameter COLOR; it has: SIZE.');
 });
 
-test('a folder without image.ts, and a file that is no definition, are named', async () => {
+test('a folder without image.ts and a file without a definition are reported by name', async () => {
   await expect(loadDefinition(folder)).rejects.toThrow(`${folder}: there is no image.ts in it.`);
   const broken = await mkdtemp(join(folder, 'broken-'));
   await writeFile(join(broken, 'image.js'), 'export const picture = {};\n');
@@ -80,7 +80,7 @@ test('a file that cannot be read is refused with the reason, and one that is too
   await symlink('loop', join(own, 'loop'));
   await mkdir(join(own, 'a folder'));
   const limit = 512 * 1024 * 1024;
-  // Sparse, so they take no room: were they read before they are refused, the test would need gigabytes.
+  // Sparse files use no disk space. Reading them before the size check would need gigabytes of memory.
   for (let at = 0; at < 9; at += 1)
     await writeFile(join(own, `${at}`), '').then(() => truncate(join(own, `${at}`), limit));
   await writeFile(join(own, 'long'), '').then(() => truncate(join(own, 'long'), limit + 1));
@@ -101,7 +101,7 @@ test('a file that cannot be read is refused with the reason, and one that is too
   );
 });
 
-test('an image.ts that is there and cannot be read is not called missing', async () => {
+test('an unreadable image.ts is not reported as missing', async () => {
   const looped = await mkdtemp(join(folder, 'looped-'));
   await symlink('image.ts', join(looped, 'image.ts'));
   await expect(loadDefinition(looped)).rejects.toThrow(
@@ -135,8 +135,8 @@ test('the digest changes with the mode and the owner of a file, and with where i
   expect(await digestOf({ to: '/opt/y' })).not.toBe(before);
 });
 
-// Without this an image on an outdated base, or with another binary in it, would be found and taken for the one that was meant.
-test('the digest of an image changes with the base image, the bytes of a source and what the builder does as well', async () => {
+// Otherwise a build would reuse an image with an outdated base or a different binary.
+test("the digest of an image also covers the base image, the source files and the builder's scripts", async () => {
   const loaded = await check(minimal);
   const made = { base: { imageId: 'ami-1' }, sources: [{ sha256: 'a' }], recipe: 'clean' };
   const before = contentDigest(loaded, made);
@@ -147,7 +147,7 @@ test('the digest of an image changes with the base image, the bytes of a source 
   expect(contentDigest(await check({ ...minimal, user: 'root' }), made)).not.toBe(before);
 });
 
-test('a definition saved on Windows has the digest of the one it was, and files that are no scripts count to the byte', async () => {
+test('saving scripts on Windows does not change the digest, but every byte of other files counts', async () => {
   const saved = { ...minimal, tests: [{ script: 'saved.sh' }], files: [{ from: 'page.html', to: '/srv/a' }] };
   const digestOf = async (script: string, page: string): Promise<string> => {
     await writeFile(join(folder, 'saved.sh'), script);

@@ -11,25 +11,25 @@ import { readLimited } from './read-limited.js';
 import { utf16Of } from './saved-text.js';
 import { readLock, type SourceLock } from './source-lock.js';
 
-/** It is written by hand. */
+/** The size limit of `image.ts`, which is generous for a hand-written file. */
 const longestDefinition = 16 * 1024 * 1024;
 
 /** A definition with everything it refers to, read and checked. */
 export interface LoadedDefinition {
   readonly definition: ImageDefinition;
   readonly contents: Contents;
-  /** What files of releases are held to; absent where no source is a release. */
+  /** The locked checksums of upstream downloads. Omitted if no source has a `release`. */
   readonly lock?: SourceLock | undefined;
-  /** The version of the service that a build was asked for: no other one stands in for it. */
+  /** The service version requested for this build. No fallback to another version is allowed. */
   readonly exactly?: string | undefined;
-  /** Where messages say that a script was named, if not in `image.ts`. */
+  /** The place that error messages cite for a script, if it is not `image.ts`. */
   readonly origin?: string | undefined;
 }
 
 /** Modules that a definition may import without installing them, by specifier. */
 export type ProvidedModules = Readonly<Record<string, () => Promise<object>>>;
 
-/** Reads `image.ts` (or `image.js`) of a folder: an export named `image`. Parameters given here override its own. */
+/** Loads the `image` export of a folder's `image.ts` (or `image.js`). The given parameters override those of the definition. */
 export async function loadDefinition(
   folder: string,
   parameters: Readonly<Record<string, string>> = {},
@@ -42,7 +42,7 @@ export async function loadDefinition(
   return checkDefinition(module.image, { file, folder: resolve(folder), parameters });
 }
 
-/** Checks a definition that is already in memory. `file` is how messages name it. */
+/** Validates a definition that is already in memory. `file` is its name in error messages. */
 export async function checkDefinition(
   input: unknown,
   place: {
@@ -82,7 +82,7 @@ async function definitionFile(folder: string): Promise<string> {
     const isThere = await access(file).then(
       () => true,
       (error: unknown) => {
-        // Any other reason is told: the file is there, or nobody knows.
+        // Report any other error, because the file may exist.
         if (isMissing(error)) return false;
         throw unreadable(file, error);
       },
@@ -110,8 +110,8 @@ async function importFile(file: string, modules: ProvidedModules): Promise<objec
 }
 
 /**
- * Node 20 cannot read TypeScript by itself. The definition gets the image builder that reads it: one of its own would take longer to load
- * than all the rest of an unchanged build, and where all of Moult is one package there is none.
+ * Compiles the definition, because Node 20 cannot load TypeScript. The definition imports this running image builder: loading a second copy
+ * would take longer than the rest of an unchanged build, and the bundled `moult` package has no separate copy.
  */
 async function importCompiled(file: string, modules: ProvidedModules): Promise<object> {
   const [{ createJiti }, imageBuilder] = await Promise.all([import('jiti'), import('../index.js')]);
@@ -124,7 +124,7 @@ async function importCompiled(file: string, modules: ProvidedModules): Promise<o
   const provided = await Promise.all(missing.map(async ([name, load]) => [name, await load()] as const));
   const compiler = createJiti(import.meta.url, {
     virtualModules: { ...Object.fromEntries(provided), '@moult/image-builder': imageBuilder },
-    // Not the folder for temporary files, where others of this machine could put something in its place.
+    // The shared temporary directory is avoided, because other users could replace the compiled files there.
     fsCache: join(cache, 'moult', 'compiled'),
   });
   return compiler.import<object>(file);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { newPublisher } from '../testing/publisher.js';
 import { isSignedBy, readPublisherKey, type PublisherKey } from './openpgp.js';
 
-/** Made by GnuPG 2.2: a key that certifies, and a subkey that signed. */
+/** Created with GnuPG 2.2: a primary certification key and a signing subkey. */
 const gnupg = {
   fingerprint: '47176713C7D6B166D936DF6DD34F2883BECFD9CF',
   key: `-----BEGIN PGP PUBLIC KEY BLOCK-----
@@ -63,7 +63,7 @@ function read(armoured: string): PublisherKey {
   return key;
 }
 
-test('a signature that GnuPG made with a subkey is the publisher’s, in armour and in binary', () => {
+test('a GnuPG signature by a subkey is accepted, both armoured and binary', () => {
   const key = read(gnupg.key);
   expect(key.fingerprint).toBe(gnupg.fingerprint);
   const armoured = Buffer.from(gnupg.signature);
@@ -74,20 +74,20 @@ test('a signature that GnuPG made with a subkey is the publisher’s, in armour 
   expect(isSignedBy(read(gnupg.key.replaceAll('\n', '\r\n')), gnupg.document, windows)).toBe(true);
 });
 
-// Safety rule: what a publisher has not signed is not theirs.
-test('no other document and no other key has this signature', () => {
+// Safety rule: only content that the publisher signed is accepted.
+test('the signature is invalid for another document or another key', () => {
   const armoured = Buffer.from(gnupg.signature);
   expect(isSignedBy(read(gnupg.key), Buffer.from('another list'), armoured)).toBe(false);
   expect(isSignedBy(read(newPublisher().key), gnupg.document, armoured)).toBe(false);
 });
 
-test('a signature with any byte changed, or cut short anywhere, is none', () => {
+test('a signature with any byte changed or truncated anywhere is invalid', () => {
   const publisher = newPublisher();
   const key = read(publisher.key);
   const document = Buffer.from('sums');
   const signature = publisher.sign(document);
   expect(isSignedBy(key, document, signature)).toBe(true);
-  // Two bytes repeat the start of the digest, and a length in bits is rounded up.
+  // These bytes are not verified: two repeat the start of the digest, and the length in bits is rounded up.
   const idle = new Set([11, 12, 14]);
   for (const at of signature.keys()) {
     const changed = Buffer.from(signature);

@@ -1,8 +1,8 @@
 import { createHash, createPublicKey, type KeyObject, verify } from 'node:crypto';
 
 /**
- * As much of OpenPGP (https://www.rfc-editor.org/rfc/rfc4880) as a detached signature needs: version 4, RSA,
- * SHA-2. Node.js does the arithmetic. Everything else counts as no signature.
+ * An OpenPGP packet (https://www.rfc-editor.org/rfc/rfc4880). This module verifies only detached version 4 signatures with RSA and SHA-2,
+ * using Node.js for the cryptography. Any other signature is treated as invalid.
  */
 interface Packet {
   readonly tag: number;
@@ -11,15 +11,15 @@ interface Packet {
 
 const tags = { signature: 2, publicKey: 6, publicSubkey: 14 } as const;
 
-/** By the numbers of section 9.4; the older ones (MD5, SHA-1) prove nothing any more. */
+/** Hash algorithm ids from RFC 4880 section 9.4. MD5 and SHA-1 are omitted because they are broken. */
 const digests: Readonly<Record<number, string>> = { 8: 'sha256', 9: 'sha384', 10: 'sha512' };
 
-/** RSA, and RSA for signatures alone. */
+/** The algorithm ids of RSA and sign-only RSA. */
 const rsa: ReadonlySet<number | undefined> = new Set([1, 3]);
 
-/** A publisher's public key, with the subkeys that it signs releases with. */
+/** A publisher's public key, with its signing subkeys. */
 export interface PublisherKey {
-  /** Of the primary key, 40 upper-case hexadecimal digits. */
+  /** The primary key's fingerprint, as 40 upper-case hexadecimal digits. */
   readonly fingerprint: string;
   readonly keys: readonly KeyObject[];
 }
@@ -52,11 +52,14 @@ export function isSignedBy({ keys }: PublisherKey, document: Buffer, signature: 
   return signatures.some(({ body }) => keys.some((key) => isSignature(body, document, key)));
 }
 
-/** Section 5.2.3: version, type, algorithms, two lists of subpackets of which the first is signed, two bytes, the number. */
+/**
+ * Verifies one signature packet. Layout (RFC 4880 section 5.2.3): version, type, algorithms, hashed and unhashed subpackets, two digest
+ * bytes, signature value.
+ */
 function isSignature(body: Buffer, document: Buffer, key: KeyObject): boolean {
   const [version, type, algorithm, hash] = body;
   const digest = digests[hash ?? 0];
-  // Type 0 signs a document as it is.
+  // Type 0 is a signature of a binary document.
   if (version !== 4 || type !== 0 || !rsa.has(algorithm) || digest === undefined) return false;
   if (body.length < 6) return false;
   const signedLength = 6 + body.readUInt16BE(4);
@@ -68,12 +71,12 @@ function isSignature(body: Buffer, document: Buffer, key: KeyObject): boolean {
   trailer.writeUInt32BE(signedLength, 2);
   const signed = Buffer.concat([document, body.subarray(0, signedLength), trailer]);
   const length = (key.asymmetricKeyDetails?.modulusLength ?? 0) / 8;
-  // Zeros at the front of a number are not written, and RSA wants them.
+  // OpenPGP omits leading zeros, but RSA verification needs the full modulus length.
   if (number.length > length) return false;
   return verify(digest, signed, key, Buffer.concat([Buffer.alloc(length - number.length), number]));
 }
 
-/** Section 5.5.2: version, time, algorithm, modulus, exponent. */
+/** Parses an RSA key packet. Layout (RFC 4880 section 5.5.2): version, time, algorithm, modulus, exponent. */
 function rsaKey(body: Buffer): KeyObject | undefined {
   if (body[0] !== 4 || !rsa.has(body[5])) return undefined;
   const [n, e] = numbersAt(body, 6);
@@ -82,14 +85,14 @@ function rsaKey(body: Buffer): KeyObject | undefined {
   return createPublicKey({ key: jwk, format: 'jwk' });
 }
 
-/** Section 12.2. */
+/** Computes a version 4 key fingerprint (RFC 4880 section 12.2). */
 function fingerprintOf(body: Buffer): string {
   const head = Buffer.from([0x99, 0, 0]);
   head.writeUInt16BE(body.length, 1);
   return createHash('sha1').update(head).update(body).digest('hex').toUpperCase();
 }
 
-/** Section 3.2: each number has its length in bits before it. */
+/** Parses multiprecision integers, each prefixed with its length in bits (RFC 4880 section 3.2). */
 function numbersAt(body: Buffer, start: number): readonly Buffer[] {
   const numbers: Buffer[] = [];
   for (let at = start; at + 2 <= body.length;) {
@@ -101,7 +104,7 @@ function numbersAt(body: Buffer, start: number): readonly Buffer[] {
   return numbers;
 }
 
-/** Section 4.2. What is cut short or has a length that only streams have ends the list. */
+/** Splits bytes into packets (RFC 4880 section 4.2). Stops at a truncated packet or one with a partial or indeterminate length. */
 function packetsOf(bytes: Buffer): readonly Packet[] {
   const packets: Packet[] = [];
   for (let at = 0; at < bytes.length;) {
@@ -138,7 +141,10 @@ function lengthAt(bytes: Buffer, at: number): Span | undefined {
   return one === 255 && at + 6 <= bytes.length ? span(5, bytes.readUInt32BE(at + 2)) : undefined;
 }
 
-/** Section 6.2: headers, an empty line, base64, and a checksum that starts with `=`, which TLS and the signature make needless. */
+/**
+ * Decodes ASCII armour (RFC 4880 section 6.2). The checksum line, which starts with `=`, is ignored because TLS and the signature already
+ * ensure integrity.
+ */
 function unarmoured(bytes: Buffer): Buffer {
   if ((bytes[0] ?? 0) >= 0x80) return bytes;
   const [, inside] =

@@ -24,7 +24,7 @@ test.each([
   expect(readableBy('interpreter', bytes).equals(bytes)).toBe(true);
 });
 
-test('cron gets its last line whole, without which it leaves the table out', () => {
+test('a cron table gets a final newline, without which cron ignores it', () => {
   const table = '0 3 * * * root /usr/local/bin/backup';
   expect(readerAt('/etc/cron.d/backup', Buffer.from(table))).toBe('cron');
   expect(readableBy('cron', Buffer.from(`0 1 * * * root x\r\n${table}`)).toString()).toBe(

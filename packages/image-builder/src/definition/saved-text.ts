@@ -1,19 +1,18 @@
-/** What reads a file on the machine: an interpreter, cron, or a program that gets the bytes as they are. */
+/** The program that reads a file on the instance, which determines whether the file's text is normalized. */
 export type Reader = 'interpreter' | 'cron' | 'other';
 
 const byteOrderMark = Buffer.from([0xef, 0xbb, 0xbf]);
 
 /**
- * A file as its reader takes it, however an editor saved it. For an interpreter a carriage return is a part of the last word, so
- * that a folder is called `demo\r`, and a byte-order mark hides the line that names the interpreter. Cron takes the same harm, and
- * leaves out a table whose last line does not end. A file without any of that stays the same bytes, and so does every other file.
+ * Normalizes scripts and cron tables to UTF-8 with Unix line endings. A carriage return would become part of the last word (`demo\r`), a
+ * byte-order mark hides the shebang line, and cron ignores a table without a final newline. Other files are unchanged.
  */
 export function readableBy(reader: Reader, bytes: Buffer): Buffer {
   if (reader === 'other') return bytes;
   const wide = utf16Of(bytes);
   const text = wide === undefined ? bytes : Buffer.from(new TextDecoder(wide).decode(bytes));
   const marked = text.subarray(0, 3).equals(byteOrderMark);
-  // What carries a program or an archive behind its first lines is no text; Latin-1 keeps every byte of the rest.
+  // Leave scripts with an embedded binary or archive unchanged. For the rest, Latin-1 preserves every byte.
   if (text.includes(0)) return bytes;
   const unix = text
     .subarray(marked ? 3 : 0)
@@ -23,7 +22,7 @@ export function readableBy(reader: Reader, bytes: Buffer): Buffer {
   return Buffer.from(whole, 'latin1');
 }
 
-/** Who reads a file that a definition places at `to`. What names its interpreter, or is sourced by a shell, is a script. */
+/** Classifies a file by its destination and contents. A file with a shebang line, or one that a shell sources, is a script. */
 export function readerAt(to: string, bytes: Buffer): Reader {
   if (/^\/(?:etc\/crontab$|etc\/cron\.d\/|var\/spool\/cron\/)/.test(to)) return 'cron';
   const sourced = /\.(?:sh|bash)$/.test(to) || /^\/etc\/(?:default|profile\.d)\//.test(to);
@@ -32,7 +31,7 @@ export function readerAt(to: string, bytes: Buffer): Reader {
     : 'other';
 }
 
-/** By its byte-order mark, without which nobody could tell. */
+/** Detects UTF-16 by its byte-order mark, the only reliable indicator. */
 export function utf16Of(bytes: Buffer): 'utf-16le' | 'utf-16be' | undefined {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le';
   return bytes[0] === 0xfe && bytes[1] === 0xff ? 'utf-16be' : undefined;

@@ -49,7 +49,7 @@ const released = (name: string, version = '2.1.0'): object => ({
 });
 const serves = { serves: { from: '1.8', to: '2.1' } };
 
-test('every file of the release is that of the version asked for, in each source that is taken from it', async () => {
+test("every source with the service's download gets the URLs of the requested version", async () => {
   const other = released('other', '7.0.0');
   const loaded = await defined([released('tool'), released('toolctl'), other]);
   const { definition, exactly } = withServiceVersion(loaded, 'v1.12.9+ent');
@@ -61,7 +61,7 @@ test('every file of the release is that of the version asked for, in each source
   ]);
 });
 
-test('another version is another image, the definition’s own is the same, and what it serves changes none', async () => {
+test('the digest changes with the service version, but not with the range in serves', async () => {
   const loaded = await defined([released('tool')]);
   const digests = ['1.12.9', '1.14.11', '2.1.0'].map((version) =>
     definitionDigest(withServiceVersion(loaded, version)),
@@ -71,7 +71,7 @@ test('another version is another image, the definition’s own is the same, and 
   expect(definitionDigest(await defined([released('tool')], serves))).toBe(definitionDigest(loaded));
 });
 
-test('versions that the image cannot configure are refused, its first and last are not', async () => {
+test('versions outside the supported range are refused, and its bounds are accepted', async () => {
   const loaded = await defined([released('tool')], serves);
   for (const version of ['1.8.0', '1.22.7', '2.1.4', '2.1.0+ent'])
     expect(withServiceVersion(loaded, version).exactly).toBe(version);
@@ -81,7 +81,7 @@ test('versions that the image cannot configure are refused, its first and last a
     );
 });
 
-test('what is no whole version is refused', async () => {
+test('an incomplete version is refused', async () => {
   const loaded = await defined([released('tool')]);
   for (const version of ['1.12', 'latest', '', '1.12.9/../x'])
     expect(() => withServiceVersion(loaded, version)).toThrow(
@@ -89,7 +89,7 @@ test('what is no whole version is refused', async () => {
     );
 });
 
-test('a definition that pins the files of its service says so', async () => {
+test('a definition with only pinned files refuses another service version', async () => {
   const url = 'https://a.example/1.10.1/tool.zip';
   const variant = { kind: 'url', version: '1.10.1', url, sha256: 'a'.repeat(64) };
   const pinned = await defined([{ name: 'tool', variants: [variant] }, released('other')]);

@@ -4,8 +4,8 @@ import type { LoadedDefinition } from './load.js';
 import type { PublishedRelease } from './source.js';
 
 /**
- * The same definition with another version of its service, taken from the same publisher, and nothing else in its place. Throws
- * {@link BuildRefused} where the definition has no release to take it from, or does not serve that version. Pure.
+ * Returns the definition with another service version from the same publisher, without fallback to other versions. Throws {@link
+ * BuildRefused} if the service's source has no `release` or the version is unsupported.
  */
 export function withServiceVersion(loaded: LoadedDefinition, asked: string): LoadedDefinition {
   const { definition } = loaded;
@@ -32,7 +32,7 @@ export function withServiceVersion(loaded: LoadedDefinition, asked: string): Loa
   return { ...loaded, definition: { ...definition, sources }, exactly: version };
 }
 
-/** The release that the service is taken from: that of the source with the image's name, or the only one. */
+/** Finds the service's upstream download: that of the source with the image's name, or the only one. */
 function serviceRelease({ name, sources }: ImageDefinition): PublishedRelease | undefined {
   const named = sources.find((source) => source.name === name);
   if (named !== undefined) return named.release;
@@ -40,7 +40,7 @@ function serviceRelease({ name, sources }: ImageDefinition): PublishedRelease | 
   return releases.size === 1 ? [...releases.values()][0] : undefined;
 }
 
-/** The release of another version, whose files have the same names but for the version; undefined where the name has none. */
+/** Substitutes another version in the download URLs. Returns undefined if the URL does not contain the version. */
 function releaseOf(release: PublishedRelease, version: string): PublishedRelease | undefined {
   const before = new RegExp(`(?<![\\d.])${release.version.replace(/[.+]/g, '\\$&')}(?!\\d)`, 'g');
   const renamed = (url: string): string => url.replace(before, () => version);
@@ -55,7 +55,7 @@ function releaseOf(release: PublishedRelease, version: string): PublishedRelease
   };
 }
 
-/** `2.1` stands for every 2.1.x. */
+/** Whether the version is within the inclusive range; the bound `2.1` covers every 2.1.x. */
 function isWithin(version: string, { from, to }: NonNullable<ImageDefinition['serves']>): boolean {
   const numbers = (text: string): readonly number[] => (text.split(/[-+]/)[0] ?? '').split('.').map(Number);
   const own = numbers(version);

@@ -4,20 +4,20 @@ import { errorMessage } from '@moult/rolling-upgrade';
 import { z } from 'zod';
 import { BuildRefused } from '../build-refused.js';
 
-/** Lies beside `image.ts`, and belongs into version control with it. */
+/** The name of the lock file, which is stored beside `image.ts` and should be committed. */
 export const lockName = 'sources.lock.json';
 
-/** What a file of a release was when it was taken for the first time. */
+/** The checksum of an upstream file, recorded at its first download. */
 export interface LockedFile {
   readonly sha256: string;
-  /** Where the checksum was read, for people. */
+  /** Where the checksum came from. Informational only. */
   readonly accordingTo: string;
 }
 
-/** The files of releases that a definition is held to, those of other versions of its service among them. */
+/** The locked checksums of a definition's upstream files, including those of other service versions. */
 export interface SourceLock {
   readonly path: string;
-  /** By the URL of the file: another version is another file. */
+  /** Checksums by download URL, which differs for each version. */
   readonly files: Readonly<Record<string, LockedFile>>;
 }
 
@@ -32,7 +32,7 @@ const schema = z.strictObject({
   ),
 });
 
-/** Reads the lock of a folder; without the file nothing is locked yet. Throws {@link BuildRefused} if it cannot be read. */
+/** Reads a folder's lock file; a missing file is an empty lock. Throws {@link BuildRefused} if it cannot be read. */
 export async function readLock(folder: string): Promise<SourceLock> {
   const path = join(folder, lockName);
   const text = await readFile(path, 'utf8').catch((error: unknown) => {
@@ -57,7 +57,7 @@ function unreadable(path: string, cause: unknown): BuildRefused {
   );
 }
 
-/** Adds files to a lock. Those of other versions stay: who builds one of them again gets the same file. */
+/** Adds files to the lock file. Entries of other versions are kept, so that rebuilding those uses the same files. */
 export async function writeLock({ path, files }: SourceLock, added: SourceLock['files']): Promise<void> {
   const all = Object.entries({ ...files, ...added });
   const sorted = Object.fromEntries(all.sort(([one], [other]) => (one < other ? -1 : 1)));

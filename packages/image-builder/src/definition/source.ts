@@ -9,7 +9,7 @@ export interface CondaBuild {
   readonly sha256: string;
 }
 
-/** One way to get a piece of software. The checksum is that of the file itself, whoever serves it. */
+/** One way to download a piece of software. The checksum covers the file itself, so it holds for any mirror. */
 export type SourceVariant =
   | { readonly kind: 'url'; readonly version: string; readonly url: string; readonly sha256: string }
   | {
@@ -31,20 +31,20 @@ export type SourceVariant =
       readonly version: string;
       /** The SHA-256 of each jar, by `GROUP:ARTIFACT:VERSION` or `GROUP:ARTIFACT:VERSION:CLASSIFIER`. No dependency is resolved. */
       readonly artifacts: Readonly<Record<string, string>>;
-      /** Of the tar archive of all jars, which the machine gets. */
+      /** The SHA-256 of the tar archive of all jars, which is uploaded to the instance. */
       readonly sha256: string;
     };
 
 /**
- * A file of a publisher's release. Its checksum is read from the publisher's list when it is downloaded, and locked beside the
- * definition from then on.
+ * A file downloaded from the upstream publisher. Its checksum comes from the publisher's list at the first download and is then recorded in
+ * `sources.lock.json`.
  */
 export interface PublishedRelease {
   readonly version: string;
   readonly url: string;
   /** URL of the list of SHA-256 checksums, as `sha256sum` writes it. */
   readonly checksums: string;
-  /** Of the list; without it, the list is trusted when the file is locked. */
+  /** The signature of the checksum list. Without it, the list is trusted on first use. */
   readonly signature?:
     | {
         /** URL of the detached OpenPGP signature. */
@@ -68,8 +68,8 @@ export interface FileSignature {
 }
 
 /**
- * A piece of software that the builder fetches, verifies and puts on the machine: the publisher's release, else the first variant
- * within reach.
+ * Software that the builder downloads, verifies and uploads to the instance. It comes from the publisher (`release`), or else from the
+ * first reachable variant.
  */
 export interface Source {
   readonly name: string;

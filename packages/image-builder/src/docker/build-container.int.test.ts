@@ -10,7 +10,7 @@ const made: string[] = [];
 const docker = (...args: string[]): string =>
   execFileSync('docker', args, { encoding: 'utf8', stdio: ['pipe', 'pipe', 'ignore'] }).trim();
 
-/** A container that a build of this owner would have; it is not started. */
+/** Creates, without starting it, a build container labelled with this owner. */
 const containerOf = (owner: Owner): string => {
   const id = docker('create', '--label', `moult.build-owner=${ownerText(owner)}`, tag, 'true');
   made.push(id);
@@ -18,7 +18,7 @@ const containerOf = (owner: Owner): string => {
 };
 
 beforeAll(() => {
-  // Two blocks of zeros are an archive of nothing.
+  // Two zero blocks form an empty tar archive.
   execFileSync('docker', ['import', '-', tag], {
     input: Buffer.alloc(1024),
     stdio: ['pipe', 'ignore', 'pipe'],
@@ -29,7 +29,7 @@ afterAll(() => {
   execFileSync('docker', ['rmi', '--force', tag], { stdio: 'ignore' });
 });
 
-test('Docker tells whose containers are, and those of a build that was killed go', async () => {
+test('containers of a killed build are found by their label and removed', async () => {
   const [dead, alive] = [containerOf({ ...thisProcess(), started: '1' }), containerOf(thisProcess())];
   await removeDeadContainers(() => undefined);
   const left = docker('ps', '--all', '--quiet', '--no-trunc').split('\n');

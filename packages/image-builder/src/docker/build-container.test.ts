@@ -17,7 +17,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-/** A docker client that does this when it is to run something, lists these containers, and notes what it was asked. */
+/** Installs a fake docker client that executes `run` for `docker run`, lists these containers and records its calls. */
 async function client({ run = 'echo c0ffee', list = '' }: { run?: string; list?: string }): Promise<void> {
   await writeFile(join(folder, 'list'), list);
   const script = `#!/bin/sh
@@ -38,7 +38,7 @@ const asked = async (): Promise<string[]> =>
 
 const nameIn = (line = ''): string => / --name (\S+) /.exec(line)?.[1] ?? 'no name';
 
-test('a container says by its name and label whose it is, and is removed by that name', async () => {
+test("a container's name and label identify its build, and it is removed by name", async () => {
   await client({});
   const container = await startContainer('debian:12', { build: 'demo-v1' });
   expect(container.id).toBe('c0ffee');
@@ -49,7 +49,7 @@ test('a container says by its name and label whose it is, and is removed by that
   expect(rest).toEqual([`rm --force --volumes ${nameIn(run)}`]);
 });
 
-test('an interruption before the id is known removes what the daemon has made all the same, by its name', async () => {
+test('an interrupt before the container id is known still removes the container by name', async () => {
   await client({ run: 'exec sleep 60' });
   const stop = new AbortController();
   const starting = startContainer('debian:12', { build: 'demo-v1', signal: stop.signal });
@@ -61,7 +61,7 @@ test('an interruption before the id is known removes what the daemon has made al
   expect(rest).toEqual([`rm --force --volumes ${nameIn(run)}`]);
 });
 
-test('what killed builds left is removed before a container is started; what lives, or is of another host, stays', async () => {
+test('containers of killed builds are removed, but those of running builds and other hosts are kept', async () => {
   const here = thisProcess();
   const dead = ownerText({ ...here, started: '1' });
   const elsewhere = ownerText({ ...here, host: 'elsewhere', started: '1' });

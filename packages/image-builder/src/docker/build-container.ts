@@ -6,20 +6,20 @@ import { lastLine } from '../machine/last-line.js';
 import { succeeded } from '../machine/machine.js';
 import { docker } from './docker.js';
 
-/** On every container of a build: whose it is, so that a later build can tell when nobody needs it any more. */
+/** The label that records a container's build process, so that a later build can remove it once that process is dead. */
 const ownerLabel = 'moult.build-owner';
 
-/** From a client that was ended to the container that its daemon was making all the same, in milliseconds. */
+/** How long the Docker daemon may still create a container after its client was killed (ms). */
 const unheardMs = 2_000;
 
-/** A container of a build, gone when it is disposed of. */
+/** A build container, which is removed on disposal. */
 export interface BuildContainer extends AsyncDisposable {
   readonly id: string;
 }
 
 /**
- * Starts a container in which a build works. The means of the build lie on tmpfs here too, so that an export does not contain
- * them. Its name is known before it is there: an interruption ends the client before it has said an id.
+ * Starts a build container. Temporary build files are on tmpfs, so an export does not contain them. The name is chosen in advance, because
+ * an interrupt may kill the client before it prints the container id.
  */
 export async function startContainer(
   base: string,
@@ -43,7 +43,7 @@ export async function startContainer(
   }
 }
 
-/** Removes the containers of builds on this host that have ended, and tells of each. */
+/** Removes the containers of dead builds on this host and reports each one. */
 export async function removeDeadContainers(watch: Watch): Promise<void> {
   const format = `{{.ID}} {{.Label "${ownerLabel}"}}`;
   const filter = ['--all', '--no-trunc', '--filter', `label=${ownerLabel}`];
@@ -63,13 +63,16 @@ export async function removeDeadContainers(watch: Watch): Promise<void> {
   }
 }
 
-/** Whether it was there. */
+/** Removes a container and returns whether it existed. */
 async function remove(id: string): Promise<boolean> {
   const { stdout } = await docker(['rm', '--force', '--volumes', id], { deadlineSeconds: 60 });
   return stdout.trim() === id;
 }
 
-/** One that never comes is waited for in vain for a moment; one that comes later still is the next build's, by its label. */
+/**
+ * Waits briefly for a container that the daemon may still be creating, and removes it. If it appears later, the next build finds it by its
+ * label.
+ */
 async function removeUnheard(name: string): Promise<void> {
   await poll(
     async () =>

@@ -27,8 +27,8 @@ type DockerSettings = Pick<
 >;
 
 /**
- * The same files and provisioning scripts as the EC2 image, run in a container of a container image of the base. For
- * tests that need the service and not the machine: nothing of the boot (units, volume, address) is in play.
+ * Builds a container image with the same files and provisioning scripts as the EC2 image. It is meant for tests that need only the service:
+ * boot-time behaviour (systemd units, data volume, address) is not covered.
  */
 export async function buildDockerImage(
   loaded: LoadedDefinition,

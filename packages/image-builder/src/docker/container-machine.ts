@@ -3,7 +3,7 @@ import { guarded } from '../machine/guard.js';
 import { describeEnd, succeeded, type Machine } from '../machine/machine.js';
 import { docker } from './docker.js';
 
-/** A running container as a machine: root already, no init system. */
+/** Adapts a running container to the {@link Machine} interface. Commands run as root, and there is no init system. */
 export function containerMachine(id: string): Machine {
   return {
     name: `container ${id.slice(0, 12)}`,

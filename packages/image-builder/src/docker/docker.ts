@@ -21,7 +21,7 @@ export async function docker(
     take(text);
   });
   child.stderr.setEncoding('utf8').on('data', take);
-  // A command that ends before it has read its input closes the pipe; how it ended says more.
+  // A command that exits without reading its input closes the pipe. Its exit status is more informative than that error.
   child.stdin.on('error', () => undefined);
   child.stdin.end(input ?? '');
   // An object, because the compiler does not see that the timer writes to it.

@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true }));
 
-/** A docker client that does this when it is to export, and this when it is to import. */
+/** Creates a fake docker client with the given shell code for `export` and `import`. */
 async function client(exports: string, imports: string): Promise<string> {
   const path = join(folder, 'docker');
   const script = `#!/bin/sh\ncase $1 in\nexport) ${exports} ;;\nimport) ${imports} ;;\nesac\n`;
@@ -21,7 +21,7 @@ async function client(exports: string, imports: string): Promise<string> {
 
 const names = { tag: 'demo:v1', command: ['serve', '--all'] };
 
-test('what one end exports is what the other one imports, with the command of the image', async () => {
+test("the export is piped into the import, which sets the image's command", async () => {
   const docker = await client('echo "files of $2"', `cat >${folder}/got; echo "$*" >${folder}/words`);
   await flatten('c0ffee', names, { docker });
   expect(await readFile(join(folder, 'got'), 'utf8')).toBe('files of c0ffee\n');
@@ -30,7 +30,7 @@ test('what one end exports is what the other one imports, with the command of th
   );
 });
 
-test('an export that breaks off is refused, though half of it imports well', async () => {
+test('a truncated export is refused even though its import succeeds', async () => {
   const docker = await client('echo half; echo "no space left" >&2; exit 1', 'cat >/dev/null');
   await expect(flatten('c0ffee', names, { docker })).rejects.toThrow(
     'demo:v1 could not be made: docker export ended with exit code 1, it last said: no space left.',
@@ -44,7 +44,7 @@ test('an import that fails is refused, and the export does not wait for it', asy
   );
 });
 
-test('an interruption ends both', async () => {
+test('an interrupt kills both processes', async () => {
   const docker = await client('exec sleep 60', 'exec sleep 60');
   const stop = new AbortController();
   const flattening = flatten('c0ffee', names, { docker, signal: stop.signal });

@@ -4,13 +4,12 @@ import { BuildRefused } from '../build-refused.js';
 import { childEnvironment } from '../child-environment.js';
 import { lastLine } from '../machine/last-line.js';
 
-/** Some hundred megabytes through a pipe, on a busy machine. */
+/** The time limit for piping a few hundred megabytes on a busy host (ms). */
 const flattenMs = 600_000;
 
 /**
- * Makes an image of a container's files. Export and import instead of commit: what was deleted is not in a layer below. An
- * export that broke off would be half a system that imports well, so both ends are looked at. `docker` is the client; tests
- * put another program there.
+ * Creates an image from a container's files. It uses export and import instead of commit, so that deleted files do not survive in a lower
+ * layer. Both exit codes are checked, because a truncated export still imports. Tests replace the `docker` program.
  */
 export async function flatten(
   id: string,
@@ -27,14 +26,14 @@ export async function flatten(
     stdio: ['pipe', 'ignore', 'pipe'],
   });
   const ends = [ended('export', source), ended('import', sink)];
-  // How the two ended says more than that the pipe between them broke.
+  // The exit statuses are more informative than a broken pipe error.
   await pipeline(source.stdout, sink.stdin).catch(() => undefined);
   const failed = (await Promise.all(ends)).filter((end) => end !== undefined);
   signal?.throwIfAborted();
   if (failed.length > 0) throw new BuildRefused('base', `${tag} could not be made: ${failed.join('; ')}.`);
 }
 
-/** What is wrong with how a process ended; undefined when nothing is. */
+/** Waits for a process and describes its failure; undefined if it succeeded. */
 async function ended(
   name: string,
   child: Pick<ReturnType<typeof spawn>, 'once' | 'stderr'>,

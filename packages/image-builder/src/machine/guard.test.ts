@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { guarded } from './guard.js';
 import { describeEnd } from './machine.js';
 
-/** Runs a guarded script on this machine, as its command would be run on another one. */
+/** Runs a script with its deadline wrapper locally, with the same command that an instance would get. */
 async function run(script: string, deadlineSeconds: number) {
   const guard = guarded(script, deadlineSeconds, { killAfter: 0.3 });
   const child = spawn('sh', ['-c', guard.command], { stdio: 'pipe' });
@@ -16,7 +16,7 @@ async function run(script: string, deadlineSeconds: number) {
   return { end: describeEnd(judged.ended), tail: judged.tail, shown: guard.shown(tail) };
 }
 
-test('a script ends as it ends, whatever it says and does with its standard input', async () => {
+test("a script's exit code is preserved, regardless of its output and use of standard input", async () => {
   expect(await run('echo one; cat; echo two; exit 3', 20)).toEqual({
     end: 'ended with exit code 3',
     tail: 'one\ntwo\n',
@@ -24,13 +24,13 @@ test('a script ends as it ends, whatever it says and does with its standard inpu
   });
 });
 
-test('a script whose own last command ran out of time has ended with its code, and within its deadline', async () => {
+test('a script that exits with the code of timeout is not reported as past its deadline', async () => {
   expect((await run('timeout 0.1 sleep 5', 20)).end).toBe('ended with exit code 124');
   expect((await run("sh -c 'kill -9 $$'", 20)).end).toBe('ended with exit code 137');
   expect((await run('exit 124', 20)).end).toBe('ended with exit code 124');
 });
 
-test('a script that hangs did not end within its deadline, and what it last said stays the last', async () => {
+test('a script that hangs is reported as past its deadline, with its last output intact', async () => {
   expect(await run('echo hanging; sleep 30', 2)).toEqual({
     end: 'did not end within 2 s',
     tail: 'hanging\n',
@@ -38,13 +38,13 @@ test('a script that hangs did not end within its deadline, and what it last said
   });
 });
 
-test('a script that ignores the end of its time is killed, and it is still the deadline that is told', async () => {
+test('a script that ignores SIGTERM is killed and reported as past its deadline', async () => {
   const { end, tail } = await run("trap '' TERM; echo stubborn; while :; do sleep 0.1; done", 2);
   expect(end).toBe('did not end within 2 s');
   expect(tail).toMatch(/^stubborn\n/);
 });
 
-test('a client that gave up first tells the same deadline', () => {
+test('a client-side timeout is reported as the same deadline', () => {
   const guard = guarded('true', 600);
   expect(guard.clientSeconds).toBeGreaterThan(605);
   const { ended } = guard.judge({ ended: { kind: 'deadline', afterMs: 1 }, tail: '' });

@@ -1,31 +1,30 @@
 import { randomUUID } from 'node:crypto';
 import type { RunOutcome } from './machine.js';
 
-/** A script under a deadline that the machine itself keeps. */
+/** A script wrapped with a deadline that is enforced on the remote machine. */
 export interface Guarded {
-  /** For `sh -c`, as root. */
+  /** The wrapper command, to be run as root with `sh -c`. */
   readonly command: string;
-  /** For the standard input of the command. */
+  /** The standard input for the wrapper command. */
   readonly input: string;
-  /** Seconds after which whoever started it need not wait for the machine's own deadline any more. */
+  /** The client-side timeout in seconds, slightly longer than the remote deadline. */
   readonly clientSeconds: number;
-  /** Output without what is said here only to be read by `judge`. */
+  /** Removes the deadline marker, which only `judge` needs, from the output. */
   shown(text: string): string;
-  /** How the script really ended. */
+  /** Corrects the outcome to `deadline` if the script timed out. */
   judge<Outcome extends RunOutcome>(outcome: Outcome): Outcome;
 }
 
-/** From the polite signal to the one that nobody can ignore. */
+/** The delay between SIGTERM and SIGKILL. */
 const killAfterSeconds = 5;
 
-/** What the network and the machine may take on top. */
+/** Extra time for network and machine latency. */
 const graceSeconds = 10;
 
 /**
- * Guards a script. Closing a connection would leave it running, so the machine has the deadline; and because a script may
- * itself end with the codes of `timeout` (124, or 137 for one that had to be killed), its passing is told by a word that no
- * script can know, on a line of its own at the end. `timeout` never fires early, so a code of it is believed when so much
- * time has passed on the machine's own clock, in hundredths of a second.
+ * Wraps a script in `timeout`, because closing the connection would leave it running. A script can itself exit with the codes of `timeout`
+ * (124 or 137), so the wrapper signals a real timeout by printing a random marker as the last line. `timeout` never fires early, so the
+ * marker is printed only if the deadline has passed on the machine's clock (in hundredths of a second).
  */
 export function guarded(
   script: string,
@@ -47,7 +46,7 @@ export function guarded(
   ].join('\n');
   return {
     command,
-    // One compound command is read to its end before it starts, so nothing in it can swallow what follows it.
+    // The shell parses a compound command completely before running it, so the script cannot consume its own text from stdin.
     input: `{\n${script}\n} </dev/null\n`,
     clientSeconds: deadlineSeconds + killAfter + graceSeconds,
     shown: (text) => text.replace(`\n${word}\n`, ''),

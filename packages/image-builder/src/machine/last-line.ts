@@ -1,11 +1,11 @@
-/** The last line that says something. */
+/** Returns the last non-blank line of the output. */
 export function lastLine(text: string): string {
   return spoken(text).at(-1) ?? 'nothing';
 }
 
 /**
- * Why a test failed, in its own words: its last three lines, without those of checks that went well (`ok …`). A test that makes
- * several checks says the one that failed anywhere among them, and one that lists what it found needs more than a line.
+ * Extracts a test's failure reason: its last three output lines, excluding passed checks (`ok …`). The failed check may be anywhere among
+ * the passed ones, and a list of findings needs more than one line.
  */
 export function testReason(text: string): string {
   const lines = spoken(text).filter((line) => !line.startsWith('ok '));

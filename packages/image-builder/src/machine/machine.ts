@@ -3,9 +3,9 @@ import type { CommandExit, UploadedFile } from '@moult/aws';
 /** A machine that is being provisioned or tested: one reached over SSH, or a container. */
 export interface Machine {
   readonly name: string;
-  /** Runs shell text as root; it travels on standard input, not in an argument list. */
+  /** Runs a shell script as root. The script is sent on standard input, not as an argument. */
   run(script: string, options: RunOptions): Promise<RunOutcome>;
-  /** Rejects with `UploadFailed`, which names the file. */
+  /** Uploads files. Rejects with `UploadFailed`, which names the file. */
   place(
     files: readonly UploadedFile[],
     options: { readonly signal?: AbortSignal | undefined },
@@ -19,18 +19,18 @@ export interface RunOptions {
   readonly onOutput?: (text: string) => void;
 }
 
-/** How it ended, and the end of what it said (both streams). */
+/** A script's exit status and the tail of its combined stdout and stderr. */
 export interface RunOutcome {
   readonly ended: CommandExit;
   readonly tail: string;
 }
 
-/** Whether a script ran to its end and said yes. */
+/** Whether the script exited with code 0. */
 export function succeeded({ ended }: RunOutcome): boolean {
   return ended.kind === 'exited' && ended.code === 0;
 }
 
-/** A phrase like "ended with exit code 3". */
+/** Describes an exit status as a phrase for an error message. */
 export function describeEnd(ended: CommandExit): string {
   switch (ended.kind) {
     case 'exited':

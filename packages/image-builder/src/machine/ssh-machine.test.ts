@@ -13,7 +13,7 @@ const file = (path: string, more: Partial<UploadedFile> = {}): UploadedFile => (
   ...more,
 });
 
-/** A session whose `tar` ends with this code; what was run, and the paths in each archive. */
+/** A fake SSH session whose `tar` exits with this code. It records the commands and the paths in each archive. */
 function session(tarCode: number) {
   const ran: string[] = [];
   const inputs: Buffer[] = [];
@@ -44,7 +44,7 @@ const files = [
   file('/srv/large', { content: Buffer.alloc(1024 * 1024 + 1, 'x') }),
 ];
 
-test('small files of root travel together, others alone', async () => {
+test('small root-owned files are uploaded in one archive, and others individually', async () => {
   const { machine, ran } = session(0);
   await machine.place(files, {});
   expect(ran).toHaveLength(3);
@@ -53,7 +53,7 @@ test('small files of root travel together, others alone', async () => {
   expect(ran[2]).toMatch(/^x+$/);
 });
 
-test('where an archive cannot be unpacked each file is placed alone, which says what is wrong with it', async () => {
+test('if the archive cannot be unpacked, files are uploaded individually to identify the error', async () => {
   const { machine, ran } = session(2);
   await machine.place(files, {});
   expect(ran.slice(1, 4)).toEqual(['/etc/a', '/etc/b', '/etc/theirs']);

@@ -4,16 +4,16 @@ import { pack } from 'tar-stream';
 import { guarded } from './guard.js';
 import type { Machine } from './machine.js';
 
-/** A file of some hundred megabytes over a slow line. */
+/** The time limit for uploading a few hundred megabytes over a slow link (ms). */
 const uploadMs = 900_000;
 
-/** Larger files travel alone, so that they are not in memory twice. */
+/** Larger files are uploaded individually, to avoid a second copy in memory. */
 const packedBytes = 1024 * 1024;
 
-/** sshd allows ten sessions on a connection (MaxSessions) and counts those of a moment ago too. */
+/** sshd allows ten sessions per connection (MaxSessions), and recently closed ones still count. */
 const uploadsAtOnce = 4;
 
-/** An instance behind an SSH session. */
+/** Adapts an SSH session to the {@link Machine} interface. */
 export function sshMachine(session: SshSession): Machine {
   return {
     name: session.target.name,
@@ -42,15 +42,15 @@ export function sshMachine(session: SshSession): Machine {
 }
 
 /**
- * Places small files of root's as one archive, because each file that travels alone takes a login shell of its own. Returns those
- * that are still to be placed: all, where the archive could not be unpacked, since an upload says which file it was and why.
+ * Uploads small root-owned files as one archive, because each individual upload starts a login shell. Returns the files that remain. If
+ * unpacking fails, that is all of them, since individual uploads report the file and the cause.
  */
 async function unpacked(
   session: SshSession,
   files: readonly UploadedFile[],
   options: { readonly deadlineMs: number; readonly signal?: AbortSignal | undefined },
 ): Promise<readonly UploadedFile[]> {
-  // tar-stream takes a mode of 0 for none, and would make such a file readable by all.
+  // tar-stream treats mode 0 as unset and would make such a file world-readable.
   const small = files.filter(
     ({ content, mode, owner = 'root:root' }) =>
       content.length <= packedBytes && owner === 'root:root' && mode !== 0,

@@ -14,7 +14,7 @@ test.each([
   expect(terminalLine(given)).toBe(shown);
 });
 
-test('what a script writes in a machine neither colours nor moves anything on the terminal of a build', () => {
+test('script output cannot change colours or move the cursor on the terminal', () => {
   const lines: string[] = [];
   lineRenderer((line) => lines.push(line), { verbose: true })({
     kind: 'output',

@@ -11,7 +11,7 @@ test('the archive is the one that apt uses, and not the one with security update
   expect(mirrorIn(targets[0] ?? '')).toBeUndefined();
 });
 
-test('an archive that was named wins', async () => {
+test('MOULT_DEBIAN_MIRROR takes precedence', async () => {
   expect(await debianMirror({ MOULT_DEBIAN_MIRROR: 'http://mirror.example/debian' })).toBe(
     'http://mirror.example/debian',
   );

@@ -8,8 +8,8 @@ const run = promisify(execFile);
 const format = '$(REPO_URI) $(ORIGIN)';
 
 /**
- * Where this machine gets a suite of Debian from: the archive that `MOULT_DEBIAN_MIRROR` names, or the one in apt's own sources.
- * No address is built in, because the right one depends on where the machine stands.
+ * Returns the Debian mirror for a suite: `MOULT_DEBIAN_MIRROR`, or the one in this host's apt sources. There is no built-in default,
+ * because the right mirror depends on the host's network.
  */
 export async function debianMirror(
   environment: Readonly<Record<string, string | undefined>>,
@@ -19,7 +19,7 @@ export async function debianMirror(
   return suite.endsWith('-security') ? besideIt(archive) : archive;
 }
 
-/** Security updates are an archive of their own, which mirrors have beside the main one. */
+/** Security updates are in a separate archive, which mirrors serve beside the main one. */
 function besideIt(archive: string): string {
   return archive.replace(/\/debian\/?$/, '/debian-security');
 }
@@ -35,7 +35,7 @@ async function mainArchive(environment: Readonly<Record<string, string | undefin
   throw new Unreachable('apt knows no Debian archive here; name one in MOULT_DEBIAN_MIRROR');
 }
 
-/** The archive of packages in lines of `URI ORIGIN`; the one with security updates alone holds no whole suite. */
+/** Finds the main Debian archive in lines of `URI ORIGIN`. The security archive is skipped, because it has no complete suite. */
 export function mirrorIn(targets: string): string | undefined {
   return targets
     .split('\n')

@@ -58,7 +58,7 @@ test('micromamba only downloads the locked build, in a temporary home and withou
   );
   const env = await readFile(join(bin, 'env'), 'utf8');
   expect(env).not.toContain('AWS_SECRET_ACCESS_KEY');
-  // By this suffix the next build removes the folder of a killed one.
+  // This suffix lets the next build remove the folder of a killed build.
   expect(/^HOME=(.*)$/m.exec(env)?.[1]).toContain(partName(''));
 });
 

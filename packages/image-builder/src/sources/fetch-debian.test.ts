@@ -29,7 +29,7 @@ const variant: SourceVariant = {
   sha256: sha256('the package'),
 };
 
-/** An apt-get that finds nobody, as on a machine without a network; the real one would take its time to say so. */
+/** Installs a fake apt-get that fails as if there were no network. The real one would be slow to fail. */
 async function aptWithoutNetwork(): Promise<void> {
   const script =
     '#!/bin/sh\ncase "$*" in *update*) exit 0 ;; esac\necho "E: Unable to locate package tool" >&2\nexit 100\n';
@@ -49,7 +49,7 @@ test('without a network a package comes from the cache of verified downloads', a
   expect(await offline()).toMatchObject({ content: Buffer.from('the package'), variant, passedOver: [] });
 });
 
-test('without a network and a cache it is out of reach, in apt’s own words, and nothing of apt’s stays', async () => {
+test("without a network or cache the package is unreachable, with apt's error and no leftover files", async () => {
   await aptWithoutNetwork();
   await expect(offline()).rejects.toThrow(
     /^image\.ts of demo v1: sources\[0\]: "tool" is out of reach: variants\[0\]: apt cannot get tool 1\.8\.7-1 \(E: Unable to locate package tool\)\.$/,
@@ -57,8 +57,8 @@ test('without a network and a cache it is out of reach, in apt’s own words, an
   expect(await readdir(cacheDir)).toEqual([]);
 });
 
-// Whoever is killed while apt is at it leaves its folder, and only this name says that nobody needs it any more.
-test('what apt is at has a name that says whose it is', async () => {
+// A killed build leaves apt's folder behind, and only its name shows that it can be removed.
+test("apt's working folder is named after the owning process", async () => {
   await aptWithoutNetwork();
   const where = join(bin, 'where');
   const script = `#!/bin/sh\ncase "$*" in *update*) pwd >${where} ;; *) exit 100 ;; esac\n`;
@@ -78,6 +78,6 @@ test.each<[string, object, string]>([
   ['what was called, when it said nothing', { stderr: '' }, 'Command failed: apt-get'],
   ['how long it was waited for', { stderr: '', killed: true }, 'it was not done within 180 s'],
   ['that there is no apt-get', { code: 'ENOENT' }, 'there is no apt-get here'],
-])('why apt got nothing is %s', (_, more, says) => {
+])('an apt failure is reported as %s', (_, more, says) => {
   expect(reason(failed(more))).toBe(says);
 });

@@ -14,9 +14,9 @@ const run = promisify(execFile);
 const aptMs = 180_000;
 
 /**
- * Downloads a package of any Debian release with an apt state of its own, so that the host's configuration of releases is
- * neither needed nor touched. The host's way to the archive (a proxy, say) is apt's own and holds here too. Signatures are
- * not asked of apt: the pinned checksum is the stronger statement, and it also holds for releases whose keys have expired.
+ * Downloads a package of any Debian suite with a private apt state, so the host's sources are neither needed nor changed. The host's apt
+ * proxy settings still apply. apt's signature check is disabled: the pinned checksum is stronger, and also works for suites whose keys have
+ * expired.
  */
 export async function fetchDebian(
   variant: Extract<SourceVariant, { kind: 'debian' }>,
@@ -65,7 +65,7 @@ export async function fetchDebian(
   }
 }
 
-/** Why apt got nothing, in its own last words if it had any. */
+/** Describes an apt-get failure, using its last line of stderr if there is one. */
 export function reason(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if ('code' in error && error.code === 'ENOENT') return 'there is no apt-get here';

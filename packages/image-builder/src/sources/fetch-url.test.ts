@@ -21,20 +21,20 @@ async function serving(answer: RequestListener): Promise<{ readonly url: string 
   };
 }
 
-test('a file comes whole, byte for byte', async () => {
+test('a file is downloaded byte for byte', async () => {
   const bytes = Buffer.from(Array.from({ length: 256 }, (_, index) => index));
   await using server = await serving((_request, response) => void response.end(bytes));
   expect(await fetchUrl(server)).toEqual(bytes);
 });
 
-test('behind a proxy a file comes by it', async () => {
+test('a download uses the configured proxy', async () => {
   await using proxy = await onlyByProxy('an archive');
   const url = 'http://releases.test/tool.zip';
   expect((await fetchUrl({ url })).toString()).toBe('an archive');
   expect(proxy.seen).toEqual([url]);
 });
 
-test('a port where nobody listens is out of reach', async () => {
+test('a closed port counts as unreachable', async () => {
   const { url } = await serving(() => undefined).then(async (server) => {
     await server[Symbol.asyncDispose]();
     return server;
@@ -42,26 +42,26 @@ test('a port where nobody listens is out of reach', async () => {
   await expect(fetchUrl({ url })).rejects.toThrow(/tool\.zip does not answer \(connect ECONNREFUSED/);
 });
 
-test('an answer other than 200 is named', async () => {
+test('a status other than 200 is reported', async () => {
   await using server = await serving((_request, response) => void response.writeHead(404).end());
   await expect(fetchUrl(server)).rejects.toThrow(/tool\.zip answers 404$/);
 });
 
-test('a server that takes the question and says nothing is given up', async () => {
+test('a server that never responds times out', async () => {
   await using server = await serving(() => undefined);
   await expect(fetchUrl(server, undefined, { ...limits, answerMs: 300 })).rejects.toThrow(
     /tool\.zip was given up: no answer for 0\.3 s$/,
   );
 });
 
-test('a download that stalls half way is given up', async () => {
+test('a download that stalls halfway times out', async () => {
   await using stalled = await serving((_request, response) => void response.write('half'));
   await expect(fetchUrl(stalled, undefined, { ...limits, silenceMs: 1000 })).rejects.toThrow(
     /was given up: nothing came after 4 bytes for 1 s$/,
   );
 });
 
-test('a download that is only slow is not given up', async () => {
+test('a slow download does not time out', async () => {
   await using slow = await serving((_request, response) => {
     let sent = 0;
     const timer = setInterval(() => {
@@ -72,12 +72,12 @@ test('a download that is only slow is not given up', async () => {
       response.end();
     }, 500);
   });
-  // Longer than the limit in all, in steps far shorter than it: a busy machine may hold up a step.
+  // The total time exceeds the idle limit, but each pause is far shorter, so a busy host cannot fail the test.
   const bytes = await fetchUrl(slow, undefined, { ...limits, silenceMs: 2500 });
   expect(bytes.toString()).toBe('xxxxxx');
 });
 
-test('a connection that is cut half way is no file', async () => {
+test('a connection that closes halfway fails the download', async () => {
   await using server = await serving((_request, response) => {
     response.writeHead(200, { 'content-length': '100' });
     response.write('half', () => response.destroy());
@@ -85,7 +85,7 @@ test('a connection that is cut half way is no file', async () => {
   await expect(fetchUrl(server)).rejects.toThrow(/tool\.zip does not answer/);
 });
 
-test('more than a source may be is not taken, even when the server does not say how much it sends', async () => {
+test('an oversized download is refused, even without a Content-Length', async () => {
   await using server = await serving((_request, response) => {
     response.write(Buffer.alloc(600));
     response.end(Buffer.alloc(600));
@@ -93,7 +93,7 @@ test('more than a source may be is not taken, even when the server does not say 
   await expect(fetchUrl(server, undefined, limits)).rejects.toThrow('is larger than a source may be');
 });
 
-test('an interruption stays an interruption', async () => {
+test('an interrupt is not reported as unreachable', async () => {
   await using server = await serving(() => undefined);
   const signal = AbortSignal.abort(new Error('interrupted'));
   await expect(fetchUrl(server, signal)).rejects.toThrow('interrupted');

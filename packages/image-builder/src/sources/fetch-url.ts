@@ -1,19 +1,19 @@
 import { fetchOutside } from '@moult/aws';
 import { Unreachable } from './unreachable.js';
 
-/** What a download may take. */
+/** The time and size limits of a download. */
 export interface DownloadLimits {
-  /** Somebody answers within this time, or is out of reach: a network that swallows packets must not hold a build. */
+  /** The time limit for the response headers, so that a network that drops packets cannot block a build. */
   readonly answerMs: number;
-  /** After so long without a byte nobody is sending any more. However long the whole takes is the line's own pace. */
+  /** The idle timeout between two chunks. The total download time is not limited. */
   readonly silenceMs: number;
-  /** The largest archive that is taken into memory. */
+  /** The maximum download size, since the file is held in memory. */
   readonly bytes: number;
 }
 
 const usual: DownloadLimits = { answerMs: 10_000, silenceMs: 30_000, bytes: 512 * 1024 * 1024 };
 
-/** Downloads a file; whatever is not a complete 200 answer is "unreachable". */
+/** Downloads a file. Throws {@link Unreachable} for anything but a complete, successful response. */
 export async function fetchUrl(
   { url }: { readonly url: string },
   signal?: AbortSignal,
@@ -31,7 +31,7 @@ export async function fetchUrl(
     patience.allow(limits.silenceMs, `nothing came after ${length} bytes`);
     for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
       length += chunk.byteLength;
-      // Counted, because a server need not say beforehand how much it will send.
+      // Count the bytes, because Content-Length is optional.
       if (length > limits.bytes) throw new Unreachable(`${url} is larger than a source may be`);
       chunks.push(chunk);
       patience.allow(limits.silenceMs, `nothing came after ${length} bytes`);
@@ -46,11 +46,11 @@ export async function fetchUrl(
   }
 }
 
-/** Ends a download when what it waits for does not come in time. */
+/** A resettable timeout that aborts a download. */
 class Patience implements Disposable {
   readonly #controller = new AbortController();
   #timer: NodeJS.Timeout | undefined;
-  /** What did not come in time; undefined while there is hope. */
+  /** The reason for the timeout; undefined until it fires. */
   over: string | undefined;
 
   get signal(): AbortSignal {

@@ -43,7 +43,7 @@ const fetched = (answers: Partial<Record<SourceVariant['kind'], string>>) => (va
     : Promise.resolve(Buffer.from(answer));
 };
 
-test('the first variant within reach is taken, and the result says which', async () => {
+test('the first reachable variant is used and reported', async () => {
   const one = await obtain({
     fetcher: fetched({ url: 'the real archive', debian: 'the package' }),
   });
@@ -51,13 +51,13 @@ test('the first variant within reach is taken, and the result says which', async
   expect(one.passedOver).toEqual([]);
 });
 
-test('what is out of reach is passed over, and the result says why', async () => {
+test('an unreachable variant is skipped, and the reason is reported', async () => {
   const one = await obtain({ fetcher: fetched({ debian: 'the package' }) });
   expect(one.variant).toBe(debian);
   expect(one.passedOver).toEqual(['url: no server answers']);
 });
 
-test('a wrong checksum ends it: no other variant is tried and nothing is kept', async () => {
+test('a wrong checksum fails the build without trying other variants or caching the file', async () => {
   const fetcher = fetched({ url: 'somebody else’s archive', debian: 'the package' });
   const obtaining = obtain({ fetcher });
   await expect(obtaining).rejects.toThrow(
@@ -66,7 +66,7 @@ test('a wrong checksum ends it: no other variant is tried and nothing is kept', 
   expect(await readdir(cacheDir)).toEqual([]);
 });
 
-test('when nobody answers, every variant is named with its reason', async () => {
+test('if all variants are unreachable, each is reported with its reason', async () => {
   await expect(obtain({ fetcher: fetched({}) })).rejects.toThrow(
     'image.ts of demo v1: sources[0]: "tool" is out of reach: variants[0]: no server answers; variants[1]: no server answers.',
   );
@@ -86,19 +86,19 @@ test('two builds of one process that want the same source at once both get it', 
   expect(await readdir(cacheDir)).toEqual([url.sha256]);
 });
 
-// Whoever is killed before a download has its name leaves it so, and only this name says that nobody needs it any more.
-test('until a download has its name, it has one that says whose it is', async () => {
+// A killed build leaves its partial download behind, and only its name shows that it can be removed.
+test('a partial download is named after the owning process', async () => {
   await mkdir(join(cacheDir, url.sha256, 'in the way'), { recursive: true });
   await expect(obtain({ fetcher: fetched({ url: 'the real archive' }) })).rejects.toThrow(url.sha256);
   expect(await readdir(cacheDir)).toContain(partName(url.sha256));
 });
 
-test('a kind that is asked for is the only one taken', async () => {
+test('a requested kind excludes all other kinds', async () => {
   const fetcher = fetched({ url: 'the real archive', debian: 'the package' });
   expect((await obtain({ only: 'debian', fetcher })).variant).toBe(debian);
 });
 
-test('what the cache has of any variant comes before the network, and the result says what was not asked for', async () => {
+test('any cached variant is preferred to the network, and the skipped variants are reported', async () => {
   await obtain({ only: 'debian', fetcher: fetched({ debian: 'the package' }) });
   const asked: string[] = [];
   const fetcher = (variant: SourceVariant) => {
@@ -109,7 +109,7 @@ test('what the cache has of any variant comes before the network, and the result
   expect(one.variant).toBe(debian);
   expect(one.passedOver).toEqual(['url: not asked for, because the cache has tool 1.8.7-1']);
   expect(asked).toEqual([]);
-  // Whoever wants the first variant says so, and gets it or is told why not.
+  // Requesting the first variant's kind bypasses the cached fallback.
   await expect(obtain({ only: 'url', fetcher })).rejects.toThrow('variants[0]: no server answers');
 });
 

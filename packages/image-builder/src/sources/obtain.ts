@@ -12,28 +12,28 @@ import { fetchUrl } from './fetch-url.js';
 import { checksumOf, verifyFileSignature } from './release.js';
 import { Unreachable } from './unreachable.js';
 
-/** A source as it was really obtained. */
+/** A downloaded and verified source. */
 export interface ObtainedSource {
   readonly name: string;
-  /** Of a release: its file, pinned to what it was. */
+  /** The variant that was used. An upstream `release` is represented as a `url` variant with its checksum. */
   readonly variant: SourceVariant;
   readonly content: Buffer;
-  /** Where the checksum was read, if this is a file of a release that was not locked yet. */
+  /** Where the checksum came from, if this upstream file is not yet in the lock file. */
   readonly accordingTo?: string;
-  /** Why what comes before it was passed over; empty when the first one was taken. */
+  /** The reasons why earlier choices were skipped; empty if the first choice was used. */
   readonly passedOver: readonly string[];
-  /** The origins that were tried before it without success. Omitted for the file of a release. */
+  /** The origins that were tried first without success. Omitted if the upstream file was used. */
   readonly unreachable?: readonly string[];
 }
 
-/** What getting bytes from outside depends on. */
+/** The settings that a download needs. */
 export interface FetchContext {
   readonly cacheDir: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Gets the bytes of a variant from outside; throws {@link Unreachable} when nothing answers. */
+/** Downloads a variant. Throws {@link Unreachable} if it is unavailable. */
 export type Fetcher = (variant: SourceVariant, context: FetchContext) => Promise<Buffer>;
 
 const fetchVariant: Fetcher = (variant, context) => {
@@ -42,27 +42,27 @@ const fetchVariant: Fetcher = (variant, context) => {
   return variant.kind === 'debian' ? fetchDebian(variant, context) : fetchConda(variant, context);
 };
 
-/** How sources are obtained. */
+/** Options for downloading sources. */
 export interface ObtainOptions extends FetchContext {
-  /** The kind that must be taken; without it any. A release counts as `url`. */
+  /** Restricts downloads to this kind. An upstream `release` counts as `url`. */
   readonly only?: SourceVariant['kind'] | undefined;
   readonly fetcher?: Fetcher | undefined;
-  /** What files of releases must be. Default: none is locked. */
+  /** The locked checksums of upstream files. Default: none. */
   readonly lock?: SourceLock | undefined;
-  /** A version of a release that no variant of another version may stand in for. Default: any may, and the build says so. */
+  /** A required upstream version, which rules out fallback to other versions. By default a fallback is allowed and reported. */
   readonly exactly?: string | undefined;
-  /** Told what is asked for outside, which may take minutes. */
+  /** Receives a progress message before each download, which may take minutes. */
   readonly tell?: ((news: string) => void) | undefined;
 }
 
-/** A variant and its place among those of its source, which messages name. */
+/** A variant with its position in the definition, for error messages. */
 interface Placed {
   readonly variant: SourceVariant;
-  /** `variants[1]` */
+  /** The field path, for example `variants[1]`. */
   readonly at: string;
 }
 
-/** What was out of reach, and why. */
+/** An unreachable download location, with the reason. */
 interface Missed {
   readonly kind: SourceVariant['kind'];
   readonly origin: string;
@@ -70,7 +70,7 @@ interface Missed {
   readonly because: string;
 }
 
-/** A source in its place, `image.ts of consul v2: sources[0]`. */
+/** A source to obtain, with its position for error messages, such as `image.ts of consul v2: sources[0]`. */
 interface Asked {
   readonly source: Source;
   readonly place: string;
@@ -78,10 +78,9 @@ interface Asked {
 }
 
 /**
- * One source of a definition: the publisher's release, else the first variant that the cache has, else the first within reach; its
- * checksum is verified each time. The cache of all variants comes before the network, or a network that swallows packets would
- * hold up a build that needs nothing of it. Only "no server answers" passes on to the next one: a wrong checksum or signature ends
- * it, because whoever serves another file may mean it.
+ * Obtains one source and verifies its checksum. The order is: the upstream file, the first cached variant, the first reachable variant.
+ * Cached variants come first so that a network that drops packets cannot delay a build that does not need it. Only an unreachable server
+ * causes a fallback; a wrong checksum or signature fails the build, because it may indicate tampering.
  */
 export async function obtain(
   { name: image, version, sources }: Pick<ImageDefinition, 'name' | 'version' | 'sources'>,
@@ -110,7 +109,7 @@ function mayStandIn({ version }: SourceVariant, { release }: Source, exactly: st
   return exactly === undefined || release?.version !== exactly || version === exactly;
 }
 
-/** The file of the publisher's release, or why it is out of reach. One that is locked and in the cache needs no network. */
+/** Obtains the upstream file, or returns why it is unreachable. A locked and cached file needs no network. */
 async function fromRelease({
   source: { name, release },
   place,
@@ -131,7 +130,7 @@ async function fromRelease({
     const content =
       (await fromDownloadCache(cacheDir, file.sha256)) ??
       (await download({ variant, at: 'release' }, place, { ...options, fetcher }));
-    // Also for a cached file: the cache only proves its checksum.
+    // Verify the signature of a cached file too, because the cache only proves its checksum.
     if (fileSignature !== undefined)
       await verifyFileSignature(content, fileSignature, { place: `${place}.release.fileSignature`, signal });
     const isNew = locked === undefined ? { accordingTo: file.accordingTo } : {};
@@ -141,10 +140,10 @@ async function fromRelease({
   }
 }
 
-/** A release that is out of reach; anything else is thrown. */
+/** Converts an {@link Unreachable} error into a fallback reason, and rethrows any other error. */
 function missedRelease(error: unknown, place: string, what: string): Omit<Missed, 'origin'> {
   if (!(error instanceof Unreachable)) throw error;
-  // The publisher answers, so a mistyped version must not become another one.
+  // A 404 probably means a mistyped version, which must not fall back to another version.
   if (error.status === 404)
     throw new BuildRefused('source', `${place}.release: ${error.message}: its publisher has no ${what}.`);
   return { kind: 'url', at: 'release', because: error.message };
@@ -199,7 +198,7 @@ const originsOf = (missed: readonly Missed[]): readonly string[] => [
   ...new Set(missed.map(({ origin }) => origin)),
 ];
 
-/** Gets the bytes of a variant, verifies and keeps them. */
+/** Downloads a variant, verifies its checksum and caches it. */
 async function download({ variant, at }: Placed, place: string, options: ObtainOptions): Promise<Buffer> {
   const { cacheDir, fetcher = fetchVariant } = options;
   const content = await fetcher(variant, options);

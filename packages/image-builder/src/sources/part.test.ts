@@ -17,7 +17,7 @@ afterEach(() => rm(cacheDir, { recursive: true, force: true }));
 
 const verified = 'a'.repeat(64);
 
-/** What a download of a process that was killed leaves, and of one that was not; what the cache has is beside them. */
+/** Fills the cache with partial downloads of a killed and a running process, and a finished download. */
 async function killed(): Promise<void> {
   const child = spawn('sleep', ['60']);
   await once(child, 'spawn');
@@ -45,6 +45,6 @@ test('what a killed download left in the cache is removed by the next build, and
   expect((await readdir(cacheDir)).sort()).toEqual([verified, elsewhere, mine].sort());
 });
 
-test('a cache that is not there yet holds nothing to remove', async () => {
+test('a missing cache directory has nothing to remove', async () => {
   expect(await removeDeadParts(join(cacheDir, 'none'))).toEqual([]);
 });

@@ -2,24 +2,21 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ownerState, ownerText, parseOwner, thisProcess } from '@moult/aws';
 
-/** What is under way in the cache ends so, followed by whose it is; a finished download is its checksum alone. */
+/** The marker in the name of a partial download, followed by the owning process. A finished download is named by its checksum only. */
 const mark = '.part-of-';
 
-/**
- * A name for what this process has under way in the cache. It says which process that is, so that another one can tell when it
- * has ended.
- */
+/** Returns a temporary cache name that identifies this process, so that another build can remove the file once the process is dead. */
 export function partName(what: string): string {
   return `${what}${mark}${ownerText(thisProcess())}`;
 }
 
 /**
- * Removes what processes of this host that have ended left half done in the cache, and returns the names. What another host may
- * still be at, in a cache that two share, stays; so does every finished download.
+ * Removes partial downloads of dead processes on this host and returns their names. Finished downloads and the files of other hosts that
+ * share the cache are kept.
  */
 export async function removeDeadParts(cacheDir: string): Promise<readonly string[]> {
   const names = await readdir(cacheDir).catch((error: unknown) => {
-    // Nothing was ever downloaded.
+    // The cache directory does not exist before the first download.
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return [];
     throw error;
   });

@@ -47,7 +47,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** A definition as it is loaded, and its release moved from the publisher to the test's own server. */
+/** Loads a definition and redirects its upstream URLs to the test server. */
 async function loaded(signed = true): Promise<LoadedDefinition> {
   const at = (name: string): string => `https://releases.example/${name}`;
   const signature = signed ? { url: at(`${list}.sig`), key: publisher.key } : undefined;
@@ -85,7 +85,7 @@ async function obtained(
   return one;
 }
 
-test('a release is taken as its publisher’s signed list says, and locked beside the definition', async () => {
+test('an upstream file is verified against the signed checksum list and locked', async () => {
   const one = await obtained(await loaded());
   const pinned = {
     kind: 'url',
@@ -108,7 +108,7 @@ test('a release is taken as its publisher’s signed list says, and locked besid
   });
 });
 
-test('what is locked and was downloaded needs no network, and locks nothing again', async () => {
+test('a locked and cached file needs no network and leaves the lock unchanged', async () => {
   await obtained(await loaded());
   notes = [];
   served.asked.length = 0;
@@ -116,7 +116,7 @@ test('what is locked and was downloaded needs no network, and locks nothing agai
   expect({ asked: served.asked, notes }).toEqual({ asked: [], notes: [] });
 });
 
-// Safety rule: only what the publisher signed becomes part of an image, and no other variant stands in for it.
+// Safety rule: only files that the publisher signed enter an image, and a failed verification has no fallback.
 test.each([
   ['an archive that is not the listed one', archive, 'another archive', /the definition|its publisher lists/],
   [
@@ -126,7 +126,7 @@ test.each([
     /no signature of .*SHA256SUMS by [0-9A-F]{40}/,
   ],
   ['no signature but a page', `${list}.sig`, '<html></html>', /no signature of/],
-])('%s ends it', async (_what, name, text, because) => {
+])('%s fails the build', async (_what, name, text, because) => {
   served.files.set(name, text);
   const obtaining = obtained(await loaded());
   await expect(obtaining).rejects.toThrow(because);
@@ -134,13 +134,13 @@ test.each([
   expect((await readdir(folder)).sort()).toEqual(['test.sh']);
 });
 
-test('a list signed by somebody else ends it', async () => {
+test('a list signed by another key fails the build', async () => {
   served.files.set(`${list}.sig`, newPublisher().sign(sums));
   await expect(obtained(await loaded())).rejects.toThrow('no signature of');
 });
 
-// Safety rule: a release that its publisher replaced is another one.
-test('a release that was replaced since it was locked ends it, however well it is signed', async () => {
+// Safety rule: a file that the publisher has replaced must not be accepted.
+test('a file that was replaced after it was locked fails the build, even with a valid signature', async () => {
   await obtained(await loaded());
   await rm(join(folder, 'cache'), { recursive: true });
   const other = `${sha256('replaced')}  ${archive}\n`;
@@ -150,18 +150,18 @@ test('a release that was replaced since it was locked ends it, however well it i
   );
 });
 
-test('a list that does not name the file ends it', async () => {
+test('a list without the file fails the build', async () => {
   served.files.set(list, '').set(`${list}.sig`, publisher.sign(''));
   await expect(obtained(await loaded())).rejects.toThrow(`has no SHA-256 for ${archive}`);
 });
 
-test('a publisher who does not sign is believed once, and the lock says so', async () => {
+test('an unsigned list is trusted on first use, and the lock records that', async () => {
   served.files.delete(`${list}.sig`);
   await obtained(await loaded(false));
   expect(await readFile(join(folder, lockName), 'utf8')).toContain(`${list}, not signed"`);
 });
 
-test('where the publisher is out of reach the next variant stands in, and it is said which version that is', async () => {
+test('an unreachable publisher causes a fallback to the next variant, whose version is reported', async () => {
   served.files.set(list, 503);
   expect(await obtained(await loaded())).toMatchObject({ variant: debian });
   const { host } = new URL(served.url);
@@ -169,14 +169,14 @@ test('where the publisher is out of reach the next variant stands in, and it is 
   expect(await readdir(folder)).not.toContain(lockName);
 });
 
-test('a version that the publisher does not have is refused, and no other one stands in', async () => {
+test('a version that the publisher does not have is refused without a fallback', async () => {
   served.files.delete(list);
   await expect(obtained(await loaded())).rejects.toThrow(
     `image.ts of demo v1: sources[0].release: ${served.url}/${list} answers 404: its publisher has no tool 2.1.0.`,
   );
 });
 
-/** What the publisher has of another version. */
+/** Serves the upstream files of another version. */
 function serve(version: string, bytes: string): void {
   const named = (file: string): string => file.replace('2.1.0', version);
   const listed = `${sha256(bytes)}  ${named(archive)}\n`;
@@ -184,7 +184,7 @@ function serve(version: string, bytes: string): void {
   served.files.set(`${named(list)}.sig`, publisher.sign(listed));
 }
 
-test('a version that a build is asked for is locked beside the others, and each stays what it was', async () => {
+test('a requested version is added to the lock without changing other entries', async () => {
   serve('1.12.9', 'an older archive');
   await obtained(await loaded());
   const older = await obtained(withServiceVersion(await loaded(), '1.12.9'));
@@ -200,8 +200,8 @@ test('a version that a build is asked for is locked beside the others, and each 
   );
 });
 
-// Safety rule: whoever asks for a version gets it or nothing.
-test('no other version stands in for one that a build is asked for', async () => {
+// Safety rule: a build uses exactly the requested version or fails.
+test('a requested version has no fallback to another version', async () => {
   await expect(obtained(withServiceVersion(await loaded(), '1.12.99'))).rejects.toThrow(
     'tool_1.12.99_SHA256SUMS answers 404: its publisher has no tool 1.12.99.',
   );
@@ -216,7 +216,7 @@ test('no other version stands in for one that a build is asked for', async () =>
   expect(await obtained(withServiceVersion(await loaded(), '1.8.7'))).toMatchObject({ variant: debian });
 });
 
-test('with the kind "url" nothing stands in, and with "debian" the publisher is not asked', async () => {
+test('the kind "url" disables fallback, and "debian" skips the publisher', async () => {
   served.files.set(list, 503);
   await expect(obtained(await loaded(), 'url')).rejects.toThrow(
     `"tool" is out of reach: release: ${served.url}/${list} answers 503.`,
@@ -226,14 +226,14 @@ test('with the kind "url" nothing stands in, and with "debian" the publisher is 
   expect(served.asked).toEqual([]);
 });
 
-test('a lock that cannot be written is told, and the file is taken all the same', async () => {
+test('an unwritable lock file is reported, and the download is still used', async () => {
   const definition = await loaded();
   const gone = { path: join(folder, 'gone', lockName), files: {} };
   expect(await obtained({ ...definition, lock: gone })).toMatchObject({ content });
   expect(notes).toEqual([expect.stringMatching(/^not locked, because .* cannot be written: ENOENT/)]);
 });
 
-test('a lock that is no lock is refused with its path', async () => {
+test('a malformed lock file is refused with its path', async () => {
   await writeFile(join(folder, lockName), '{"version":1,"files":{"https://a.example":{"sha256":"x"}}}');
   await expect(loaded()).rejects.toThrow(
     /sources\.lock\.json: it cannot be read: files\.https:\/\/a\.example\.sha256: must be 64 hexadecimal digits\. Restore/,

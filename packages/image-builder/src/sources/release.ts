@@ -8,8 +8,8 @@ import { isSignedBy, readPinnedKey, readPublisherKey } from '../definition/openp
 const limits = { answerMs: 10_000, silenceMs: 30_000, bytes: 1024 * 1024 };
 
 /**
- * What the file of a release must be: read from the publisher's list, whose signature is checked first, and compared with what
- * was locked. Throws {@link BuildRefused} with a sentence that begins with `place`, or `Unreachable`.
+ * Reads an upstream file's checksum from the publisher's list, after verifying the list's signature, and compares it with the lock. Throws
+ * `Unreachable`, or {@link BuildRefused} with a message that begins with `place`.
  */
 export async function checksumOf(
   release: PublishedRelease,

@@ -1,7 +1,7 @@
-/** Nobody answers where a source should be; the message is a phrase without the source's name. */
+/** A source could not be downloaded. The message is a phrase that does not include the source's name. */
 export class Unreachable extends Error {
   override readonly name = 'Unreachable';
-  /** The HTTP status of an answer that is no file; undefined where there was no answer. */
+  /** The HTTP error status; undefined if there was no response. */
   readonly status: number | undefined;
   constructor(message: string, { status, ...options }: ErrorOptions & { readonly status?: number } = {}) {
     super(message, options);

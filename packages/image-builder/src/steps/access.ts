@@ -7,18 +7,18 @@ import { chooseSubnet } from './choose-subnet.js';
 import { loginKey } from './login-key.js';
 import { whoIsAdmitted } from './admit.js';
 
-/** How the builder gets into its instances, for as long as the build lives. */
+/** The network placement and SSH credentials of a build's instances. */
 export interface Access {
   readonly subnetId: string;
   readonly groupId: string;
-  /** The one address that the group will admit; undefined: to be found out when there is a machine. */
+  /** The one address that the security group allows. If undefined, it is determined after an instance is launched. */
   readonly admitted?: string | undefined;
   readonly keyName: string;
-  /** In this process's memory only. */
+  /** The SSH private key, which is never written to disk. */
   readonly privateKey: string;
 }
 
-/** A key pair and a security group of this build alone. The group admits nobody yet. */
+/** Creates a key pair and a security group for this build. The group has no ingress rule yet. */
 export async function prepareAccess(run: BuildRun): Promise<Access> {
   const { settings, mark, undo } = run;
   const { ec2 } = settings;

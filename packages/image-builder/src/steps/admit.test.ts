@@ -8,14 +8,14 @@ import { ec2Error, fakeEc2 } from '../testing/fake-ec2.js';
 import { onlyByProxy } from '../testing/proxy.js';
 import { admit, whoIsAdmitted } from './admit.js';
 
-// No test gets out of this machine, also one whose rule is broken.
+// Block direct network access, so that even a broken implementation cannot reach the internet.
 beforeEach(() => void vi.stubGlobal('fetch', () => Promise.reject(new Error('it was asked directly'))));
 afterEach(() => vi.unstubAllGlobals());
 
 const settings = (ec2: BuildSettings['ec2'], admitted?: string): BuildSettings =>
   ({ ec2, admit: admitted }) as BuildSettings;
 
-/** What the group is told when an instance of this address is to be reached. */
+/** Returns the ingress rule that is requested for an instance with this address. */
 async function told(towards: string, admitted?: string): Promise<unknown> {
   const { ec2, calls } = fakeEc2(() => ({}));
   await admit(settings(ec2, admitted), 'sg-1', towards);
@@ -28,13 +28,13 @@ const only = (CidrIp: unknown) => ({
   IpPermissions: [{ IpProtocol: 'tcp', FromPort: 22, ToPort: 22, IpRanges: [{ CidrIp }] }],
 });
 
-// Safety rule: the way into a build's instances is open to the builder, at one port, and to nobody else.
-test('the address that was named is admitted, and nothing else', async () => {
+// Safety rule: a build's instances accept connections only from the builder, on one port.
+test('only the given address is allowed', async () => {
   expect(await told('203.0.113.5', '203.0.113.7/32')).toEqual(only('203.0.113.7/32'));
 });
 
 test.each(['0.0.0.0/0', '203.0.113.0/24', '203.0.113.7', '::/0'])(
-  'whoever admits %s is refused, and nothing is opened',
+  'allowing %s is refused, and no rule is added',
   async (cidr) => {
     const { ec2, calls } = fakeEc2(() => ({}));
     const admitting = admit(settings(ec2, cidr), 'sg-1', '10.0.0.1');
@@ -43,7 +43,7 @@ test.each(['0.0.0.0/0', '203.0.113.0/24', '203.0.113.7', '::/0'])(
   },
 );
 
-test('that the second instance is reached from the same address is no error, anything else is', async () => {
+test('a duplicate rule for the second instance is ignored, but other errors are not', async () => {
   const answering = (name: string) => fakeEc2(() => Promise.reject(ec2Error(name))).ec2;
   const admitted = '203.0.113.7/32';
   const again = admit(settings(answering('InvalidPermission.Duplicate'), admitted), 'sg-1', '10.0.0.1');
@@ -52,13 +52,13 @@ test('that the second instance is reached from the same address is no error, any
   await expect(gone).rejects.toThrow('InvalidGroup.NotFound');
 });
 
-/** A subnet of AWS whose machines get public addresses, and one whose machines have private ones alone. */
+/** One subnet that assigns public addresses and one that does not. */
 const [open, inner]: readonly Subnet[] = [
   { CidrBlock: '172.31.0.0/20', MapPublicIpOnLaunch: true },
   { CidrBlock: '10.7.0.0/24', MapPublicIpOnLaunch: false },
 ];
 
-/** Who is admitted, asked before there is a machine, on a machine whose `ssh -G` prints this. */
+/** Resolves the allowed address before launch, on a host whose `ssh -G` prints the given output. */
 async function admitted(
   subnet: Subnet = {},
   ssh = 'user admin',
@@ -68,12 +68,12 @@ async function admitted(
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, 'ssh'), `#!/bin/sh\necho "${ssh}"\n`, { mode: 0o755 });
   const { ec2 } = fakeEc2(() => ({}));
-  // Nothing else of this shell: any other way out would lead past the stubbed one.
+  // Pass no other variables, because another proxy setting would bypass the stub.
   const environment = { PATH: folder, HTTPS_PROXY: process.env['HTTPS_PROXY'] };
   return whoIsAdmitted({ ec2, admit, environment }, subnet, 'admin');
 }
 
-test('behind a proxy AWS is asked directly which address it sees, and without an answer the flag is demanded', async () => {
+test('behind a proxy the public address is looked up directly, and --admit is required if that fails', async () => {
   await using proxy = await onlyByProxy('198.51.100.1');
   await expect(admitted(open)).rejects.toThrow(/SSH uses no proxy.*Name it with --admit/);
   vi.stubGlobal('fetch', () => Promise.resolve(new Response('203.0.113.7\n')));
@@ -81,7 +81,7 @@ test('behind a proxy AWS is asked directly which address it sees, and without an
   expect(proxy.seen).toEqual([]);
 });
 
-test('before anything is made a bastion demands the flag, and a wrong one is refused', async () => {
+test('a bastion requires --admit and an invalid value is refused, before any resource is created', async () => {
   for (const subnet of [open, inner])
     await expect(admitted(subnet, 'proxyjump bastion')).rejects.toThrow(/uses ProxyJump bastion.*--admit/);
   expect(await admitted(open, 'proxyjump bastion', '203.0.113.9/32')).toBe('203.0.113.9/32');

@@ -8,12 +8,12 @@ import { tags } from '../build/tags.js';
 import { childEnvironment } from '../child-environment.js';
 import { overBastion } from './over-bastion.js';
 
-/** RFC 1918, and the block for benchmarks (RFC 2544) that is never routed: no translation lies in between. */
+/** Private (RFC 1918) and benchmark (RFC 2544) address ranges, which are reached without NAT. */
 const notPublic = /^(10\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.|198\.1[89]\.)/;
 
 /**
- * Who will be admitted to machines in a subnet, found out before anything is made; undefined: whichever address of this machine leads
- * to them. Throws {@link BuildRefused} when only the user can know.
+ * Determines the address that may connect over SSH, before any resource is created. Undefined means the local address that routes to the
+ * instance. Throws {@link BuildRefused} if the user must provide it.
  */
 export async function whoIsAdmitted(
   settings: Pick<BuildSettings, 'ec2' | 'environment' | 'admit'>,
@@ -22,7 +22,7 @@ export async function whoIsAdmitted(
 ): Promise<string | undefined> {
   const { admit: given, environment } = settings;
   if (given !== undefined) return oneAddress(given);
-  // Machines of a local cloud are on this one, and no bastion leads there.
+  // A local cloud's instances run on this host and are never reached through a bastion.
   if (overBastion(settings).through === undefined) return undefined;
   const isPublic = MapPublicIpOnLaunch === true;
   const [host = ''] = CidrBlock.split('/');
@@ -37,7 +37,7 @@ export async function whoIsAdmitted(
   }
 }
 
-/** Lets this machine, and no other, reach port 22 of the group's instances. */
+/** Adds an ingress rule that allows only this host to reach port 22 of the group's instances. */
 export async function admit(
   {
     ec2,
@@ -56,7 +56,7 @@ export async function admit(
   await ec2
     .send(new AuthorizeSecurityGroupIngressCommand({ GroupId: groupId, IpPermissions: [rule], ...tagged }))
     .catch((error: unknown) => {
-      // The second instance of a build is reached from the same address as the first.
+      // The rule already exists for the second instance of a build.
       if (!(error instanceof Error && error.name === 'InvalidPermission.Duplicate')) throw error;
     });
   return cidr;
@@ -83,7 +83,7 @@ function notKnown(cause: unknown): BuildRefused {
   );
 }
 
-/** Which of this machine's addresses a packet to there would carry. Connecting a datagram socket sends nothing. */
+/** Returns the local source address for packets to `towards`. Connecting a UDP socket sends nothing. */
 async function localAddress(towards: string): Promise<string> {
   const socket = createSocket('udp4');
   try {

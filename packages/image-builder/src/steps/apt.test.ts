@@ -19,7 +19,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** Puts programs before those of this machine. */
+/** Installs fake programs at the front of the PATH. */
 const programs = (texts: Readonly<Record<string, string>>): void => {
   for (const [name, text] of Object.entries(texts))
     writeFileSync(join(folder, 'bin', name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
@@ -30,13 +30,13 @@ const run = (script: string): string => {
   return spawnSync('sh', ['-s'], { input: script, encoding: 'utf8', env }).stdout;
 };
 
-/** systemctl of a machine on which this unit is at work for two questions more. */
+/** A fake systemctl that reports this unit as busy for the next two queries. */
 const busyWith = (unit: string): string => `echo "$*" >>${folder}/asked
 [ "$*" = "is-active ${unit}" ] || exit 0
 echo x >>${folder}/times
 [ "$(wc -l <${folder}/times)" -gt 2 ] || echo activating`;
 
-test('the first boot is over when cloud-init says so and Debian’s own upgrade has ended; no further one begins', () => {
+test('the first boot waits for cloud-init and unattended upgrades, and prevents further upgrades', () => {
   programs({
     'cloud-init': `echo "cloud-init $*" >>${folder}/asked`,
     systemctl: busyWith('apt-daily-upgrade.service'),
@@ -49,11 +49,11 @@ test('the first boot is over when cloud-init says so and Debian’s own upgrade 
   );
 });
 
-test('whoever holds a lock of apt is waited for, also the one for which apt itself does not wait', async () => {
-  // Let go of once it has been waited for.
+test('waits for every apt lock, including the one that apt itself does not wait for', async () => {
+  // The lock is released once the script has started to wait.
   programs({ systemctl: '', sleep: `: >${folder}/waited` });
   const lock = join(folder, 'var/lib/apt/lists/lock');
-  // As apt takes it: of a process, by fcntl.
+  // Take the lock as apt does, with a per-process fcntl lock.
   const holding = `import fcntl, os, sys, time
 f = open(sys.argv[1], 'w'); fcntl.lockf(f, fcntl.LOCK_EX); print('held', flush=True)
 while not os.path.exists(sys.argv[2]): time.sleep(0.05)`;
@@ -70,7 +70,7 @@ while not os.path.exists(sys.argv[2]): time.sleep(0.05)`;
   expect(run(firstBootScript(folder))).toBe('codename=bookworm\n');
 });
 
-/** apt's downloader: what it says at each try, in order; after the last one it succeeds. */
+/** Fakes apt's downloader: it prints these errors in order, then succeeds. */
 const archives = (...says: readonly string[]): string => {
   writeFileSync(join(folder, 'says'), says.map((one) => `${one}\n`).join(''));
   programs({
@@ -90,7 +90,7 @@ sed -i 1d ${folder}/says
   return readFileSync(join(folder, 'tried'), 'utf8');
 };
 
-test('an archive that cannot be reached yet is asked again, and one that answers no is not', () => {
+test('an unreachable archive is retried, but an error response is not', () => {
   const uri = 'http://mirror.example/debian/dists/bookworm/InRelease\n';
   expect(archives('Err: Temporary failure resolving', 'Err: Could not connect to mirror')).toBe(
     uri.repeat(3),
@@ -101,7 +101,7 @@ test('an archive that cannot be reached yet is asked again, and one that answers
   expect(archives(...Array.from({ length: 100 }, () => 'Err: Connection refused'))).toBe(uri.repeat(24));
 });
 
-/** What a machine is given before the scripts run, by its path, and what was run there. */
+/** Returns the files uploaded before provisioning, by path, and the commands that were run. */
 const prepared = async (
   environment: Readonly<Record<string, string>>,
 ): Promise<{ readonly placed: ReadonlyMap<string, string>; readonly ran: readonly string[] }> => {
@@ -132,7 +132,7 @@ const prepared = async (
 
 const escaped = (text: string): string => text.replaceAll(/[+/.]/g, String.raw`\$&`);
 
-test('every script of a build waits for apt’s lock, and takes packages from where the environment says', async () => {
+test("every build script waits for apt's lock and uses the configured package sources", async () => {
   const plain = (await prepared({})).placed;
   expect(plain.get('/run/moult-build/apt.conf')).toContain('DPkg::Lock::Timeout "600";');
   expect(plain.get('/run/moult-build/apt.conf')).not.toMatch(/Dir::Etc|CaInfo/);
@@ -142,7 +142,7 @@ test('every script of a build waits for apt’s lock, and takes packages from wh
   expect(placed.get('/run/moult-build/sources.list')).toBe('deb http://mirror.example/debian trixie main\n');
 });
 
-test('the authorities of a company count for apt and downloads of a build, beside the usual ones, and a wrong file is refused by name', async () => {
+test('a corporate CA bundle is trusted in addition to the default CAs, and an invalid file is refused by name', async () => {
   const [certificate = ''] = rootCertificates;
   const file = join(folder, 'company.pem');
   writeFileSync(file, `\ufeff${certificate.replaceAll('\n', '\r\n')}`);
@@ -162,7 +162,7 @@ test('the authorities of a company count for apt and downloads of a build, besid
   );
 });
 
-test('a proxy is that of the build machine only when it is asked for', () => {
+test('the build instance uses a proxy only if MOULT_BUILD_PROXY is set', () => {
   const own = { http_proxy: 'http://here.example:3128' };
   expect(networkVariables({ environment: own })).toEqual([['APT_CONFIG', '/run/moult-build/apt.conf']]);
   const asked = new Map(

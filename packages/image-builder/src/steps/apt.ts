@@ -6,13 +6,13 @@ import { authoritiesForApt, authorityFiles, authorityVariables, joinAuthorities 
 import { rootOnly, type Provisioning } from './provision.js';
 import { workDir } from './work-dir.js';
 
-/** A first boot that installs a month of security updates, on a small machine. */
+/** The time limit for a first boot that installs a month of security updates on a small instance. */
 const firstBootSeconds = 900;
 
 /**
- * Ends when nothing of the base's first boot is at work any more. SSH answers long before: cloud-init still writes where packages
- * come from, and Debian's own upgrades hold apt's locks. One that runs is waited for, since half an upgrade is a broken machine;
- * a further one does not begin in the life of this machine. `root` is where the file system begins; tests put another one there.
+ * A script that waits for the base image's first boot to finish. SSH is available much earlier, while cloud-init still writes apt's sources
+ * and unattended upgrades hold its locks. A running upgrade may finish, since aborting it would break the system, but no new one starts.
+ * Tests override `root`.
  */
 export const firstBootScript = (root = ''): string => `set -u
 if command -v cloud-init >/dev/null; then
@@ -45,8 +45,8 @@ echo "codename=$codename"
 `;
 
 /**
- * Called by apt before it asks for lists: waits until each archive can be reached, two minutes at most, because apt gives up at once and
- * calls it a warning. What an archive answers, and whether it has what is asked for, is apt's to say.
+ * An apt hook that waits up to two minutes for the archives to become reachable, because `apt-get update` gives up immediately with only a
+ * warning. Error responses are left for apt to report.
  */
 export const awaitArchivesScript = (folder: string = workDir): string => `tries=0
 apt-get update --print-uris | sed -n "s/^'\\([^']*InRelease\\)'.*/\\1/p" | while read -r uri; do
@@ -65,9 +65,8 @@ rm -f ${folder}/InRelease
 `;
 
 /**
- * What holds for apt in every script of every build, and is in no image: it lies with the build's means. Translated descriptions would be
- * cleaned away with the lists, and lists packed by gzip are larger but unpacked sooner. Of a machine that loses its power no image is made,
- * so dpkg need not wait for the disk at every file.
+ * The apt configuration for build scripts, which is kept on tmpfs and so not in the image. It saves time: translations would be deleted
+ * with the lists anyway, gzip lists unpack faster, and dpkg need not fsync because a crashed instance never becomes an image.
  */
 const configuration = `DPkg::Lock::Timeout "600";
 DPkg::Options { "--force-unsafe-io"; };
@@ -82,8 +81,8 @@ Dir::Etc::SourceParts "/dev/null";
 `;
 
 /**
- * Variables of the build's scripts: apt's configuration, the way out of a company's network and whose certificates count there, where the
- * builder's environment asks for them. The builder's own `http_proxy` is not passed on: a machine in a VPC seldom reaches what this one does.
+ * Returns the environment variables for build scripts: apt's configuration and, if configured, the proxy and CA bundle. The builder's own
+ * `http_proxy` is not passed on, because an instance in a VPC can rarely reach it.
  */
 export function networkVariables({ environment }: Pick<Provisioning, 'environment'>): [string, string][] {
   const proxy = variable(environment, 'MOULT_BUILD_PROXY') ?? '';
@@ -98,7 +97,7 @@ export function networkVariables({ environment }: Pick<Provisioning, 'environmen
       `MOULT_BUILD_PROXY: "${proxy}" is no URL like http://proxy.example:3128.`,
     );
   }
-  // The metadata service is the machine's own.
+  // The instance metadata service must bypass the proxy.
   const direct = 'localhost,127.0.0.1,169.254.169.254';
   return [
     ...always,

@@ -8,17 +8,17 @@ import { workDir } from './work-dir.js';
 
 const variable = 'MOULT_BUILD_CA_BUNDLE';
 
-/** With the build's means, so that the image trusts nobody more than its base does. */
+/** The CA bundle is on tmpfs, so that the image trusts no more CAs than its base. */
 const bundle = `${workDir}/authorities.pem`;
 const ofWget = `${workDir}/wgetrc`;
 
-/** What the usual programs read instead of the system's list: curl, OpenSSL and with it Python and Ruby, pip, git, Node.js, the AWS CLI. */
+/** Variables that override the system CA bundle for curl, OpenSSL (and so Python and Ruby), pip, git, Node.js and the AWS CLI. */
 const readers = [
   ...['CURL_CA_BUNDLE', 'SSL_CERT_FILE', 'REQUESTS_CA_BUNDLE', 'PIP_CERT', 'GIT_SSL_CAINFO'],
   ...['NODE_EXTRA_CA_CERTS', 'AWS_CA_BUNDLE'],
 ];
 
-/** The certificates of the company's own authorities; null where none are named. Throws {@link BuildRefused} by the variable's name. */
+/** Reads the user's additional CA certificates; null if none are configured. Throws {@link BuildRefused}, naming the variable. */
 function companyAuthorities(environment: Provisioning['environment']): string | null {
   try {
     return certificatesIn(environment, variable) ?? null;
@@ -29,17 +29,17 @@ function companyAuthorities(environment: Provisioning['environment']): string | 
   }
 }
 
-/** Variables of the build's scripts by which programs trust the company's authorities; none where it names none. */
+/** Returns the variables that make build scripts trust the additional CAs, if any are configured. */
 export function authorityVariables(environment: Provisioning['environment']): readonly [string, string][] {
   if (companyAuthorities(environment) === null) return [];
   return [...readers.map((name): [string, string] => [name, bundle]), ['WGETRC', ofWget]];
 }
 
-/** The authorities of the company and the usual ones as files of the build; none where none are named. */
+/** Returns the files to upload with the additional and the default CAs, or none if no CA bundle is configured. */
 export function authorityFiles({ environment }: Pick<Provisioning, 'environment'>): readonly UploadedFile[] {
   const own = companyAuthorities(environment);
   if (own === null) return [];
-  // Readable for everybody: apt downloads as a user of its own.
+  // The files are world-readable, because apt downloads as an unprivileged user.
   const open = { ...rootOnly, mode: 0o644 };
   return [
     { ...open, path: bundle, content: Buffer.from(`${[own.trimEnd(), ...rootCertificates].join('\n')}\n`) },
@@ -47,12 +47,12 @@ export function authorityFiles({ environment }: Pick<Provisioning, 'environment'
   ];
 }
 
-/** The line by which apt reads them. */
+/** Returns the apt configuration line that selects the CA bundle. */
 export function authoritiesForApt(): string {
   return `Acquire::https::CaInfo "${bundle}";\n`;
 }
 
-/** Adds the authorities of the base to those that were placed. */
+/** Appends the base image's CA certificates to the uploaded bundle. */
 export async function joinAuthorities(
   machine: Machine,
   { signal }: Pick<Provisioning, 'signal'>,

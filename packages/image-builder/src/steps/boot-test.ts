@@ -25,7 +25,7 @@ export async function bootTest(
   });
   const hostKeys = refuseSharedHostKey(instance.hostKeys, built.hostKeys, run.log.path);
   const machine = sshMachine(instance.session);
-  // Tests read which version was pinned; the sources themselves are not there any more, and nothing is to be installed.
+  // Tests get the environment file to read the pinned versions. The sources are not uploaded, since tests install nothing.
   const means = [environmentFile(built.work), ...scriptFiles(built.work, definition.tests)];
   await machine.place(means, { signal: built.work.signal });
   const units = await testUnits(machine, built.work);
@@ -47,7 +47,7 @@ export function refuseSharedHostKey(
   );
 }
 
-/** Runs these tests, whose scripts were placed on the machine, each a step of its own. */
+/** Runs the already uploaded test scripts, each as its own step. */
 export async function runTests(
   machine: Machine,
   work: Provisioning,
@@ -67,7 +67,7 @@ export async function runTests(
   return tests.map(testName);
 }
 
-/** `binary` for `../shared-1/tests/binary.sh`. */
+/** Derives a test's name from its path: `binary` for `../shared-1/tests/binary.sh`. */
 function testName({ script }: ImageTest): string {
   return (script.split('/').at(-1) ?? script).replace(/\.sh$/, '');
 }

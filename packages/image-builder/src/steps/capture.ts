@@ -18,7 +18,7 @@ const stopMs = 600_000;
 /** Image creation copies the whole root volume; AWS names no upper bound, tens of minutes are seen. */
 const imageMs = 3_600_000;
 
-/** Stops the instance: only then is its file system whole. */
+/** Stops the instance, so that its file system is consistent in the image. */
 export async function stop(
   { settings }: BuildRun,
   instanceId: string,
@@ -36,7 +36,7 @@ export async function stop(
   );
 }
 
-/** Makes the image, as a candidate that carries the build's mark until it is published, and waits until it is whole. */
+/** Creates the image and waits until it is available. It has the status `candidate` and the build's tags until it is published. */
 export async function capture(
   run: BuildRun,
   instanceId: string,
@@ -86,7 +86,7 @@ export async function capture(
 
 function imageTags({ loaded, digest, base, sources }: BuildRun): Tag[] {
   const { name, version } = loaded.definition;
-  // No boot test can show this, because it needs a VPC with several blocks. The metadata key that lists them stands for it.
+  // Detect support for multiple VPC CIDR blocks by the use of their metadata key. A boot test would need such a VPC.
   const readsAllBlocks = [...loaded.contents.values()].some((bytes) =>
     bytes.includes('vpc-ipv4-cidr-blocks'),
   );

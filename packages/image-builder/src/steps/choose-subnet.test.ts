@@ -41,7 +41,7 @@ test.each([
   [types('arm64'), 'is for arm64, and the image for x86_64'],
   [types('x86_64', 'xen'), 'is not built on Nitro'],
   [ec2Error('InvalidInstanceType'), 'does not exist in this region'],
-])('a type that cannot do the work is refused before anything is made: %j', async (type, because) => {
+])('an unsuitable instance type is refused before any resource is created: %j', async (type, because) => {
   await expect(choose({ DescribeInstanceTypes: type }).subnet).rejects.toThrow(because);
 });
 
@@ -52,7 +52,7 @@ test('where no subnet is in such a zone, the zones are named', async () => {
   await expect(subnet).rejects.toThrow('which is in c: name a subnet there with --subnet');
 });
 
-test('credentials that may not ask build all the same', async () => {
+test('a build continues without permission to describe instance types', async () => {
   const denied = ec2Error('UnauthorizedOperation');
   const { subnet, log } = choose({ DescribeInstanceTypes: denied, DescribeInstanceTypeOfferings: denied });
   expect(await subnet).toMatchObject({ SubnetId: 'subnet-a' });

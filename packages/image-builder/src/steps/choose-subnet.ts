@@ -5,9 +5,8 @@ import { BuildRefused } from '../build-refused.js';
 import type { BuildRun } from '../build/run.js';
 
 /**
- * Where the machines of a build are launched: in the subnet that was named, or a default one whose zone has the instance type.
- * Refused before anything is made when the type cannot do the work. What these credentials may not ask is written to the log, and is
- * no reason to stop.
+ * Chooses the subnet for the build's instances: the given one, or a default subnet in a zone that offers the instance type. An unsuitable
+ * type is refused before any resource is created. Failures to describe the type, such as missing permissions, are only logged.
  */
 export async function chooseSubnet(
   run: Pick<BuildRun, 'settings' | 'loaded' | 'base' | 'log'>,

@@ -12,8 +12,8 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true }));
 
 /**
- * A machine in memory with this machine's programs, to read only; all of its mounts end with the namespace. Its systemd writes into
- * syslog what it does, for as long as syslog's daemon runs.
+ * Builds a root file system on tmpfs with the host's programs mounted read-only, in its own mount namespace. Its fake systemd logs to
+ * syslog for as long as the syslog daemon runs.
  */
 const machine = `set -eu
 mount -t tmpfs none "$1"
@@ -39,7 +39,7 @@ chroot . env PATH="/fakes:$PATH" sh -c "$2" >&2
 find var/log -type f -size +0 -exec grep -H . {} +|| :
 `;
 
-test('after the cleaning every log is empty, also where syslog writes down what the cleaning does', () => {
+test('every log is empty after cleaning, even if syslog records the cleaning itself', () => {
   const left = execFileSync('unshare', ['--mount', 'sh', '-c', machine, 'sh', root, cleanScript], {
     encoding: 'utf8',
   });

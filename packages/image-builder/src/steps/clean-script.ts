@@ -3,10 +3,9 @@ import { scriptCommand } from './script-command.js';
 import { workDir } from './work-dir.js';
 
 /**
- * Takes everything off the machine that is one machine's own, so that no two instances of the image share it, and what the
- * build left behind: AWS, "Recommendations for creating shared Linux AMIs"
- * (https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/building-shared-amis.html). The last act on the machine: from here
- * on nobody can log in anew.
+ * Removes machine-specific state and build leftovers, so that instances of the image share none of it. See "Recommendations for creating
+ * shared Linux AMIs" (https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/building-shared-amis.html). It must run last, because no new
+ * login is possible afterwards.
  */
 export const cleanScript = `set -u
 export DEBIAN_FRONTEND=noninteractive
@@ -37,9 +36,8 @@ sync
 `;
 
 /**
- * Says whether anything of one machine, one person or one build is still there; run right after cleaning, because a boot
- * makes some of it anew. Exit 1 with one line per finding. `root` is where the machine's file system begins; tests put
- * another one there.
+ * Checks for remaining machine, user or build state, and exits with 1 and one line per finding. It runs right after cleaning, because a
+ * boot recreates some of that state. Tests override `root`.
  */
 export const residueScript = (root = ''): string => `set -u
 root='${root}'
@@ -71,9 +69,8 @@ exit "$found"
 `;
 
 /**
- * Overwrites what deleted files left on a real disk, whose snapshot would keep it: with zeros, and then given back to the
- * volume. Blocks that hold zeros are not written: a snapshot stores, and is paid for, every block that ever was, and EBS
- * takes none back. A root that is no block device of its own (a container's) keeps nothing of a deleted file.
+ * Overwrites the blocks of deleted files with zeros and trims them, so that they are not in the snapshot. Blocks that already hold zeros
+ * are skipped, because an EBS snapshot stores and bills every block that was ever written. A container's root needs no wiping.
  */
 export const wipeScript = `set -u
 source=$(findmnt -no SOURCE / || :)
@@ -114,12 +111,12 @@ fstrim / 2>/dev/null
 sync
 `;
 
-/** Exit codes by which the parts of the one script are told apart. */
+/** Exit codes that identify which part of the combined cleaning script failed. */
 export const codes = { residue: 3, wipe: 4 } as const;
 
 /**
- * Removes, looks whether anything is left, and overwrites what deleted files left. One script, because its first part takes
- * away the very permission with which a second one would be started.
+ * Cleans, checks for residue and wipes deleted files. It is one script, because cleaning removes the sudo permission that a second one
+ * would need.
  */
 export const wholeCleanScript: string = [
   `( ${cleanScript} )`,
@@ -129,8 +126,8 @@ export const wholeCleanScript: string = [
 ].join('\n');
 
 /**
- * What the builder itself does to every image, to the byte: whoever changes it gets a new image of an unchanged definition. That is
- * the cleaning, and by what scripts are run. How files are placed is not in it; a file's place, mode and owner are the definition's.
+ * A hash of the builder's cleaning script and script runner. It is part of every image's digest, so changing either causes a rebuild. The
+ * upload code is not included, because paths, modes and owners come from the definition.
  */
 export const builderRecipe: string = sha256(
   [wholeCleanScript, scriptCommand(Buffer.from('#!/bin/bash -e'), 'script')].join('\n'),

@@ -8,7 +8,7 @@ import type { Provisioning } from './provision.js';
 /** Filling a large root volume with zeros takes minutes. */
 const cleanSeconds = 1800;
 
-/** Cleans the machine, the last act on it, and returns the names of the image tests that this has passed. */
+/** Cleans the machine, which must be the last action on it, and returns the names of the built-in tests that passed. */
 export async function clean(machine: Machine, work: Provisioning): Promise<readonly string[]> {
   const outcome = await machine.run(wholeCleanScript, {
     deadlineSeconds: cleanSeconds,

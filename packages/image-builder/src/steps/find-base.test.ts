@@ -11,7 +11,7 @@ const definition = definitionSchema.parse({
   tests: [{ script: 'test.sh' }],
 });
 
-/** An image of this year, which AWS deprecates two years later. */
+/** An image created in the given year, which AWS deprecates two years later. */
 const image = (year: number) => ({
   ImageId: `ami-${String(year)}`,
   Name: `debian-11-${String(year)}`,
@@ -19,17 +19,17 @@ const image = (year: number) => ({
   DeprecationTime: `${String(year + 2)}-06-01T00:00:00.000Z`,
 });
 
-/** Which base is taken in 2028, and what is said about it. */
+/** Returns the base image selected in 2028 and the reported notes. */
 async function found(...images: readonly object[]) {
   const events: BuildEvent[] = [];
-  // As EC2 does: deprecated images of others are shown only to who asks for them.
+  // Like EC2, list other owners' deprecated images only with IncludeDeprecated.
   const { ec2 } = fakeEc2(({ input }) => ({ Images: input['IncludeDeprecated'] === true ? images : [] }));
   const watch = (event: BuildEvent): void => void events.push(event);
   const { imageId } = await findBase(ec2, definition, { watch, now: () => new Date('2028-12-01') });
   return { imageId, said: events.flatMap((event) => (event.kind === 'note' ? [event.text] : [])) };
 }
 
-test('the newest base is taken', async () => {
+test('the newest base image is selected', async () => {
   expect(await found(image(2026), image(2028), image(2027))).toEqual({ imageId: 'ami-2028', said: [] });
 });
 
@@ -40,7 +40,7 @@ test('a base that does not exist is refused with its field', async () => {
   });
 });
 
-test('a base that its owner has deprecated still works, and it is said', async () => {
+test('a deprecated base image is used with a warning', async () => {
   expect(await found(image(2023), image(2024))).toEqual({
     imageId: 'ami-2024',
     said: [
@@ -49,7 +49,7 @@ test('a base that its owner has deprecated still works, and it is said', async (
   });
 });
 
-test('one that is not deprecated goes before a newer one that is', async () => {
+test('a current base image is preferred to a newer deprecated one', async () => {
   const withdrawn = { ...image(2028), DeprecationTime: '2028-07-01T00:00:00.000Z' };
   expect(await found(withdrawn, image(2027))).toEqual({ imageId: 'ami-2027', said: [] });
 });

@@ -5,8 +5,9 @@ import type { BuildSettings } from '../build/settings.js';
 import type { ImageDefinition } from '../definition/definition.js';
 
 /**
- * The newest available image of the base's owners with a matching name. A public image is deprecated after two years at the latest, and
- * still works (https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/ami-deprecate.html): such a one is taken where there is no other, and said.
+ * Finds the newest available base image by owner and name. A public image is deprecated after at most two years but still works
+ * (https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/ami-deprecate.html), so a deprecated one is used, with a warning, if there is no
+ * other.
  */
 export async function findBase(
   ec2: EC2Client,

@@ -4,7 +4,7 @@ import { refuseSharedHostKey } from './boot-test.js';
 const key = (type: string, blob: string) => ({ type, blob });
 const built = [key('ssh-ed25519', 'AAAA1'), key('ssh-rsa', 'AAAA2')];
 
-// Safety rule: two instances with one host key cannot be told apart, and whoever has one of them can be all of them.
+// Safety rule: instances that share a host key can impersonate each other.
 test('an instance that came up with a host key of the machine it was built on refuses the image, and names the key', () => {
   const booted = [key('ssh-ed25519', 'AAAA3'), key('ssh-rsa', 'AAAA2')];
   expect(() => {
@@ -14,6 +14,6 @@ test('an instance that came up with a host key of the machine it was built on re
   );
 });
 
-test('keys of its own are what it must have, and the test that it has passed is named', () => {
+test('an instance with new host keys passes the host-keys test', () => {
   expect(refuseSharedHostKey([key('ssh-ed25519', 'AAAA3')], built, '/logs/demo.log')).toEqual(['host-keys']);
 });

@@ -9,35 +9,35 @@ import { overBastion } from './over-bastion.js';
 import { runInstance } from './run-instance.js';
 import { terminate } from './terminate.js';
 
-/** An instance of a build, logged in, its host keys known from its console. */
+/** A build instance with an open SSH session, verified against the host keys from its console output. */
 export interface BuildInstance extends AsyncDisposable {
   readonly instanceId: string;
   readonly hostKeys: readonly HostKey[];
   readonly session: SshSession;
 }
 
-/** What is launched, and how its steps are called. */
+/** The parameters for launching a build or test instance. */
 export interface Launch {
-  /** `build` or `test`. */
+  /** `build` or `test`; used in step names. */
   readonly role: string;
   readonly imageId: string;
   readonly userData: string;
 }
 
-/** So long an instance may be pending without another reason for it than before. */
+/** How long an instance may stay pending without any change in its state reason (ms). */
 const runningMs = 300_000;
 
-/** A cloud that has to make the base image first says how far it is: as long as that goes on the instance is not given up. */
+/** The overall launch limit (ms). A local cloud may first build its base image, and reports the progress in the state reason. */
 const wholeMs = 3_600_000;
 
 const consoleMs = 300_000;
 
-/** EC2 tells of nothing by itself. It answers twenty questions a second for long; this is five at most, half a minute long. */
+/** The polling interval (ms). Five requests per second, for about half a minute, is well below EC2's sustained limit of twenty. */
 const lookMs = 200;
 
 const loginMs = 180_000;
 
-/** Launches, reads the host keys, opens the way in and logs in. The instance is terminated when the build ends. */
+/** Launches an instance, reads its host keys, opens the SSH port and logs in. The instance is terminated when the build ends. */
 export async function launch(run: BuildRun, access: Access, what: Launch): Promise<BuildInstance> {
   const { settings, undo } = run;
   const context = { watch: settings.watch, log: run.log, signal: settings.signal };
@@ -93,7 +93,7 @@ async function awaitRunning(
       if (found !== undefined && state === 'running') return { kind: 'done', value: found };
       const reason = found?.StateReason?.Message;
       refuseEnded(instanceId, state, reason);
-      // EC2 itself gives the state once more as its reason.
+      // EC2 often repeats the state as the reason.
       const why = reason === undefined || reason === state ? '' : `: ${reason}`;
       return { kind: 'not-yet', because: `${instanceId} is ${state}${why}` };
     },

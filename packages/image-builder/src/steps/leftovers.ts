@@ -15,13 +15,13 @@ import {
 import { tagKeys, tagRecord } from '../build/tags.js';
 import { terminate } from './terminate.js';
 
-/** The kinds of things a build makes, in the order in which they can be removed. */
+/** The kinds of resources that a build creates, in the order in which they can be removed. */
 export type LeftoverKind = 'instance' | 'image' | 'snapshot' | 'volume' | 'key-pair' | 'security-group';
 
-/** One thing that carries a build's mark. */
+/** A resource that has a build's tags. */
 export interface Leftover {
   readonly kind: LeftoverKind;
-  /** EC2's id; of a key pair its name. */
+  /** The EC2 resource id, or the name of a key pair. */
   readonly id: string;
   readonly tags: Readonly<Record<string, string>>;
 }
@@ -29,7 +29,7 @@ export interface Leftover {
 const marked = [{ Name: 'tag-key', Values: [tagKeys.build] }];
 const living = ['pending', 'running', 'stopping', 'stopped'];
 
-/** Everything in the account and region that carries the mark of a build, dead or alive. */
+/** Lists all resources in the account and region that are tagged by a build, whether it is running or dead. */
 export async function findMarked(ec2: EC2Client): Promise<Leftover[]> {
   const [instances, images, snapshots, volumes, keys, groups] = await Promise.all([
     ec2.send(
@@ -58,7 +58,7 @@ function one(kind: LeftoverKind, id: string | undefined, list: Parameters<typeof
   return { kind, id: id ?? '', tags: tagRecord(list) };
 }
 
-/** Removes one of them. What has gone meanwhile is no error: a root volume goes with its instance. */
+/** Removes a leftover resource. An already deleted one is not an error: a root volume is deleted with its instance, for example. */
 export async function removeLeftover(ec2: EC2Client, leftover: Leftover): Promise<void> {
   try {
     await remove(ec2, leftover);
@@ -84,5 +84,5 @@ async function remove(ec2: EC2Client, { kind, id }: Leftover): Promise<unknown> 
   }
 }
 
-/** `InvalidVolume.NotFound`, `InvalidAMIID.Unavailable`, … */
+/** Error codes for a resource that no longer exists, such as `InvalidVolume.NotFound`. */
 const goneCodes = /\.NotFound$|^InvalidAMIID\.Unavailable$/;

@@ -1,14 +1,14 @@
 import { newLoginKey, type LoginKey } from '@moult/aws';
 
-/** Eight in a row that are none: once in 2^64. */
+/** Eight invalid keys in a row have a probability of 1 in 2^64. */
 const tries = 8;
 
-/** An Ed25519 key in SSH's form: two lengths, the name of its type, 32 bytes (RFC 8709). */
+/** The size of an Ed25519 public key in SSH format: two length fields, the type name and 32 bytes (RFC 8709). */
 const wholeBytes = 4 + 'ssh-ed25519'.length + 4 + 32;
 
 /**
- * A key pair to log in with. ssh2 1.17 drops a leading zero of an Ed25519 key, so that one pair in 256 is no key: EC2
- * refuses it, and nobody could log in with it. Such a pair is drawn again.
+ * Generates an SSH key pair. ssh2 1.17 drops a leading zero byte of an Ed25519 key, so one pair in 256 is invalid and rejected by EC2. Such
+ * a pair is regenerated.
  */
 export function loginKey(comment: string, draw: (comment: string) => LoginKey = newLoginKey): LoginKey {
   for (let tried = 0; tried < tries; tried += 1) {

@@ -8,8 +8,8 @@ import { obtain, type ObtainedSource } from '../sources/obtain.js';
 import { removeDeadParts } from '../sources/part.js';
 
 /**
- * Every source of a definition, in its order, after what killed downloads left in the cache is removed. A note names each
- * fallback; the errors behind it go to the log only. What is taken of a release for the first time is locked beside the definition.
+ * Obtains all sources of a definition in order, after removing the partial downloads of killed builds. Each fallback is reported in a note,
+ * and its errors go to the log only. New upstream files are added to the lock file.
  */
 export async function obtainAll(
   { definition, lock, exactly }: LoadedDefinition,
@@ -78,7 +78,7 @@ async function lockNew(
     await writeLock(lock, added);
     note(`locked in ${lock.path}: ${names.join(', ')}; commit this file`);
   } catch (error) {
-    // An installed package may be read-only. The image is as good, and the next build reads the publisher's list again.
+    // An installed package may be read-only. The image is unaffected, and the next build reads the publisher's list again.
     note(`not locked, because ${lock.path} cannot be written: ${(error as Error).message}`);
   }
 }

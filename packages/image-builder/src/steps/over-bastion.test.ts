@@ -4,7 +4,7 @@ import { overBastion } from './over-bastion.js';
 
 afterEach(() => vi.unstubAllEnvs());
 
-// Safety rule: a company's network may have the same addresses, and its bastion would lead there.
+// Safety rule: a corporate network may use the same addresses as a local cloud, and the bastion would connect to those hosts.
 test('machines of a local cloud are never reached over a bastion, those of AWS as the SSH configuration says', () => {
   vi.stubEnv('AWS_ENDPOINT_URL', undefined);
   const region = 'us-east-1';

@@ -3,8 +3,8 @@ import type { BuildSettings } from '../build/settings.js';
 import { childEnvironment } from '../child-environment.js';
 
 /**
- * How this machine's own SSH gets to a machine of a build. Those of a local cloud are on this machine: their addresses may be those of
- * a company's network too, and a connection to them must never leave by its bastion.
+ * Returns the route to a build instance from the user's SSH configuration. A local cloud's instances are always reached directly: their
+ * addresses may also exist in a corporate network, so the connection must never use a bastion.
  */
 export function overBastion({
   ec2,

@@ -15,7 +15,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(logDir, { recursive: true }));
 
-/** A machine on which every script says two things and ends with this code. */
+/** A fake machine on which every script prints two lines and exits with this code. */
 const machine = (code: number): Machine => ({
   name: 'nobody',
   place: () => Promise.resolve(),
@@ -35,7 +35,7 @@ const definition = definitionSchema.parse({
 });
 const loaded = { definition, contents: new Map([['setup.sh', Buffer.from('true')]]) };
 
-/** Provisions, and says what is in the log file afterwards, what was told, and why it failed if it did. */
+/** Runs provisioning and returns the log file's contents, the events and any error. */
 async function logged(code: number): Promise<{ log: string; events: BuildEvent[]; failure: unknown }> {
   const events: BuildEvent[] = [];
   const log = new BuildLog(logDir, 'demo.log');
@@ -51,7 +51,7 @@ async function logged(code: number): Promise<{ log: string; events: BuildEvent[]
   return { log: await readFile(log.path, 'utf8'), events, failure };
 }
 
-test('what a provisioning script says is streamed, and kept whole in the log file, between the lines of its step', async () => {
+test("a provisioning script's output is streamed and logged in full within its step", async () => {
   const { log, events } = await logged(0);
   expect(log).toMatch(/^== provision setup\.sh\nfirst words\nlast words\n== provision setup\.sh: \d+ ms\n$/);
   expect(events.flatMap((event) => (event.kind === 'output' ? [event.text] : []))).toEqual([
@@ -60,7 +60,7 @@ test('what a provisioning script says is streamed, and kept whole in the log fil
   ]);
 });
 
-test('of a script that fails too, and the sentence about it names the file', async () => {
+test("a failed script's output is logged, and the error names the log file", async () => {
   const { log, failure } = await logged(3);
   expect(log).toContain('first words\nlast words\n');
   expect(failure).toMatchObject({

@@ -11,7 +11,7 @@ import type { ObtainedSource } from '../sources/obtain.js';
 import { scriptCommand } from './script-command.js';
 import { workDir } from './work-dir.js';
 
-/** What provisioning needs beside the machine. */
+/** The inputs of provisioning, other than the machine. */
 export interface Provisioning {
   readonly loaded: LoadedDefinition;
   readonly sources: readonly ObtainedSource[];
@@ -21,10 +21,10 @@ export interface Provisioning {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** What only root may read, as everything that a build needs on the machine. */
+/** The mode and owner of temporary build files, which only root may read. */
 export const rootOnly = { mode: 0o600, owner: 'root:root' };
 
-/** What scripts read of the build: who the image is, its parameters, its sources and its secrets, and what else is given. */
+/** Creates the environment file for scripts, with the image's name, parameters, sources and secrets, and any variables in `more`. */
 export function environmentFile(
   work: Provisioning,
   more: readonly (readonly [name: string, value: string])[] = [],
@@ -34,7 +34,7 @@ export function environmentFile(
   return { ...rootOnly, path: `${workDir}/environment`, content: Buffer.from(lines.join('')) };
 }
 
-/** Scripts of the definition where {@link runScript} looks for them. */
+/** Returns the definition's scripts as files to upload, at the paths where {@link runScript} expects them. */
 export function scriptFiles({ loaded }: Provisioning, scripts: readonly Script[]): readonly UploadedFile[] {
   return scripts.map(({ script }) => ({
     ...rootOnly,
@@ -63,7 +63,7 @@ export async function provision(machine: Machine, work: Provisioning): Promise<v
   }
 }
 
-/** Runs one script that was placed, as root and with the build's environment, its output streamed and kept. */
+/** Runs an uploaded script as root with the build's environment. Its output is streamed and logged. */
 export async function runScript(
   machine: Machine,
   work: Provisioning,

@@ -24,7 +24,7 @@ const swaps = 'Filename\t\t\t\tType\t\tSize\t\tUsed\t\tPriority\n';
 
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'residue-'));
-  // A machine as cleaning leaves it.
+  // The files of a correctly cleaned machine.
   const files = {
     'etc/machine-id': '',
     'etc/ssh/sshd_config': 'UsePAM yes\n',
@@ -45,7 +45,7 @@ test('a machine that was cleaned has no residue', () => {
   expect(look()).toEqual({ status: 0, said: '' });
 });
 
-// Safety rule: what is one machine's or one person's own gets into no image.
+// Safety rule: no machine-specific or personal data may enter an image.
 test.each<[what: string, path: string, text: string]>([
   ['host key /etc/ssh/ssh_host_ed25519_key', 'etc/ssh/ssh_host_ed25519_key', 'key'],
   ['machine id in /etc/machine-id', 'etc/machine-id', '0123456789abcdef0123456789abcdef\n'],
@@ -64,7 +64,7 @@ test.each<[what: string, path: string, text: string]>([
   ['package /var/cache/apt/archives/partial/a.deb', 'var/cache/apt/archives/partial/a.deb', '!<arch>'],
   ['node id in /opt/agent/node-id', 'opt/agent/node-id', 'f00d'],
   ['private key /srv/tls.pem', 'srv/tls.pem', '-----BEGIN EC PRIVATE KEY-----\n'],
-  // Where an image keeps its scripts is where a definition would place a key with them.
+  // A definition could copy a key into the image's script directory by mistake.
   ['private key /usr/lib/moult/peer.pem', 'usr/lib/moult/peer.pem', '-----BEGIN PRIVATE KEY-----\n'],
   ['swap space in /etc/fstab', 'etc/fstab', '/swapfile none swap sw 0 0\n'],
 ])('residue is found and named: %s', (what, path, text) => {
@@ -72,7 +72,7 @@ test.each<[what: string, path: string, text: string]>([
   expect(look()).toEqual({ status: 1, said: `residue: ${what}\n` });
 });
 
-test('swap space is found where it is this machine’s, and not where it is the host’s', () => {
+test("the machine's own swap space is reported, but the container host's is not", () => {
   plant('proc/swaps', `${swaps}/swapfile                               file\t\t1024\t\t0\t\t-2\n`);
   expect(look()).toEqual({ status: 0, said: '' });
   plant('swapfile', 'SWAPSPACE2');

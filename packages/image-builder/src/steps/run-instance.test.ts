@@ -26,14 +26,14 @@ function launchAgainst(
   return { instance: runInstance(run, access, what), calls };
 }
 
-test('a group or a key that EC2 does not know yet is waited for, with one and the same launch', async () => {
+test('a launch is retried with the same client token until the security group and key pair are visible', async () => {
   const { instance, calls } = launchAgainst(['InvalidGroup.NotFound', 'InvalidKeyPair.NotFound']);
   expect(await instance).toBe('i-1');
   expect(new Set(calls.map(({ input }) => input['ClientToken'])).size).toBe(1);
   expect(calls).toHaveLength(3);
 });
 
-test('what will be refused again is told at once', async () => {
+test('a permanent error is reported without retrying', async () => {
   const { instance, calls } = launchAgainst(['InvalidParameterValue']);
   await expect(instance).rejects.toThrow('InvalidParameterValue');
   expect(calls).toHaveLength(1);

@@ -7,14 +7,14 @@ import { markTags, tags } from '../build/tags.js';
 import type { Access } from './access.js';
 import type { Launch } from './launch.js';
 
-/** What was just made is known everywhere within this time, or is not there. */
+/** How long to wait for a new resource to become visible in EC2's eventually consistent API (ms). */
 const visibleMs = 60_000;
 
 type LaunchedBy = Pick<BuildRun, 'settings' | 'mark' | 'loaded' | 'base'>;
 
 /**
- * Key pair, group and image were made a moment ago, and EC2 may not know them yet. The client token makes a repetition the same
- * launch.
+ * Launches an instance, retrying while the new key pair, security group or image is not yet visible. The client token makes retries
+ * idempotent.
  */
 export async function runInstance(run: LaunchedBy, access: Access, what: Launch): Promise<string> {
   const { ec2, signal } = run.settings;
@@ -22,7 +22,7 @@ export async function runInstance(run: LaunchedBy, access: Access, what: Launch)
   const { Instances = [] } = await poll<RunInstancesCommandOutput>(
     async () => {
       try {
-        // Not stopped half-way: an instance whose id nobody heard would run on.
+        // The call is not abortable, because an instance whose id was never received would keep running.
         return { kind: 'done', value: await ec2.send(command) };
       } catch (error) {
         const failure = failureOf(error);
@@ -56,7 +56,7 @@ function launchCommand(
   const size = rootGiB === undefined ? {} : { VolumeSize: rootGiB };
   return new RunInstancesCommand({
     ImageId: what.imageId,
-    // A type that this SDK has not heard of yet is EC2's to judge.
+    // EC2 validates the type, which may be newer than this SDK.
     InstanceType: loaded.definition.instanceType as _InstanceType,
     MinCount: 1,
     MaxCount: 1,
@@ -64,7 +64,7 @@ function launchCommand(
     SecurityGroupIds: [access.groupId],
     SubnetId: access.subnetId,
     UserData: Buffer.from(what.userData).toString('base64'),
-    // A repeated call after a lost answer gets the same instance.
+    // The token makes a retry after a lost response return the same instance.
     ClientToken: createHash('sha256').update(`${access.keyName} ${what.role}`).digest('hex').slice(0, 64),
     MetadataOptions: {
       HttpTokens: 'required',

@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** How a script ends that lies where nothing may be executed, as in Debian's /run. */
+/** Runs a script that is not executable, as in Debian's noexec /run, and returns its status and output. */
 const run = (text: string): { readonly status: number | null; readonly said: string } => {
   const path = join(folder, "a script's.sh");
   writeFileSync(path, text, { mode: 0o600 });
@@ -37,7 +37,7 @@ test('with the argument that it names', () => {
   const arguments_ = join(folder, 'arguments');
   writeFileSync(arguments_, '#!/bin/sh\nprintf "%s|" "$1" "$#"\n');
   chmodSync(arguments_, 0o755);
-  // One argument, as the kernel hands it over.
+  // The kernel passes the rest of the shebang line as a single argument.
   expect(run(`#!${arguments_} -a  b \n`).said).toBe('-a  b|2|');
 });
 

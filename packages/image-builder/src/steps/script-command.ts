@@ -1,8 +1,8 @@
 import { quoted } from '@moult/aws';
 
 /**
- * Shell text that becomes the script at `path`, run by what its first line names as the kernel would: one interpreter and, whatever
- * spaces are in it, one argument. The kernel itself cannot be asked, because nothing may be executed from Debian's /run.
+ * Returns shell code that runs the script at `path` according to its shebang line, as the kernel would: one interpreter and at most one
+ * argument. The script cannot be executed directly, because Debian mounts /run with noexec.
  */
 export function scriptCommand(content: Buffer, path: string): string {
   const [first = ''] = content.subarray(0, 512).toString('utf8').split('\n');

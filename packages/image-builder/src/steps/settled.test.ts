@@ -4,8 +4,8 @@ import { Settled, settleMs } from './settled.js';
 
 const thing = (kind: LeftoverKind, id: string) => ({ kind, id, tags: {} });
 
-// Safety rule: what a tag does not show yet must not cost a published image.
-test('an image and its snapshot are acted on only when they were seen the same for a while, each for itself', () => {
+// Safety rule: a tag update that is not yet visible must not cause the deletion of a published image.
+test('an image and its snapshot are each removed only after their status has been stable for a while', () => {
   const settled = new Settled();
   for (const kind of ['image', 'snapshot'] as const) {
     expect(settled.has(thing(kind, kind), 1000)).toBe(false);
@@ -15,6 +15,6 @@ test('an image and its snapshot are acted on only when they were seen the same f
   expect(settled.has(thing('image', 'another'), 1000 + settleMs)).toBe(false);
 });
 
-test('everything else has no status that could have changed', () => {
+test('other resources are removed immediately', () => {
   expect(new Settled().has(thing('instance', 'i-1'), 0)).toBe(true);
 });

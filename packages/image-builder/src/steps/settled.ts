@@ -1,14 +1,13 @@
 import type { Leftover } from './leftovers.js';
 
 /**
- * EC2 may show a tag seconds after it was set
- * (https://docs.aws.amazon.com/ec2/latest/devguide/eventual-consistency.html). So long must an image be seen as a candidate
- * of a dead build until it is removed: it may have been published a moment before its build died. EC2 promises no bound; an image
- * that is removed all the same is built again.
+ * How long an image must appear as a dead build's candidate before it is removed (ms). It may have been published just before the build
+ * died, and tags are eventually consistent (https://docs.aws.amazon.com/ec2/latest/devguide/eventual-consistency.html). EC2 guarantees no
+ * bound; an image removed by mistake is rebuilt.
  */
 export const settleMs = 5_000;
 
-/** Remembers since when something was seen, and says whether that is long enough to act on it. Times in milliseconds. */
+/** Tracks when each leftover image or snapshot was first seen, and whether `settleMs` has passed since. */
 export class Settled {
   readonly #since = new Map<string, number>();
 

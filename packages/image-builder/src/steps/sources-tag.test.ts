@@ -13,20 +13,20 @@ const source = (name: string) => {
   return { name, variant };
 };
 
-test('an image says of each source where it is from and what its bytes are', () => {
+test('the tag records the origin and checksum of each source', () => {
   const one = `=url:1.0:${'a'.repeat(64)}`;
   expect(sourcesTag(definition, [])).toBe('');
   expect(sourcesTag(definition, [source('tool'), source('other')])).toBe(`tool${one},other${one}`);
 });
 
-test('of many sources the tag has the first digits of each checksum', () => {
+test('checksums are shortened if there are many sources', () => {
   const names = ['one', 'two', 'three', 'four'];
   const said = names.map((name) => `${name}=url:1.0:${'a'.repeat(12)}`).join(',');
   expect(sourcesTag(definition, names.map(source))).toBe(said);
 });
 
-test('sources that a tag cannot hold all the same are refused, not cut short', () => {
-  // Eight take 8 × 21 characters, seven commas and their names: 81 characters of names are what there is room for.
+test('sources that still do not fit in the tag are refused, not truncated', () => {
+  // Eight sources need 8 × 21 characters and seven commas, which leaves 81 characters for their names.
   const names = (last: number) =>
     [...Array.from({ length: 7 }, () => 'a'.repeat(10)), 'b'.repeat(last)].map(source);
   expect(sourcesTag(definition, names(11))).toHaveLength(256);

@@ -3,15 +3,15 @@ import { tagKeys } from '../build/tags.js';
 import type { ImageDefinition } from '../definition/definition.js';
 import type { ObtainedSource } from '../sources/obtain.js';
 
-/** https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/Using_Tags.html#tag-restrictions */
+/** The maximum length of a tag value: https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/Using_Tags.html#tag-restrictions */
 const valueLength = 256;
 
-/** Digits of a checksum that still tell one file from another. */
+/** The number of digits in a shortened checksum, enough to distinguish files. */
 const shortChecksum = 12;
 
 /**
- * What an image says of its sources: `consul=debian:1.8.7:<sha256>`, separated by commas. Where a tag cannot hold it whole, each checksum is
- * its first digits. Refused where that is too long as well: cut short, it would leave a source out without a word.
+ * Formats the sources tag as a comma-separated list of entries like `consul=debian:1.8.7:<sha256>`. Checksums are shortened if necessary.
+ * If the value is still too long, the build is refused, because truncation would silently drop a source.
  */
 export function sourcesTag(
   { name: image, version }: Pick<ImageDefinition, 'name' | 'version'>,

@@ -6,7 +6,7 @@ import { sweepAgain } from './sweep-again.js';
 
 const world = { build: 'consul-v1', here: thisProcess(), now: new Date('2030-01-01T12:00:00Z') };
 
-/** What is told of a last look that ends like this. */
+/** Returns the events of a final cleanup pass against an EC2 that responds with `answer`. */
 async function told(answer: () => unknown, signal?: AbortSignal): Promise<BuildEvent[]> {
   const events: BuildEvent[] = [];
   await sweepAgain(fakeEc2(answer).ec2, world, { watch: (event) => events.push(event), signal });
@@ -18,8 +18,8 @@ const note = (why: string): BuildEvent => ({
   text: `not looked for leftovers again, which the next build does: ${why}`,
 });
 
-// The image is there by then: no error of the last look may make a failure of it.
-test('a last look for leftovers that fails is a note, and the build goes on to its result', async () => {
+// The image is already published, so an error in the final cleanup must not fail the build.
+test('a failed final cleanup is reported as a note, and the build succeeds', async () => {
   const events = await told(() => Promise.reject(ec2Error('UnauthorizedOperation')));
   expect(events).toHaveLength(1);
   expect(events[0]).toMatchObject({
@@ -28,7 +28,7 @@ test('a last look for leftovers that fails is a note, and the build goes on to i
   });
 });
 
-test('one that is interrupted is a note as well, and one that finds nothing says nothing', async () => {
+test('an interrupted final cleanup is also a note, and one that finds nothing reports nothing', async () => {
   const events = await told(() => ({}), AbortSignal.abort(new Error('interrupted')));
   expect(events).toEqual([note('interrupted')]);
   expect(await told(() => ({}))).toEqual([]);

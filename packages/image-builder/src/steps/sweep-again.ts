@@ -2,8 +2,8 @@ import { errorMessage } from '@moult/rolling-upgrade';
 import { sweep } from './sweep.js';
 
 /**
- * Looks for leftovers once more after an image is there: what a dead build had made a moment before this one began was perhaps
- * not to be seen yet. Whatever ends this early, an interruption too, is a note and takes nothing back.
+ * Removes leftovers again after the build, because resources that a dead build had just created may not have been visible at the start.
+ * Errors and interrupts are only reported as a note.
  */
 export async function sweepAgain(
   ec2: Parameters<typeof sweep>[0],

@@ -24,30 +24,30 @@ const marked = (
   },
 });
 
-test('what a process of this host left that has ended is removed at once', () => {
+test('resources of a dead process on this host are removed immediately', () => {
   expect(judge(marked({ ...here, started: '1' }), world)).toEqual({ kind: 'remove' });
   expect(judge(marked({ ...here, boot: 'an earlier boot' }), world)).toEqual({ kind: 'remove' });
 });
 
-test('what belongs to a living build of the same definition makes it busy, of another one is spared', () => {
+test('a running build of the same definition blocks this one, and other running builds are left alone', () => {
   expect(judge(marked(here), world).kind).toBe('busy');
   expect(judge(marked(here, { tags: { [tagKeys.build]: 'consul-v2' } }), world)).toEqual({ kind: 'spare' });
 });
 
-test('what another host made is removed only when its time is over', () => {
+test('resources from another host are removed only after they expire', () => {
   const elsewhere = { ...here, host: 'elsewhere' };
   expect(judge(marked(elsewhere), world).kind).toBe('busy');
   expect(judge(marked(elsewhere, { expires: earlier }), world)).toEqual({ kind: 'remove' });
 });
 
-// Safety rule: two people's machines may both be called debian, and one must not take the other's living build away.
+// Safety rule: two hosts may have the same name, and one must not remove the resources of the other's running build.
 test('a host of the same name that is another machine is another host', () => {
   const namesake = { ...here, machine: 'feedfacefeedface', boot: 'another boot' };
   expect(judge(marked(namesake), world).kind).toBe('busy');
   expect(judge(marked(namesake, { expires: earlier }), world)).toEqual({ kind: 'remove' });
 });
 
-test('without a machine id another boot proves nothing, and a process of this boot is still asked for', () => {
+test('without a machine id, another boot id is inconclusive, but a process of this boot is still checked', () => {
   const nameless = { ...here, machine: '' };
   const there = { ...world, here: nameless };
   expect(judge(marked({ ...nameless, boot: 'another boot' }), there).kind).toBe('busy');
@@ -55,15 +55,15 @@ test('without a machine id another boot proves nothing, and a process of this bo
   expect(ownerState({ ...nameless, boot: '' }, { ...nameless, boot: '' })).toBe('unknown');
 });
 
-test('a living owner on this host keeps what is his, even past its time', () => {
+test('resources of a running process on this host are kept even after they expire', () => {
   expect(judge(marked(here, { expires: earlier }), world).kind).toBe('busy');
 });
 
-test('a tested image is nobody’s leftover and only loses the mark, a candidate goes', () => {
+test('a tested image only loses its build tags, but a candidate is removed', () => {
   const dead = { ...here, started: '1' };
   expect(judge(marked(dead, { kind: 'image', status: 'tested' }), world)).toEqual({ kind: 'unmark' });
   expect(judge(marked(dead, { kind: 'snapshot', status: 'released' }), world)).toEqual({ kind: 'unmark' });
-  // Its build is alive and about to take the mark off itself; another build of the definition may begin.
+  // The running build is about to remove its own tags, so another build of the definition may start.
   expect(judge(marked(here, { kind: 'image', status: 'tested' }), world)).toEqual({ kind: 'spare' });
   expect(judge(marked(dead, { kind: 'image', status: 'candidate' }), world)).toEqual({ kind: 'remove' });
 });

@@ -8,18 +8,18 @@ import { findMarked, removeLeftover, type Leftover } from './leftovers.js';
 import { Settled } from './settled.js';
 import { unmark } from './unmark.js';
 
-/** What is to happen with something that carries a build's mark. */
+/** The cleanup decision for a resource that has a build's tags. */
 export type Verdict =
   | { readonly kind: 'remove' }
-  /** Its build died between the status and the mark: the image is good, the mark comes off. */
+  /** The build died after publishing the image but before removing its tags. Keep the image and remove the tags. */
   | { readonly kind: 'unmark' }
   | { readonly kind: 'spare' }
-  /** A living build of the same definition: two at a time would take each other's image name. */
+  /** A build of the same definition is running. Concurrent builds would collide on the image name. */
   | { readonly kind: 'busy'; readonly owner: string };
 
 /**
- * Pure. Dead is what is proved dead: its process on this host has ended, or its time is over. An image that was tested is
- * nobody's leftover and stays, even when the build died before it took the mark off.
+ * Decides what to do with a tagged resource. A build counts as dead only if its process on this host has exited, or if it cannot be checked
+ * and has expired. A tested image is always kept.
  */
 export function judge(
   { kind, tags }: Leftover,
@@ -42,13 +42,12 @@ function isDead(tags: Leftover['tags'], world: { readonly here: Owner; readonly 
   return state === 'dead' || (state === 'unknown' && expired);
 }
 
-/** Long enough for EC2 to let go of a few instances one after the other. */
+/** The cleanup time limit (ms), long enough to terminate several instances in sequence. */
 const sweepMs = 1_200_000;
 
 /**
- * Removes what dead builds left, in rounds until a look finds nothing more: what was made a moment before its build died may
- * not be shown yet while something that depends on it already is. Throws when a living build of the same definition is under
- * way, unless that is to be overlooked.
+ * Removes the resources of dead builds, repeating until none are found, because a new resource may become visible later than one that
+ * depends on it. Throws if a build of the same definition is running, unless `overlookLiving` is set.
  */
 export async function sweep(
   ec2: EC2Client,
@@ -85,7 +84,7 @@ export async function sweep(
   });
 }
 
-/** Tries each once; what is still in use is tried again in the next round. */
+/** Tries once to remove each resource. Those still in use are retried in the next round. */
 async function removeAll(
   ec2: EC2Client,
   dead: readonly Leftover[],

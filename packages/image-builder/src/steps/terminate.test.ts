@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { ec2Error, fakeEc2 } from '../testing/fake-ec2.js';
 import { terminate } from './terminate.js';
 
-// Safety rule: an instance that runs on after its build costs money and is what nobody looks for.
+// Safety rule: an instance that outlives its build costs money and goes unnoticed.
 test('an instance that EC2 does not know yet is terminated when it does', async () => {
   let asked = 0;
   const { ec2, calls } = fakeEc2(({ action }) => {

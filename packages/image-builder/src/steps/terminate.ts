@@ -2,13 +2,13 @@ import { DescribeInstancesCommand, TerminateInstancesCommand, type EC2Client } f
 import { poll } from '@moult/aws';
 import { settleMs } from './settled.js';
 
-/** EC2 may take minutes to let an instance go; its security group cannot be deleted before. */
+/** Termination can take minutes, and the security group cannot be deleted until it finishes. */
 const terminateMs = 600_000;
 
-/** So long a call that fails is made again; what fails then is no passing fault. */
+/** How long a failing TerminateInstances call is retried before the error counts as permanent (ms). */
 const askMs = 60_000;
 
-/** Terminates an instance and waits until it is gone. One that does not exist, and is not shown a while later either, is gone. */
+/** Terminates an instance and waits until it is gone. An instance that EC2 does not list for several seconds counts as gone. */
 export async function terminate(ec2: EC2Client, instanceId: string): Promise<void> {
   if (!(await asked(ec2, instanceId))) return;
   await poll(
@@ -23,8 +23,8 @@ export async function terminate(ec2: EC2Client, instanceId: string): Promise<voi
 }
 
 /**
- * Whether EC2 knew the instance. What was launched a moment ago may be unknown yet, and a build that is interrupted then would leave
- * it running (https://docs.aws.amazon.com/ec2/latest/devguide/eventual-consistency.html).
+ * Requests termination and returns whether EC2 knew the instance. NotFound is retried, because a new instance may not be visible yet and an
+ * interrupted build would leave it running (https://docs.aws.amazon.com/ec2/latest/devguide/eventual-consistency.html).
  */
 async function asked(ec2: EC2Client, instanceId: string): Promise<boolean> {
   const begun = performance.now();
@@ -44,7 +44,7 @@ async function asked(ec2: EC2Client, instanceId: string): Promise<boolean> {
   );
 }
 
-/** EC2's state name, or `absent` where EC2 knows no such instance (any more, or yet). */
+/** Returns the instance's state name, or `absent` if EC2 does not list it. */
 export async function stateOfInstance(ec2: EC2Client, id: string, abortSignal: AbortSignal): Promise<string> {
   try {
     const { Reservations = [] } = await ec2.send(new DescribeInstancesCommand({ InstanceIds: [id] }), {

@@ -11,7 +11,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** What is said of `wait.service` where systemd knows it so, beside a unit that is fit. */
+/** Runs the unit check with these systemd states for `wait.service`, alongside one healthy unit. */
 function said(load: string, file: string): { readonly status: number | null; readonly stdout: string } {
   const systemctl = `#!/bin/sh
 case "$*" in
@@ -28,12 +28,12 @@ esac
   return { status, stdout };
 }
 
-test('units that are there, and enabled where they ask for it, are fit', () => {
+test('units pass if they are loaded, and enabled when they have an [Install] section', () => {
   expect(said('loaded', 'enabled')).toEqual({ status: 0, stdout: '' });
   expect(said('loaded', 'static')).toEqual({ status: 0, stdout: '' });
 });
 
-// Safety rule: a machine that lacks what waits for its volume boots well, and never becomes its node again after a reboot.
+// Safety rule: without the unit that waits for the data volume, an instance boots normally but never rejoins the cluster after a reboot.
 test.each([
   ['not-found', '', 'wait.service cannot be started: it is not-found\n'],
   ['masked', 'masked', 'wait.service cannot be started: it is masked\n'],
@@ -43,7 +43,7 @@ test.each([
   expect(said(load, file)).toEqual({ status: 1, stdout });
 });
 
-test('the units of a definition are what it places where systemd looks for them, but no template and no drop-in', () => {
+test("a definition's units are its files in systemd's directories, except templates and drop-ins", () => {
   const places = [
     '/etc/systemd/system/a.service',
     '/usr/lib/systemd/system/b.timer',

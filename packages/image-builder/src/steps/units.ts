@@ -6,20 +6,20 @@ import { succeeded, type Machine } from '../machine/machine.js';
 import { imageTestFailed } from './image-test-failed.js';
 import type { Provisioning } from './provision.js';
 
-/** Asking systemd two questions a unit; the rest is a machine that has just booted. */
+/** The time limit for two systemd queries per unit on a freshly booted instance. */
 const askSeconds = 60;
 
 const placeOfUnits =
   /^\/(?:etc|lib|usr\/lib)\/systemd\/system\/([^/]+\.(?:automount|mount|path|service|slice|socket|swap|target|timer))$/;
 
-/** The systemd units that a definition brings; of a template there is nothing to ask before it has an instance. */
+/** Lists the systemd units that a definition installs. Templates are excluded, because only their instances have a state. */
 export function unitsOf({ files }: Pick<ImageDefinition, 'files'>): readonly string[] {
   return files.flatMap(({ to }) => placeOfUnits.exec(to)?.[1] ?? []).filter((unit) => !unit.includes('@.'));
 }
 
 /**
- * Exit 1 with a sentence about the first unit that is not there to be started, or that has an `[Install]` section and is not
- * enabled. Nothing fails on such a machine, so no other test sees it: what the unit does is just never done.
+ * A script that exits with 1 at the first unit that is not loaded, or that has an `[Install]` section but is disabled. No other test would
+ * notice such a unit, because it never runs and so never fails.
  */
 export function unitsScript(units: readonly string[]): string {
   return `set -u

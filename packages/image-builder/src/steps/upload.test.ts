@@ -15,7 +15,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(logDir, { recursive: true }));
 
-/** This machine's users, and nothing written: what was placed, in order. `fails` is a path that cannot be. */
+/** A fake machine with the host's users that records uploads in order. Uploading the path `fails` throws. */
 function machine(fails?: string): { readonly machine: Machine; readonly placed: UploadedFile[] } {
   const placed: UploadedFile[] = [];
   return {
@@ -88,7 +88,7 @@ test.each([
   },
 );
 
-test('a file that cannot be placed is named with its field and what the machine said', async () => {
+test("a failed upload is reported with its field and the machine's error", async () => {
   await expect(uploaded(machine('/etc/b.conf').machine, 'root:root')).rejects.toMatchObject({
     name: 'BuildRefused',
     kind: 'provisioning',

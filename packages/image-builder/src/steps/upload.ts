@@ -6,15 +6,15 @@ import { networkVariables } from './apt.js';
 import { contentOf, environmentFile, rootOnly, scriptFiles, type Provisioning } from './provision.js';
 import { workDir } from './work-dir.js';
 
-/** Looking a few names up; the rest is a busy machine. */
+/** The time limit for looking up a few users and groups on a busy machine. */
 const lookSeconds = 60;
 
-/** A file and what of `image.ts` asks for it: `files[0]`. */
+/** A file to upload, with the field of `image.ts` that declares it, such as `files[0]`. */
 interface Asked extends UploadedFile {
   readonly field: string;
 }
 
-/** Places the environment, the scripts, the sources and the files. */
+/** Uploads the environment file, the scripts, the sources and the definition's files. */
 export async function upload(machine: Machine, work: Provisioning): Promise<void> {
   const { loaded, sources } = work;
   const { definition } = loaded;
@@ -45,8 +45,8 @@ export async function upload(machine: Machine, work: Provisioning): Promise<void
 }
 
 /**
- * Files are placed before the scripts run, so an owner must be on the base: one that a script makes is given its files by that
- * script. Asked beforehand, because what `chown` says names neither the file nor the field.
+ * Checks that all file owners exist on the base image, since files are uploaded before scripts run. It is checked in advance because the
+ * error from `chown` names neither the file nor the field.
  */
 async function refuseUnknownOwners(machine: Machine, work: Provisioning): Promise<void> {
   const { files } = work.loaded.definition;

@@ -17,7 +17,7 @@ afterAll(() => {
 const canary = 'canary-of-a-deleted-file';
 const kept = 'canary-of-a-kept-file';
 
-/** A machine whose root is a disk, with this machine's programs; all of its mounts end with the namespace. */
+/** Builds a root file system on a loop device with the host's programs, in its own mount namespace. */
 const onDisk = `set -eu
 mount -o loop "$1" "$2"
 mkdir "$2/usr" "$2/proc" "$2/dev" "$2/sys"
@@ -35,21 +35,21 @@ chroot "$2" findmnt -no SOURCE /
 chroot "$2" sh -c "$3"
 umount "$2/proc" "$2/sys" "$2/dev" "$2/usr" "$2"`;
 
-/** What a disk is like in the end. */
+/** The state of the disk after the script ran. */
 interface Disk {
-  /** What was mounted as its machine's root. */
+  /** The device that was mounted as the root file system. */
   readonly root: string;
-  /** The canaries that its bytes have. */
+  /** The canary strings found in the raw disk. */
   readonly found: readonly string[];
-  /** How much of it was ever written, as long as nothing is given back. */
+  /** The number of bytes ever written to the disk, provided that nothing was trimmed. */
   readonly writtenBytes: number;
 }
 
 const diskBytes = 32 * 1024 * 1024;
 
-/** Runs a script on a disk of its own, of which a deleted file had so much; all of it, so that no block may be forgotten. */
+/** Runs a script on a fresh disk that held a deleted file of `deletedBytes`. By default that file fills the disk, so every block is tested. */
 function afterRunning(script: string, deletedBytes = diskBytes): Disk {
-  // A file of its own each time: the kernel may still hold pages of a loop device that was just given back.
+  // Use a new file each time, because the kernel may still cache pages of a recently detached loop device.
   const place = mkdtempSync(join(folder, 'run-'));
   const [disk, root] = [join(place, 'disk'), join(place, 'root')];
   writeFileSync(disk, '');
@@ -65,7 +65,7 @@ function afterRunning(script: string, deletedBytes = diskBytes): Disk {
   return { root: source.trim(), found, writtenBytes: statSync(disk).blocks * 512 };
 }
 
-test('what a deleted file held is still on a disk that is not wiped, and on one that is, it is not', () => {
+test("a deleted file's contents remain on the disk unless it is wiped", () => {
   expect(afterRunning('true')).toMatchObject({
     root: expect.stringMatching(/^\/dev\/loop\d+$/) as string,
     found: [canary, kept],
@@ -73,14 +73,14 @@ test('what a deleted file held is still on a disk that is not wiped, and on one 
   expect(afterRunning(wipeScript).found).toEqual([kept]);
 });
 
-/** On a disk that cannot be told what is free, as EBS volumes are. */
+/** Simulates a disk without TRIM support, like an EBS volume. */
 const withoutTrim = wipeScript.replaceAll('fstrim / 2>/dev/null', ':');
 
-test('the zeros do it, also where the disk cannot be told what is free', () => {
+test('zeroing removes deleted data on a disk without TRIM support', () => {
   expect(afterRunning(withoutTrim).found).toEqual([kept]);
 });
 
-test('what was never written stays so: a snapshot of it is no larger than what the machine wrote', () => {
+test('unwritten blocks stay unwritten, so wiping does not enlarge a snapshot', () => {
   const deleted = 4 * 1024 * 1024;
   const before = afterRunning('true', deleted).writtenBytes;
   const { found, writtenBytes } = afterRunning(withoutTrim, deleted);

@@ -1,2 +1,2 @@
-/** On tmpfs, on every machine: nothing of a build's means reaches the disk that becomes the image. */
+/** The directory for temporary build files. It is on tmpfs, so nothing in it reaches the image. */
 export const workDir = '/run/moult-build';

@@ -6,7 +6,7 @@ export interface FakeCall {
   readonly input: Readonly<Record<string, unknown>>;
 }
 
-/** An EC2 that answers from a function and asks nobody; `calls` has what was asked, in order. */
+/** Creates a fake EC2 client that responds from a function without network access, and records the calls in order. */
 export function fakeEc2(answer: (call: FakeCall) => unknown): {
   readonly ec2: EC2Client;
   readonly calls: readonly FakeCall[];
@@ -28,7 +28,7 @@ export function fakeEc2(answer: (call: FakeCall) => unknown): {
   return { ec2: Object.assign(ec2, { send }), calls };
 }
 
-/** The error that EC2 answers with; its code is the name. */
+/** Creates an EC2 error, whose name is the error code. */
 export function ec2Error(name: string): Error {
   return Object.assign(new Error(name), { name });
 }

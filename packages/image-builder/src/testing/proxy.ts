@@ -3,13 +3,13 @@ import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { vi } from 'vitest';
 
-/** A company's proxy on loopback: it answers plain questions itself, and lets nobody through to encrypted ones. */
+/** A test proxy on loopback that answers HTTP requests itself and refuses CONNECT tunnels. */
 export interface TestProxy extends AsyncDisposable {
-  /** URL or `host:port` of everything that was asked for. */
+  /** The URL or `host:port` of every request. */
   readonly seen: readonly string[];
 }
 
-/** Starts one and names it in the environment. Until it is disposed, whoever asks directly gets nowhere, and not out of the test. */
+/** Starts the proxy and sets the proxy variables. Until it is disposed, direct requests fail without leaving the test. */
 export async function onlyByProxy(answer: string): Promise<TestProxy> {
   const seen: string[] = [];
   const server = createServer(({ url = '' }, response) => {

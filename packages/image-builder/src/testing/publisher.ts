@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-/** Somebody who signs, with an OpenPGP key of one packet. */
+/** A test publisher that signs documents with a single-packet OpenPGP key. */
 export interface Publisher {
   /** The public key in ASCII armour. */
   readonly key: string;
@@ -34,7 +34,7 @@ export function newPublisher(): Publisher {
   return {
     key: `${armour('BEGIN')}\n\n${body.toString('base64')}\n${armour('END')}\n`,
     sign: (document) => {
-      // Version 4, of a binary document, RSA, SHA-256, no subpackets.
+      // Signature header: version 4, binary document, RSA, SHA-256, no subpackets.
       const head = Buffer.from([4, 0, 1, 8, 0, 0]);
       const trailer = Buffer.from([4, 0xff, 0, 0, 0, head.length]);
       const signed = sign('sha256', Buffer.concat([Buffer.from(document), head, trailer]), pair.privateKey);
@@ -47,9 +47,9 @@ export function newPublisher(): Publisher {
 /** A folder of files on loopback, which a test may change while it is served. */
 export interface ServedFolder extends AsyncDisposable {
   readonly url: string;
-  /** By name; a number is answered as a status instead. */
+  /** The served files by name. A number is returned as an HTTP status instead. */
   readonly files: Map<string, Buffer | string | number>;
-  /** The paths that were asked for. */
+  /** The requested paths. */
   readonly asked: string[];
 }
 

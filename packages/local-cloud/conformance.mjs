@@ -1,7 +1,7 @@
 /**
- * Runs the conformance suite against a target: `node conformance.mjs --target local|memory|aws|moto`. On AWS it says first what that
- * costs and asks, unless `--yes` is given, and in the end removes what the rows left; `--clean-up` runs no rows and removes what
- * killed runs left.
+ * Runs the conformance suite against a target: `node conformance.mjs --target local|memory|aws|moto`. On AWS it first shows a cost estimate
+ * and asks for confirmation (unless `--yes` is given), and removes the tests' resources at the end. `--clean-up` runs no tests and removes
+ * the resources of killed runs.
  */
 import { spawnSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
@@ -32,7 +32,7 @@ const account = (...args) =>
   ]);
 
 function rows() {
-  // Ctrl-C ends the rows, and not what removes their leavings.
+  // Ctrl-C must stop the tests but not this process, which still has to clean up.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => undefined);
   const code = start('npx', [
     'vitest',

@@ -5,7 +5,7 @@ import { paperCloud } from './testing/paper-cloud.js';
 const writes = 30;
 const stepMs = 5;
 
-/** After how many milliseconds, to within five, each of some writes is seen; `undefined` is later than was waited for. */
+/** Measures how long each of several writes takes to become visible, in steps of 5 ms; `undefined` means longer than `waitMs`. */
 async function lags(options: StartOptions, waitMs: number): Promise<(number | undefined)[]> {
   const { context, clock, call } = await paperCloud(options);
   for (let made = 0; made < writes; made += 1)
@@ -20,7 +20,7 @@ async function lags(options: StartOptions, waitMs: number): Promise<(number | un
   return volumes.all().map(({ id }) => seen.get(id));
 }
 
-test('reads lag by no more than 250 ms under fast, and by as much again with the same seed', async () => {
+test('reads lag by at most 250 ms in the fast profile, and identically for the same seed', async () => {
   const fast: StartOptions = { latency: 'fast' };
   const first = await lags({ ...fast, seed: 5 }, 250);
   expect(first).not.toContain(undefined);
@@ -29,7 +29,7 @@ test('reads lag by no more than 250 ms under fast, and by as much again with the
   expect(await lags({ ...fast, seed: 6 }, 250)).not.toEqual(first);
 });
 
-test('the bound is the caller’s where one is given, and nothing lags where it is off', async () => {
+test('the lag follows the configured limit, and is zero when turned off', async () => {
   const some = await lags({ staleReads: { maxMs: 40 } }, 40);
   expect(some).not.toContain(undefined);
   expect(new Set(some).size).toBeGreaterThan(1);

@@ -20,17 +20,17 @@ import { motoNetworks } from './moto/networks.js';
 import type { RoleKeys } from './context.js';
 import type { Settings } from './options.js';
 
-/** The running parts a context is made of. */
+/** The running components from which a {@link Context} is assembled. */
 export interface Parts {
   readonly moto: Moto;
   readonly host: MachineHost;
   readonly roleKeys: RoleKeys;
   readonly faults: Faults;
-  /** Default: the real one. */
+  /** Default: the system clock. */
   readonly clock?: Clock;
 }
 
-/** Wires what actions may use. */
+/** Creates the context that all actions use. */
 export function assemble(settings: Settings, parts: Parts): Context {
   const { clock = systemClock } = parts;
   const { snapshotMs } = settings;
@@ -38,7 +38,7 @@ export function assemble(settings: Settings, parts: Parts): Context {
   const latency =
     snapshotMs === undefined ? profile : { ...profile, snapshot: [snapshotMs, snapshotMs] as const };
   const staleness = stalenessOf(settings, latency.staleness);
-  // Two streams, so that a delay drawn for a boot does not shift which reads are stale.
+  // Separate random streams, so that drawing a boot delay does not change which reads are stale.
   const delays = seeded(settings.seed);
   const lags = seeded(settings.seed ^ 0x5f3759df);
   const work = new BackgroundWork();
@@ -87,7 +87,7 @@ function stalenessOf(settings: Settings, profile: Span): Span {
   return settings.staleReads === 'off' ? [0, 0] : [0, settings.staleReads.maxMs];
 }
 
-/** From 198.18.0.0/15, the block for benchmarks that nobody routes; the host refuses what another cloud has. */
+/** Picks an unused address from the unrouted benchmark range 198.18.0.0/15. The host refuses one that another cloud uses. */
 function freePublicIp(store: Store): string {
   const taken = new Set(store.instances.all().map((instance) => instance.publicIp));
   for (;;) {

@@ -30,7 +30,7 @@ interface Answer {
   readonly text: string;
 }
 
-/** One call as any client could send it, well formed or not. */
+/** Sends a raw request, which may be malformed. */
 async function call(action: string, parameters: Readonly<Record<string, string>>): Promise<Answer> {
   const scope = `${cloud.credentials.accessKeyId}/20260101/${cloud.region}/ec2/aws4_request`;
   const answer = await fetch(cloud.endpoint, {
@@ -46,7 +46,7 @@ async function call(action: string, parameters: Readonly<Record<string, string>>
 
 const actions = [...ownedActions.keys()];
 
-/** Gives an action what it says is missing, as a value or as a list of one, until it complains of something else. */
+/** Adds each parameter that an action reports as missing, as a value or a one-element list, until it returns another error. */
 async function complaint(action: string): Promise<Answer> {
   const given: Record<string, string> = { Colour: 'red' };
   for (let tries = 0; tries < 12; tries += 1) {
@@ -140,7 +140,7 @@ const values: Arbitrary<string> = constantFrom(
   ...['[', '\\', '%', '\u0000', '<x>&', 'us-east-1a', 'tag:Name', 'instance-id', 'x'.repeat(70_000), '日本'],
 );
 
-/** Whole requests of the actions that have the control plane's records behind them; `@` stands for something that is there. */
+/** Valid requests for the actions on resources that moto stores. `@` marks a placeholder for an existing resource. */
 const whole: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   AuthorizeSecurityGroupEgress: {
     GroupId: '@group',
@@ -199,7 +199,7 @@ const whole: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
 };
 
-/** Makes what the whole requests name, and gives it by that name. */
+/** Creates the resources that the valid requests refer to, and returns their ids by placeholder. */
 async function grounds(): Promise<ReadonlyMap<string, string>> {
   const found = async (action: string, member: string, parameters: Record<string, string> = {}) =>
     new RegExp(`<${member}>([^<]*)</${member}>`).exec((await call(action, parameters)).text)?.[1] ?? '';
@@ -222,7 +222,7 @@ async function grounds(): Promise<ReadonlyMap<string, string>> {
 }
 
 test(
-  'a whole request with something wrong in it is refused by its name, or done',
+  'a valid request with one corrupted parameter either succeeds or gets a named error',
   { timeout: 300_000 },
   async () => {
     const ground = await grounds();
@@ -262,7 +262,7 @@ test(
   },
 );
 
-/** Mostly values that mean something, now and then any text. */
+/** Generates mostly meaningful values, and occasionally arbitrary text. */
 function constantOr(usual: Arbitrary<string>): Arbitrary<string> {
   return usual.chain((value) => (value === '*' ? string({ maxLength: 40 }) : constantFrom(value)));
 }

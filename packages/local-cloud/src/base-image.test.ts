@@ -13,19 +13,19 @@ interface Shown {
   readonly creationDate: string;
 }
 
-/** What `DescribeImages` shows, newest first. */
+/** Returns the images that `DescribeImages` lists, newest first. */
 async function shown(cloud: Awaited<ReturnType<typeof paperCloud>>, query: string): Promise<string[]> {
   const { imagesSet } = await cloud.call('DescribeImages', query);
   const { item } = imagesSet as unknown as { readonly item: readonly Shown[] };
   return item.toSorted((a, b) => b.creationDate.localeCompare(a.creationDate)).map(({ imageId }) => imageId);
 }
 
-test('a cloud offers the plain bases alone unless it is asked for others', async () => {
+test('a cloud offers only the plain base images by default', async () => {
   const cloud = await paperCloud();
   expect((await shown(cloud, '')).sort()).toEqual([baseImageId, newerBaseImageId, olderBaseImageId].sort());
 });
 
-test('bases like AMIs are Debian’s, and the newest of their release', async () => {
+test('AMI-like base images are owned by Debian and are the newest of their version', async () => {
   const cloud = await paperCloud();
   await provideBaseImages(cloud.context, { offered: 'debian-amis' });
   const named = (name: string) => `Filter.1.Name=name&Filter.1.Value.1=${name}`;

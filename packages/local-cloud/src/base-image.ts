@@ -10,13 +10,13 @@ export const baseImageName = 'debian-12-amd64-local-cloud';
 /** The base image's id: the same in every cloud, so that a configuration may name it. */
 export const baseImageId: string = idFor(baseImageName);
 
-/** The release before it: an upgrade whose new image changes the operating system starts from this one. */
+/** The name of the Debian 11 base image, the starting point for upgrades that change the operating system. */
 export const olderBaseImageName = 'debian-11-amd64-local-cloud';
 
 /** The id of the older base image. */
 export const olderBaseImageId: string = idFor(olderBaseImageName);
 
-/** The release after it, for images whose service comes with a newer operating system. */
+/** The name of the Debian 13 base image, for services that need a newer operating system. */
 export const newerBaseImageName = 'debian-13-amd64-local-cloud';
 
 /** The id of the newer base image. */
@@ -29,8 +29,8 @@ export interface NamedImage {
 }
 
 /**
- * Bases with the services and users of Debian's AMIs, by release: offered beside the plain ones to a cloud that is started with
- * `baseImages: 'debian-amis'`, and owned by Debian's account as on EC2.
+ * Base images with the services and users of Debian's AMIs. They are offered in addition to the plain ones with `baseImages:
+ * 'debian-amis'`, and are owned by Debian's account as on EC2.
  */
 export const debianAmis: Readonly<Record<'debian11' | 'debian12', NamedImage>> = {
   debian11: named('debian-11-amd64-ami-local-cloud'),
@@ -56,17 +56,17 @@ const words: Readonly<Record<Suite, string>> = {
   bullseye: 'Debian 11 (bullseye)',
 };
 
-/** Where both kinds are offered, the plain ones are so much older: who takes the newest image takes what is like an AMI. */
+/** If both kinds are offered, the plain images are backdated by this much, so that a search for the newest finds the AMI-like one. */
 const olderByMs = 24 * 60 * 60 * 1000;
 
 type Offered = Settings['baseImages'];
 
-/** The base image that a cloud offers first. */
+/** Returns the id of a cloud's default base image. */
 export function firstBaseImageId(offered: Offered): string {
   return offered === 'plain' ? baseImageId : debianAmis.debian12.id;
 }
 
-/** How the bases are provided; `first`: whether the first one is made now or at its first launch, as the others are. */
+/** Options for providing base images. `first` selects whether the default one is built now or, like the others, at its first launch. */
 interface Provision {
   readonly offered?: Offered;
   readonly first?: 'now' | 'at-launch';
@@ -74,8 +74,8 @@ interface Provision {
 }
 
 /**
- * Makes the Debian base images known. The host makes the first one's file system now, or finds it in its cache, unless that is to
- * wait as it does for the others: until something is launched from it, because most clouds never do.
+ * Registers the Debian base images. The default one is built now, or found in the cache, unless `first` defers it. The others are built at
+ * their first launch, because most clouds never use them.
  */
 export async function provideBaseImages(
   context: Context,
@@ -107,7 +107,7 @@ function provide(
   return context.host.images.provideBase(id, suite, { kind, tell, signal: context.work.signal });
 }
 
-/** Makes the file system of a base image that was only known so far; anything else is left as it is. */
+/** Builds a base image's file system if it has only been registered so far. Does nothing for other images. */
 export async function ensureBase(
   context: Context,
   hostImageId: string,
@@ -117,7 +117,7 @@ export async function ensureBase(
   if (base !== undefined) await provide(context, base, tell);
 }
 
-/** A base image is older than the cloud: the first Describe call shows it, whatever the lag. */
+/** Records a base image as immediately visible, because it predates the cloud and so is not subject to stale reads. */
 function putBase(
   context: Context,
   { id, name, kind }: Base,

@@ -10,7 +10,7 @@ import { awsCliScript, boto3Script, sdkScript } from './testing/client-scripts.j
 
 const run = promisify(execFile);
 
-/** A client, how to see whether it is here, and the same story told in its own words. */
+/** An AWS client under test: how to detect it, and the shared test scenario in its own language. */
 interface Client {
   readonly name: string;
   readonly probe: readonly [string, ...string[]];
@@ -72,13 +72,13 @@ afterAll(async () => {
 });
 
 test.each(present)(
-  '$name works unmodified: its endpoint, waiters, filters, errors and S3, while reads lag',
+  '$name works unmodified with stale reads: endpoint, waiters, filters, errors and S3',
   { timeout: 300_000 },
   async ({ command: [command, ...args], file, script }) => {
     const path = join(directory, file);
     await writeFile(path, script);
     const env = {
-      // No configuration of the user's: HOME is an empty directory.
+      // HOME is an empty directory, so that the user's AWS configuration is not used.
       ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('AWS_'))),
       HOME: directory,
       ...cloud.env,

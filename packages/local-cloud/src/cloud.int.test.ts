@@ -78,11 +78,11 @@ test('a cloud whose host cannot enforce security groups says so, and why', () =>
   expect(cloud.whyNotEnforced).toBe('there are no machines');
 });
 
-test('a cloud tells what it stands on, with versions', () => {
+test('a cloud reports the software that it runs on, with versions', () => {
   expect(cloud.software).toEqual([{ name: 'moto', version: expect.stringMatching(/^\d+\.\d+/) as string }]);
 });
 
-test('a key that this cloud did not issue is refused in every service’s words', async () => {
+test("a key that this cloud did not issue is refused with each service's own error", async () => {
   const stranger = config({ accessKeyId: 'AKIASTRANGER00000000', secretAccessKey: 'x' });
   await expect(new EC2Client(stranger).send(new DescribeInstancesCommand({}))).rejects.toMatchObject({
     name: 'AuthFailure',
@@ -194,7 +194,7 @@ test('an instance is never running before its machine is', async () => {
   expect(cloud.machines().find((machine) => machine.instanceId === id)?.state).toBe('running');
 });
 
-test('a machine that cannot be made ends terminated with the reason, and its address is free again', async () => {
+test('an instance whose container cannot be created is terminated with the reason, and its address is freed', async () => {
   const ec2 = new EC2Client(config());
   host.failing.add('start');
   const run = await ec2.send(launch());
@@ -222,7 +222,7 @@ test('a VPC whose CIDR is in use on the host is refused and leaves no record', a
   });
 });
 
-test('the state directory and the control plane go with the cloud', async () => {
+test('the state directory and the control plane are removed with the cloud', async () => {
   const short = await LocalCloud.start({
     seed: 1,
     registryDir,

@@ -13,24 +13,24 @@ import type { Software } from './machines/port.js';
 import { callLogPath, startCloud, type CloudParts } from './start-cloud.js';
 import { Teardown } from './teardown.js';
 
-/** A running cloud: an EC2 endpoint on loopback with machines behind it. */
+/** A running local cloud: an EC2 endpoint on loopback whose instances are containers. */
 export class LocalCloud implements AsyncDisposable {
   readonly endpoint: string;
   readonly region: string;
   readonly accountId: string;
   readonly cloudId: string;
-  /** Repeat a run's delays with this. */
+  /** The random seed. Pass it to another cloud to reproduce this run's delays. */
   readonly seed: number;
   readonly credentials: AccessKey;
-  /** The Debian 12 base of the kind that was asked for; '' when it was started without one. */
+  /** The id of the default Debian 12 base image; '' if the cloud was started without one. */
   readonly baseImageId: string;
-  /** A JSON line for every API call; removed with the cloud. */
+  /** The path of the call log, with one JSON line per API call. It is removed with the cloud. */
   readonly callLogPath: string;
-  /** The metric of the blackhole routes that keep traffic to its networks on this machine; routes take no label. */
+  /** The metric of the blackhole routes that keep this cloud's traffic on the host. It identifies them, since routes have no labels. */
   readonly routeMetric: number;
-  /** What the image store could not give, each with the reason; empty without a store. */
+  /** The images that could not be loaded from the image store, each with the reason. */
   readonly damagedImages: readonly DamagedImage[];
-  /** What this cloud stands on: the engine of its machines, and moto. */
+  /** The software that this cloud runs on: the container engine and moto. */
   readonly software: readonly Software[];
   readonly #context: Context;
   readonly #keys: KeyRing;
@@ -57,7 +57,7 @@ export class LocalCloud implements AsyncDisposable {
     this.#teardown = parts.teardown;
   }
 
-  /** Starts a cloud; `await using` takes it down again. Throws one sentence when something it needs is missing. */
+  /** Starts a cloud, which `await using` stops again. Throws a descriptive error if a requirement is missing. */
   static async start(options: StartOptions = {}): Promise<LocalCloud> {
     const settings = settle(options);
     const teardown = new Teardown();
@@ -69,12 +69,12 @@ export class LocalCloud implements AsyncDisposable {
     }
   }
 
-  /** Credentials that end after so many seconds: from then on EC2, S3 and SSM refuse them, each in its own words. */
+  /** Issues credentials that expire after the given number of seconds. EC2, S3 and SSM then refuse them, each with its own error. */
   temporaryCredentials({ seconds }: { readonly seconds: number }): TemporaryCredentials {
     return this.#keys.issueSession(this.#context.clock.now() + seconds * 1000);
   }
 
-  /** What AWS clients read from the environment to talk to this cloud. */
+  /** The environment variables that point AWS clients at this cloud. */
   get env(): Record<string, string> {
     return {
       AWS_ENDPOINT_URL: this.endpoint,
@@ -85,18 +85,18 @@ export class LocalCloud implements AsyncDisposable {
     };
   }
 
-  /** Whether groups decide what reaches a machine on this host: tried at the start, with the rules machines get. */
+  /** Whether security groups filter traffic on this host. It is tested at startup with real firewall rules. */
   get enforcesSecurityGroups(): boolean {
     return this.#context.host.enforcement.kind === 'enforced';
   }
 
-  /** Why groups are only recorded here; undefined where they are enforced. */
+  /** The reason why security groups are only recorded; undefined if they are enforced. */
   get whyNotEnforced(): string | undefined {
     const { enforcement } = this.#context.host;
     return enforcement.kind === 'enforced' ? undefined : enforcement.why;
   }
 
-  /** Faults of machines, networks and disks: inject, heal, list. What they did is among {@link LocalCloud.faults}' events. */
+  /** Injects, heals and lists faults of instances, networks and disks. Their effects appear in the events of {@link LocalCloud.faults}. */
   get machineFaults(): Pick<MachineFaults, 'inject' | 'heal' | 'list'> {
     return this.#machineFaults;
   }
@@ -112,24 +112,24 @@ export class LocalCloud implements AsyncDisposable {
   }
 
   /**
-   * Where machines of a VPC reach this cloud's endpoint, with the credentials of their instance profile: its loopback
-   * address is the host's. Undefined when the host of machines has no such door.
+   * Returns the URL at which a VPC's instances reach this cloud's API, since they cannot use the host's loopback address. Undefined if the
+   * machine host does not provide one.
    */
   endpointForMachines(vpcId: string): string | undefined {
     return this.#context.host.networks.endpointForMachines(vpcId);
   }
 
-  /** What goes wrong here on purpose: added, removed and listed while the cloud runs. */
+  /** Adds, removes and lists injected API faults while the cloud runs. */
   get faults(): Pick<Faults, 'add' | 'remove' | 'list' | 'events' | 'forgottenEvents'> {
     return this.#context.faults;
   }
 
-  /** What an answer promised and the host then could not do; empty in a healthy run. */
+  /** Returns the background operations that failed after their API call had succeeded; empty in a healthy run. */
   failures(): readonly BackgroundFailure[] {
     return this.#context.work.failures;
   }
 
-  /** Waits until everything that calls have set going has happened. */
+  /** Waits until all background work started by API calls has finished. */
   async idle(): Promise<void> {
     await this.#context.work.idle();
   }

@@ -14,9 +14,9 @@ import type { Random } from './model/random.js';
 import type { Store } from './model/store.js';
 import type { ParamNode } from './protocol/query.js';
 
-/** Hands a call on to the control plane behind this endpoint and returns its answer, parsed. */
+/** A client for moto, the control plane behind this endpoint, that returns parsed responses. */
 export interface ControlPlane {
-  /** Throws an ApiError with the control plane's own code when it refuses. */
+  /** Calls an EC2 action. Throws an ApiError with moto's error code on failure. */
   ec2(action: string, params: Readonly<Record<string, string>>): Promise<ParsedXml>;
 }
 
@@ -25,12 +25,12 @@ export interface ParsedXml {
   readonly [name: string]: ParsedXml | readonly ParsedXml[] | string | undefined;
 }
 
-/** Role credentials for machines: fetched ahead of time, because the metadata service answers at once. */
+/** Prefetches role credentials for instances, because the metadata service must respond synchronously. */
 export interface RoleKeys {
   prepare(roleName: string, instanceId: string): Promise<void>;
 }
 
-/** All that an action may use. */
+/** The state and services available to an action. */
 export interface Context {
   readonly accountId: string;
   readonly region: string;
@@ -43,7 +43,7 @@ export interface Context {
   readonly imageStore: ImageStore;
   readonly peerImages: PeerImages;
   readonly traffic: TrafficKeeper;
-  /** Partitions in force, by id. */
+  /** The active network partitions, by id. */
   readonly cuts: Map<string, NetworkPartition>;
   readonly tokens: ClientTokens;
   readonly work: BackgroundWork;
@@ -51,15 +51,15 @@ export interface Context {
   readonly notVisibleYet: NotVisibleYet;
   readonly clock: Clock;
   readonly latency: LatencyProfile;
-  /** Waits for a step of the latency profile; ends early when the cloud goes down. */
+  /** Waits for a simulated delay from the latency profile. Returns early when the cloud stops. */
   pause(span: Span): Promise<void>;
-  /** Draws where in a subnet a new private address is taken. Absent: the lowest free one. */
+  /** The random source for choosing private addresses. If omitted, the lowest free address is used. */
   readonly addressRandom?: Random | undefined;
-  /** A public address nobody has yet. */
+  /** Returns an unused public address. */
   newPublicIp(): string;
 }
 
-/** One call of an owned action. */
+/** One call of an action that the local cloud implements. */
 export interface Call {
   readonly params: ParamNode;
   readonly accessKeyId: string;

@@ -1,7 +1,7 @@
 import type { GroupRef, Placement, ProfileRef } from './model/instance.js';
 import type { ParamNode } from './protocol/query.js';
 
-/** A subnet with what launching into it needs to know. */
+/** The properties of a subnet that a launch needs. */
 export interface Subnet {
   readonly placement: Placement;
   readonly mapsPublicIps: boolean;
@@ -10,22 +10,22 @@ export interface Subnet {
 /** A network interface that belongs to no instance. */
 export interface FreeInterface {
   readonly id: string;
-  /** Primary first. */
+  /** The private addresses, with the primary one first. */
   readonly addresses: readonly string[];
 }
 
-/** What the network half of the control plane knows: VPCs, subnets, groups. Unknown ids throw EC2's own error. */
+/** Looks up VPCs, subnets and security groups in moto. Unknown ids throw EC2's error. */
 export interface NetworkDirectory {
   subnet(subnetId: string): Promise<Subnet>;
   /** The default subnet of a zone, or of the first zone that has one. */
   defaultSubnet(zone: string | undefined): Promise<Subnet>;
   /** The names of the region's zones. */
   zones(): Promise<readonly string[]>;
-  /** CIDR blocks set aside in a subnet. */
+  /** The CIDR blocks reserved in a subnet. */
   reservations(subnetId: string): Promise<readonly string[]>;
   /** Interfaces of a subnet that belong to no instance. */
   interfaces(subnetId: string): Promise<readonly FreeInterface[]>;
-  /** The subnet of such an interface; undefined when there is none of that id. */
+  /** The subnet of an unattached interface; undefined if there is no such interface. */
   subnetOfInterface(id: string): Promise<string | undefined>;
   /** Addresses held by interfaces that belong to no instance. */
   interfaceAddresses(subnetId: string): Promise<readonly string[]>;
@@ -36,7 +36,7 @@ export interface NetworkDirectory {
   ): Promise<readonly GroupRef[]>;
 }
 
-/** What a launch refers to by name: key pairs, profiles, templates. Unknown names throw EC2's own error. */
+/** Looks up the key pairs, instance profiles and templates that a launch names. Unknown names throw EC2's error. */
 export interface LaunchDirectory {
   keyPair(name: string): Promise<{ readonly name: string; readonly openSshKey: string }>;
   profile(reference: {
@@ -47,7 +47,7 @@ export interface LaunchDirectory {
   template(reference: TemplateReference): Promise<ParamNode>;
 }
 
-/** Which version of which launch template. */
+/** A reference to a launch template version. */
 export interface TemplateReference {
   readonly id?: string | undefined;
   readonly name?: string | undefined;

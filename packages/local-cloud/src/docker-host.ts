@@ -23,27 +23,27 @@ import { createTrafficControl } from './machines/traffic-control.js';
 import { enforcementHere, type Enforcement } from './machines/traffic-self-test.js';
 import { createVolumeHost } from './machines/volume-host.js';
 
-/** What a cloud tells its host about itself. */
+/** The settings that a cloud passes to its Docker machine host. */
 export interface DockerHostOptions {
   /** 1-32 of a-z, 0-9 and `-`; unique on this host. */
   readonly cloudId: string;
-  /** Holds the cloud's volumes in a directory `host` of its own, which is made here and removed with the cloud. */
+  /** The parent of a `host` directory that holds the cloud's volumes and is removed with the cloud. */
   readonly stateDir: string;
   /** Loopback port of the cloud's endpoint; machines then reach it through their router's address. */
   readonly endpointPort?: number;
-  /** Region of the cloud, which machines are told at boot. */
+  /** The cloud's region, which instances learn at boot. */
   readonly region?: string;
   readonly facts: FactsBySource;
   readonly credentials: (roleName: string, instanceId: string) => RoleCredentials;
-  /** Where clouds of this host know of each other; tests use one of their own. */
+  /** The directory in which the clouds on this host register. Tests use their own. */
   readonly registryDir?: string;
 }
 
-/** Real machines on this host's container engine. Throws a sentence when no engine answers. */
+/** Creates a machine host that runs instances as containers. Throws if no Docker engine is reachable. */
 export async function createDockerHost(options: DockerHostOptions): Promise<MachineHost> {
   const cloudId = cloudIdSchema.parse(options.cloudId);
   const registryDir = options.registryDir ?? defaultRegistryDir;
-  // A directory below the caller's: what we remove recursively must hold nothing but ours.
+  // Use a subdirectory, because it is removed recursively and must contain none of the caller's files.
   const stateDir = join(options.stateDir, 'host');
   const engine = openEngine();
   const facts = await engineFacts(engine);

@@ -1,4 +1,4 @@
-/** What went wrong, to be put in a sentence: anything may be thrown. */
+/** Returns the message of any thrown value. */
 export function errorMessage(error: unknown): string {
   if (error instanceof Error) return error.message;
   return String(error);

@@ -1,4 +1,4 @@
-/** What the metadata service of one instance answers with; the API side supplies it, asked anew on every request. */
+/** The data that the metadata service serves to one instance. It is looked up again for every request. */
 export interface InstanceFacts {
   readonly instanceId: string;
   readonly imageId: string;
@@ -35,15 +35,15 @@ export interface InstanceFacts {
   readonly instanceProfile?: { readonly arn: string; readonly id: string; readonly roleName: string };
 }
 
-/** Who is asking, by source address on a VPC's bridge; undefined when no running instance has that address. */
+/** Looks up an instance by its source address in a VPC. Returns undefined if no running instance has that address. */
 export type FactsBySource = (vpcId: string, sourceIp: string) => InstanceFacts | undefined;
 
-/** Temporary credentials of an instance profile's role; the API side makes them known to the endpoint. */
+/** Temporary credentials of an instance profile's role, which the cloud's endpoint accepts. */
 export interface RoleCredentials {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
   readonly sessionToken: string;
-  /** ISO 8601. */
+  /** The time of issue (ISO 8601). */
   readonly lastUpdated: string;
   readonly expiration: string;
 }

@@ -6,25 +6,21 @@ import { paperCloud } from './testing/paper-cloud.js';
 test.each([
   ['t3.small', 'new'],
   ['t2.small', 'old'],
-])(
-  'a running %s is told the %s tag; after a stop and a start both are told the new one',
-  async (type, told) => {
-    const { call, clock, context } = await paperCloud();
-    const tag =
-      'TagSpecification.1.ResourceType=instance&TagSpecification.1.Tag.1.Key=is&TagSpecification.1.Tag.1.Value=old';
-    await call('RunInstances', `ImageId=${baseImageId}&InstanceType=${type}&MinCount=1&MaxCount=1&${tag}`);
-    await clock.advance(0);
-    const [instance] = context.store.instances.all();
-    const id = instance?.id ?? '';
-    const tags = () =>
-      factsBySource(() => context)(instance?.placement.vpcId ?? '', instance?.network.assigned[0] ?? '')
-        ?.tags;
-    await call('CreateTags', `ResourceId.1=${id}&Tag.1.Key=is&Tag.1.Value=new`);
-    expect(tags()).toEqual({ is: told });
-    await call('StopInstances', `InstanceId.1=${id}`);
-    await clock.advance(0);
-    await call('StartInstances', `InstanceId.1=${id}`);
-    await clock.advance(0);
-    expect(tags()).toEqual({ is: 'new' });
-  },
-);
+])('a running %s sees the %s tag; after a stop and start both see the new one', async (type, told) => {
+  const { call, clock, context } = await paperCloud();
+  const tag =
+    'TagSpecification.1.ResourceType=instance&TagSpecification.1.Tag.1.Key=is&TagSpecification.1.Tag.1.Value=old';
+  await call('RunInstances', `ImageId=${baseImageId}&InstanceType=${type}&MinCount=1&MaxCount=1&${tag}`);
+  await clock.advance(0);
+  const [instance] = context.store.instances.all();
+  const id = instance?.id ?? '';
+  const tags = () =>
+    factsBySource(() => context)(instance?.placement.vpcId ?? '', instance?.network.assigned[0] ?? '')?.tags;
+  await call('CreateTags', `ResourceId.1=${id}&Tag.1.Key=is&Tag.1.Value=new`);
+  expect(tags()).toEqual({ is: told });
+  await call('StopInstances', `InstanceId.1=${id}`);
+  await clock.advance(0);
+  await call('StartInstances', `InstanceId.1=${id}`);
+  await clock.advance(0);
+  expect(tags()).toEqual({ is: 'new' });
+});

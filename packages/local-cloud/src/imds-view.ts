@@ -5,7 +5,7 @@ import type { Instance } from './model/instance.js';
 import { instanceTypes } from './model/instance-types.js';
 import type { Tags } from './model/store.js';
 
-/** What the metadata service says of the machine that holds a source address now. */
+/** Creates the lookup from a source address to the metadata of the instance that currently has it. */
 export function factsBySource(context: () => Context): FactsBySource {
   return (vpcId, sourceIp) => {
     const current = context();
@@ -56,7 +56,7 @@ function factsOf(context: Context, instance: Instance): InstanceFacts {
 }
 
 /**
- * Only a machine on Nitro is told at once of tags that change; others have those of their last start:
+ * Only Nitro instances see tag changes immediately. Others see the tags from their last start:
  * https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/work-with-tags-in-IMDS.html
  */
 function tagsFor({ store }: Context, { id, instanceType, tagsAtStart }: Instance): Tags {

@@ -20,7 +20,7 @@ import { createMemoryHost } from './testing/memory-host.js';
 const { boot, attach, staleness } = latencyProfiles.ec2;
 const pollMs = 100;
 
-/** Milliseconds until a look shows what is wanted. */
+/** Polls until `look` returns the wanted value, and returns the elapsed milliseconds. */
 async function until(look: () => Promise<string | undefined>, wanted: string): Promise<number> {
   const started = performance.now();
   while ((await look().catch(() => undefined)) !== wanted) {
@@ -30,7 +30,7 @@ async function until(look: () => Promise<string | undefined>, wanted: string): P
   return performance.now() - started;
 }
 
-/** Never sooner than the profile says, and later only by the lag of reads, the poll and a busy machine. */
+/** Asserts that a duration is within the profile's range, allowing extra time for stale reads, polling and a busy host. */
 function expectWithin(elapsed: number, [min, max]: Span): void {
   expect(elapsed).toBeGreaterThanOrEqual(min);
   expect(elapsed).toBeLessThan(max + staleness[1] + pollMs + 5_000);
@@ -69,7 +69,7 @@ test('under the ec2 profile a boot and an attachment take the time they take on 
   }
 });
 
-test('base images are older than the cloud: the first look shows them, however far reads lag behind', async () => {
+test('base images are visible immediately, regardless of stale reads', async () => {
   const registryDir = await mkdtemp(join(tmpdir(), 'local-cloud-latency-'));
   try {
     const host = (): Promise<ReturnType<typeof createMemoryHost>> => Promise.resolve(createMemoryHost());

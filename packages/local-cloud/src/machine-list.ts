@@ -10,7 +10,7 @@ export interface MachineSummary {
   readonly imageId: string;
   readonly vpcId: string;
   readonly zone: string;
-  /** Primary first. */
+  /** The private addresses, with the primary one first. */
   readonly privateIps: readonly string[];
   readonly publicIp?: string;
   readonly volumes: readonly string[];

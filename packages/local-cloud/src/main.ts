@@ -2,7 +2,7 @@
 import { createProgram } from './cli/program.js';
 import { spelledOut } from './cli/terminal-line.js';
 
-// A terminal that was closed takes no more words; what the cloud made must be removed all the same.
+// Ignore write errors from a closed terminal, so that the cloud is still cleaned up.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
 
 const program = createProgram({

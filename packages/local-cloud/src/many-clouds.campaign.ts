@@ -16,18 +16,18 @@ import { sshBanner } from './bench/measure.js';
 import { main } from './cli/testing/commands.js';
 import { LocalCloud } from './cloud.js';
 
-/** Half of them in this process, half in processes of their own. */
+/** Half of the clouds run in this process, and half in their own processes. */
 const clouds = 10;
 const wantedMachines = 3;
 
-/** With `MOULT_FEWER_MACHINES=1` the campaign shows less where the host's limit allows no more. */
+/** `MOULT_FEWER_MACHINES=1` allows fewer instances per cloud if the host's inotify limit requires it. */
 const fewest = process.env['MOULT_FEWER_MACHINES'] === '1' ? 1 : wantedMachines;
 const advice = 'raise fs.inotify.max_user_instances, or set MOULT_FEWER_MACHINES=1';
 
-/** What the init system and udev of one machine take of the host's inotify instances, which root has 128 of by default. */
+/** The inotify instances that one container's systemd and udev use. Root has 128 by default. */
 const inotifyPerMachine = 6;
 
-/** A cloud to talk to, wherever it runs. */
+/** A cloud in this or another process. */
 interface AnyCloud extends AsyncDisposable {
   readonly endpoint: string;
   readonly region: string;
@@ -42,7 +42,7 @@ const printed = z.object({
   env: z.object({ AWS_ACCESS_KEY_ID: z.string(), AWS_SECRET_ACCESS_KEY: z.string() }),
 });
 
-/** `local-cloud up`, as a user types it. */
+/** Starts a cloud in its own process with `local-cloud up`. */
 async function cloudElsewhere(): Promise<AnyCloud> {
   const child = spawn(process.execPath, [main, 'up', '--json'], {
     stdio: ['ignore', 'pipe', 'ignore'],
@@ -66,7 +66,7 @@ async function interrupt(child: ChildProcess): Promise<void> {
   await exited;
 }
 
-/** How many inotify instances root has left, from which the number of machines follows. */
+/** Returns root's remaining inotify instances, which limit the number of containers. */
 async function inotifyLeft(): Promise<number> {
   const limit = Number(await readFile('/proc/sys/fs/inotify/max_user_instances', 'utf8'));
   let used = 0;
@@ -83,7 +83,7 @@ async function availableMiB(): Promise<number> {
   return Number(/MemAvailable: +(\d+) kB/.exec(text)?.[1]) / 1024;
 }
 
-/** A VPC of the cloud's own, and machines in it that answer to SSH. Returns their addresses. */
+/** Creates a VPC with instances that accept SSH, and returns their addresses. */
 async function populate(cloud: AnyCloud, second: number, count: number): Promise<string[]> {
   const ec2 = new EC2Client(cloud);
   const cidr = `10.${second}.0.0/24`;
@@ -115,8 +115,7 @@ test(
   async () => {
     const left = await inotifyLeft();
     const each = Math.min(wantedMachines, Math.floor(left / inotifyPerMachine / clouds));
-    // Nothing on the host is raised for a test. Where its limit allows fewer machines, less is shown, and only to whoever asks
-    // for that.
+    // The test never raises host limits. It runs with fewer instances only if the user opts in.
     expect(each, `${left} inotify instances are left: ${advice}`).toBeGreaterThanOrEqual(fewest);
     const [before, start] = [await availableMiB(), performance.now()];
     const took = { up: 0, answered: 0, usedMiB: 0 };
@@ -132,7 +131,7 @@ test(
       took.answered = performance.now() - start;
       took.usedMiB = before - (await availableMiB());
       expect(new Set(addresses.flat()).size).toBe(clouds * each);
-      // The same network twice is refused, whichever process has it.
+      // A CIDR block in use by another cloud is refused, even across processes.
       for (const [index, cloud] of started.entries()) {
         const CidrBlock = `10.${70 + ((index + 1) % clouds)}.0.0/24`;
         const taken = new EC2Client(cloud).send(new CreateVpcCommand({ CidrBlock }));

@@ -15,12 +15,12 @@ import {
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { codeOf, startFaultyCloud, type FaultyCloud } from './faults/testing/faulty-cloud.js';
 
-// What a request says either takes effect or is refused: a setting that vanished would be found missing on AWS.
+// Every request parameter must take effect or be refused. A silently ignored one would only be noticed on AWS.
 let ground: FaultyCloud;
 let ec2: EC2Client;
 let instanceId: string;
 let subnetId: string | undefined;
-/** Of the root of an image. */
+/** The snapshot of an image's root volume. */
 let snapshotId: string;
 beforeAll(async () => {
   ground = await startFaultyCloud();
@@ -37,7 +37,7 @@ beforeAll(async () => {
 });
 afterAll(() => ground[Symbol.asyncDispose]());
 
-test('an unknown filter or page of volume modifications is refused, though there never is one', async () => {
+test('an unknown filter or page token for volume modifications is refused, even if there are none', async () => {
   const modifications = (input: object) => codeOf(ec2.send(new DescribeVolumesModificationsCommand(input)));
   expect(await modifications({ Filters: [{ Name: 'volume-id', Values: ['vol-01234567'] }] })).toBe('done');
   expect(await modifications({ Filters: [{ Name: 'colour', Values: ['red'] }] })).toBe(
@@ -52,7 +52,7 @@ test('an association of a profile that does not exist is refused', async () => {
   expect(await codeOf(ec2.send(command))).toBe('InvalidAssociationID.NotFound');
 });
 
-test('snapshots are asked for by who may use them', async () => {
+test('snapshots can be filtered by who may restore them', async () => {
   const restorableBy = async (who: string) => {
     const { Snapshots } = await ec2.send(new DescribeSnapshotsCommand({ RestorableByUserIds: [who] }));
     return Snapshots?.map((one) => one.SnapshotId);
@@ -61,7 +61,7 @@ test('snapshots are asked for by who may use them', async () => {
   expect(await restorableBy('all')).toEqual([]);
 });
 
-test('an image takes no settings of devices that it would not keep', async () => {
+test('device settings that an image would not keep are refused', async () => {
   const created = (Ebs: object) =>
     codeOf(
       ec2.send(
@@ -106,7 +106,7 @@ test('an interface that should outlive its instance is refused, at the launch an
   expect(await codeOf(ec2.send(modify))).toBe('UnsupportedOperation');
 });
 
-test('an attribute of an instance is judged as at its launch', async () => {
+test('a changed instance attribute is validated as it is at launch', async () => {
   const modified = (input: object) =>
     codeOf(ec2.send(new ModifyInstanceAttributeCommand({ InstanceId: instanceId, ...input })));
   expect(await modified({ UserData: { Value: Buffer.alloc(17 * 1024, 'x') } })).toBe('InvalidParameterValue');

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { settle } from './options.js';
 
-test('EC2’s request limits come with its times, and are a choice of their own where one is made', () => {
+test('throttling defaults to on with the ec2 latency profile, and can be set separately', () => {
   expect(settle({}).throttling).toBe('off');
   expect(settle({ latency: 'fast' }).throttling).toBe('off');
   expect(settle({ latency: 'ec2' }).throttling).toBe('ec2');

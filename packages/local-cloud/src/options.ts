@@ -11,7 +11,7 @@ import type { RunningCloud } from './running-clouds.js';
 /** moto's account id, which a cloud has unless it is given another one. */
 export const defaultAccountId = '123456789012';
 
-/** What a host of machines is told about the cloud it belongs to. */
+/** The settings and callbacks that a cloud passes to its machine host. */
 export interface HostWiring {
   readonly cloudId: string;
   readonly stateDir: string;
@@ -26,7 +26,7 @@ export interface HostWiring {
 export interface StartOptions {
   /** `fast` adds no delays, `ec2` adds EC2's. Default `fast`. */
   readonly latency?: LatencyName;
-  /** Seed of all drawn delays; printed, so that a run can be repeated. Default: drawn. */
+  /** The seed of all random delays. It is printed, so that a run can be reproduced. Default: random. */
   readonly seed?: number;
   /** How far Describe calls may lag behind writes, in milliseconds; `off` is for debugging only. Default: the profile's. */
   readonly staleReads?: 'off' | { readonly maxMs: number };
@@ -34,40 +34,40 @@ export interface StartOptions {
   readonly snapshotMs?: number;
   /** Which free address of a subnet a new interface gets. `anywhere` is drawn from the seed; EC2 may pick any. Default `lowest`. */
   readonly addresses?: 'lowest' | 'anywhere';
-  /** Default `us-east-1`. */
+  /** The cloud's region. Default: `us-east-1`. */
   readonly region?: string;
   /** Loopback port of the endpoint. Default: a free one. */
   readonly port?: number;
-  /** Unique on this host; names everything the cloud makes. Default: drawn. */
+  /** The cloud's id, which must be unique on this host and is part of its resources' names. Default: random. */
   readonly cloudId?: string;
   /** A directory for this cloud alone, removed with it. Default: under the registry's. */
   readonly stateDir?: string;
-  /** Where the clouds of this host know of each other. Default `/var/lib/local-cloud`. */
+  /** The directory in which the clouds on this host register. Default: `/var/lib/local-cloud`. */
   readonly registryDir?: string;
   /**
-   * Whether the Debian base image is provided, which the first time on a host takes minutes: before the cloud answers (`true`), or
-   * while the first instance of it is pending (`at-launch`), so that several bases are made side by side. Default true.
+   * When to provide the Debian base image, which takes minutes the first time on a host: at startup (`true`), while its first instance is
+   * pending (`at-launch`, which lets several build in parallel), or never (`false`). Default: true.
    */
   readonly baseImage?: boolean | 'at-launch';
-  /** Told what takes its time while the cloud starts, as a sentence without its full stop. */
+  /** Receives progress messages during startup, without a final full stop. */
   readonly tell?: (phase: string) => void;
   /**
-   * Which Debian bases are offered. `debian-amis`: beside the plain ones those with the services and users of Debian's AMIs, which
-   * are newer and Debian's own; they boot a little slower. Default `plain`.
+   * The Debian base images to offer. `debian-amis` adds images with the services and users of Debian's AMIs, which are listed as newer and
+   * boot slightly slower. Default: `plain`.
    */
   readonly baseImages?: 'plain' | 'debian-amis';
-  /** A folder in which the images made here outlive the cloud, and from which those of earlier clouds come. Default: none. */
+  /** A folder that stores this cloud's images for later clouds and provides those of earlier ones. Default: none. */
   readonly imageStore?: string;
   /** Whether EC2's documented request limits are in force. Default: `ec2` with the latency profile `ec2`, else `off`. */
   readonly throttling?: 'ec2' | 'off';
   /**
-   * A cloud that runs for another region, in whose account this one is: both have the same root key, roles, users and instance
-   * profiles, and nothing else in common. It keeps them, so it must outlive this one. Default: an account of its own.
+   * A running cloud in another region whose account this one shares: the root key, roles, users and instance profiles. That cloud stores
+   * them, so it must outlive this one. Default: a separate account.
    */
   readonly accountOf?: Pick<RunningCloud, 'endpoint' | 'credentials'>;
   /** Twelve digits. Images can be shared between clouds whose ids differ. With `accountOf`, give that cloud's id. Default `123456789012`. */
   readonly accountId?: string;
-  /** Another host of machines than this machine's container engine. */
+  /** A custom machine host to use instead of the local Docker engine. */
   readonly host?: (wiring: HostWiring) => Promise<MachineHost>;
 }
 
@@ -85,7 +85,7 @@ export interface Settings {
   readonly registryDir: string;
   readonly baseImage: boolean | 'at-launch';
   readonly baseImages: 'plain' | 'debian-amis';
-  /** Absolute. */
+  /** The absolute path of the image store. */
   readonly imageStore: string | undefined;
   readonly throttling: 'ec2' | 'off';
   readonly accountId: string;
@@ -129,10 +129,10 @@ const schema = z.object({
     .optional(),
 });
 
-/** Whoever wants EC2's times wants its limits too. */
+/** The default throttling for each latency profile: EC2's delays come with its rate limits. */
 const throttlingOf: Readonly<Record<LatencyName, Settings['throttling']>> = { fast: 'off', ec2: 'ec2' };
 
-/** Fills in defaults; a wrong option throws one sentence that names it. */
+/** Fills in defaults. Throws a TypeError that names an invalid option. */
 export function settle(options: StartOptions): Settings {
   const parsed = schema.safeParse(omit(options, 'host', 'tell'));
   if (!parsed.success) {

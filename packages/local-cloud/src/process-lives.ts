@@ -1,4 +1,4 @@
-/** Whether this host has a process of that number, as far as can be seen from here. */
+/** Whether a process with this id exists in this PID namespace. */
 export function processLives(pid: number): boolean {
   try {
     process.kill(pid, 0);

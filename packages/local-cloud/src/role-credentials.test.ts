@@ -5,7 +5,7 @@ import { manualClock } from './testing/manual-clock.js';
 
 const hourMs = 3_600_000;
 
-/** A store whose STS gives out numbered keys, and refuses while `broken` says so. */
+/** Creates a store whose fake STS issues numbered keys and fails while `broken` is set. */
 function credentials(shortened?: number) {
   const clock = manualClock();
   const end = new AbortController();
@@ -27,7 +27,7 @@ function credentials(shortened?: number) {
   return { clock, end, state, store, leftMs };
 }
 
-test('whoever reads them first after hours gets ones that are good for an hour at least', async () => {
+test('credentials first read after hours are valid for at least another hour', async () => {
   const { clock, store, leftMs } = credentials();
   await store.prepare('role', 'i-1');
   await clock.advance(5.9 * hourMs);
@@ -36,7 +36,7 @@ test('whoever reads them first after hours gets ones that are good for an hour a
   expect(leftMs()).toBeGreaterThanOrEqual(hourMs);
 });
 
-test('short ones are renewed at half their life', async () => {
+test('short-lived credentials are refreshed at half their lifetime', async () => {
   const { clock, store, leftMs } = credentials(60);
   await store.prepare('role', 'i-1');
   for (let second = 0; second < 200; second += 7) {

@@ -10,23 +10,23 @@ import { leaf } from './protocol/read-xml.js';
 /** EC2 hands out role credentials for about six hours. */
 const lifetimeSeconds = 6 * 3600;
 
-/** New ones are fetched when less than an hour is left, so that nobody is handed credentials about to expire. */
+/** Credentials are refreshed when less than an hour is left, so that an instance never gets nearly expired ones. */
 const renewBeforeMs = 3600 * 1000;
 
-/** How the store knows the account, the time, and how long credentials are to live. */
+/** The settings of a {@link RoleCredentialStore}. */
 export interface RoleSettings {
   readonly accountId: string;
   readonly region: string;
   readonly clock: Clock;
-  /** Seconds that a role's credentials are good, where they are to be good for a shorter time than EC2's. */
+  /** Returns a shorter credential lifetime in seconds, if a fault imposes one. */
   readonly shortened: (roleName: string, instanceId: string) => number | undefined;
   /** Aborted when the cloud goes down. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Role credentials for machines, by STS AssumeRole of the control plane, so that GetCallerIdentity names the role.
- * They are fetched when an instance gets its profile; the metadata service only reads what is there.
+ * Provides role credentials for instances through moto's STS AssumeRole, so that GetCallerIdentity names the role. They are fetched when an
+ * instance gets its profile, and the metadata service only reads them.
  */
 export class RoleCredentialStore implements RoleKeys {
   readonly #held = new Map<string, RoleCredentials>();
@@ -68,8 +68,8 @@ export class RoleCredentialStore implements RoleKeys {
   }
 
   /**
-   * They are renewed in time, read or not: the metadata service never answers with expired ones. Short ones at half their
-   * life. Those that others have taken the place of meanwhile are let go, so that renewals do not multiply.
+   * Refreshes credentials after a delay, whether or not they were read, so that the metadata service never serves expired ones. Credentials
+   * that were replaced in the meantime are skipped, so that refreshes do not multiply.
    */
   async #renewAfter(ms: number, fetched: RoleCredentials, holder: Holder): Promise<void> {
     const { clock, signal } = this.#where;
@@ -80,20 +80,20 @@ export class RoleCredentialStore implements RoleKeys {
     await this.prepare(roleName, instanceId).catch(() => undefined);
   }
 
-  /** What the metadata service answers; throws when the instance never got this role. */
+  /** Returns the credentials for the metadata service. Throws if the instance never had this role. */
   current(roleName: string, instanceId: string): RoleCredentials {
     const held = this.#held.get(heldBy(roleName, instanceId));
     if (held === undefined)
       throw new ApiError('NotFound', `${instanceId} has no credentials of ${roleName}`, 404);
     if (Date.parse(held.expiration) - this.#where.clock.now() < renewBeforeMs) {
-      // The renewal in time has failed: tried again for the next reader. These are still good for a while.
+      // The scheduled refresh has failed, so retry it in the background. The current credentials are still valid.
       void this.prepare(roleName, instanceId).catch(() => undefined);
     }
     return held;
   }
 }
 
-/** Whose credentials they are. */
+/** The role and instance that credentials belong to. */
 interface Holder {
   readonly roleName: string;
   readonly instanceId: string;

@@ -23,7 +23,7 @@ const start = () =>
     host: () => Promise.resolve(createMemoryHost()),
   });
 
-test('a cloud that runs is found, in a file for its user alone, and what is found is enough to talk to it', async () => {
+test('a running cloud is recorded in a file private to its user, with everything needed to connect', async () => {
   const before = new Date().toISOString();
   const cloud = await start();
   const [found, ...others] = await runningClouds({ registryDir });
@@ -66,7 +66,7 @@ test('a cloud whose owner was killed is not listed, and the next cloud clears it
     region: 'us-east-1',
     credentials: { accessKeyId: 'AKIA', secretAccessKey: 'x' },
   });
-  // The record of a process that lives is made that of another one.
+  // Rewrite the record so that it belongs to another live process.
   const file = join(registryDir, 'running', 'orphan.json');
   const fields = (await readFile(`/proc/${String(other.pid)}/stat`, 'utf8')).split(' ');
   const record = JSON.parse(await readFile(file, 'utf8')) as object;
@@ -80,7 +80,7 @@ test('a cloud whose owner was killed is not listed, and the next cloud clears it
   await cloud[Symbol.asyncDispose]();
 });
 
-test('what is not a record of a cloud is passed over', async () => {
+test('invalid records are skipped', async () => {
   const cloud = await start();
   await writeFile(join(registryDir, 'running', 'half.json'), '{"cloudId":');
   expect(await runningClouds({ registryDir })).toHaveLength(1);

@@ -7,19 +7,19 @@ import { alive, defaultRegistryDir, thisProcess, type ProcessIdentity } from './
 /** A cloud that runs on this machine, as another process of the same user finds it. */
 export interface RunningCloud {
   readonly cloudId: string;
-  /** `http://127.0.0.1:<port>` */
+  /** The endpoint URL, `http://127.0.0.1:<port>`. */
   readonly endpoint: string;
   readonly region: string;
   readonly credentials: AccessKey;
-  /** Absent for the default id. */
+  /** The account id; omitted if it is the default. */
   readonly accountId?: string;
-  /** The process that owns it. */
+  /** The id of the cloud's owning process. */
   readonly pid: number;
-  /** ISO 8601, when it was ready. */
+  /** The time at which the cloud became ready (ISO 8601). */
   readonly since: string;
 }
 
-/** What is written down: what a client needs, and which process must live for it to be true. */
+/** A running cloud's record: its client settings and the identity of its process. */
 type Announcement = RunningCloud & ProcessIdentity;
 
 const schema: z.ZodType<Announcement> = z.object({
@@ -35,8 +35,8 @@ const schema: z.ZodType<Announcement> = z.object({
 });
 
 /**
- * The clouds whose owner lives, oldest first. Only the user who started a cloud finds it (files of mode 0600), because
- * whoever has its key may start machines. `registryDir` is that of {@link StartOptions}.
+ * Lists the running clouds, oldest first. Records have mode 0600, because a cloud's key can start containers, so only the user who started
+ * a cloud finds it. `registryDir` is as in {@link StartOptions}.
  */
 export async function runningClouds(
   options: { readonly registryDir?: string } = {},
@@ -60,12 +60,12 @@ function parse(text: string): Announcement | undefined {
   try {
     return schema.parse(JSON.parse(text));
   } catch {
-    // Not ours, or of a version that wrote something else: nothing that could be talked to is lost.
+    // Skip a foreign file or a record in another version's format.
     return undefined;
   }
 }
 
-/** Lets other processes find a cloud that is ready; clears what owners left that were killed. */
+/** Records a ready cloud so that other processes can find it, and removes the records of dead clouds. */
 export async function announce(
   registryDir: string,
   cloud: Omit<RunningCloud, 'pid' | 'since'>,
@@ -83,12 +83,12 @@ export async function announce(
   await rename(whole, join(directory, `${cloud.cloudId}.json`));
 }
 
-/** A cloud that goes down is not found any more. */
+/** Removes the record of a cloud that is stopping. */
 export async function withdraw(registryDir: string, cloudId: string): Promise<void> {
   await rm(join(directoryOf(registryDir), `${cloudId}.json`), { force: true });
 }
 
-/** Clears what owners left that were killed: the root key of a cloud must not outlive it. */
+/** Removes the records of killed clouds, because a root key must not outlive its cloud. */
 export async function withdrawDead(registryDir: string): Promise<void> {
   const directory = directoryOf(registryDir);
   for (const name of await readdir(directory).catch(() => [])) {

@@ -30,7 +30,7 @@ import { RoleCredentialStore } from './role-credentials.js';
 import { systemClock } from './model/clock.js';
 import type { Teardown } from './teardown.js';
 
-/** What a running cloud is made of. */
+/** The components of a running cloud. */
 export interface CloudParts {
   readonly endpoint: string;
   readonly credentials: AccessKey;
@@ -43,10 +43,7 @@ export interface CloudParts {
   readonly teardown: Teardown;
 }
 
-/**
- * Starts the parts one after the other, each with its end. Throws one sentence when something is missing; what has begun by then
- * ends with the teardown.
- */
+/** Starts a cloud's components in order, and registers each one's shutdown with `teardown`. Throws if a requirement is missing. */
 export async function startCloud(
   settings: Settings,
   options: StartOptions,
@@ -91,12 +88,12 @@ function ownAccountId({ accountId }: Settings): { readonly accountId?: string } 
   return accountId === defaultAccountId ? {} : { accountId };
 }
 
-/** What answers calls: an endpoint that is not served yet, the keys it takes, and moto behind it. */
+/** The control plane: the listening endpoint, its access keys and the moto server. */
 interface Plane {
   readonly endpoint: Endpoint;
   readonly keys: KeyRing;
   readonly credentials: AccessKey;
-  /** Undefined where IAM is this cloud's own. */
+  /** Undefined if this cloud has its own IAM. */
   readonly account: SharedAccount | undefined;
   readonly motoPort: number;
   readonly motoVersion: string | undefined;
@@ -114,7 +111,7 @@ async function startControlPlane(
   const account = await sharedAccount(settings.accountOf);
   const credentials = settings.accountOf?.credentials ?? keys.issueRoot();
   keys.admit(credentials.accessKeyId, 'root');
-  // The host's self-test takes as long as moto's start, so they go side by side; the host asks for the outcome.
+  // Start the firewall self-test now, so that it runs in parallel with moto's startup. The host awaits its result later.
   if (options.host === undefined) void enforcementHere();
   const server = await startMoto(settings.cloudId, process.env, ownAccountId(settings).accountId);
   teardown.add(() => server[Symbol.asyncDispose]());
@@ -123,7 +120,7 @@ async function startControlPlane(
   return { endpoint, keys, credentials, account, motoPort, motoVersion, moto };
 }
 
-/** The host of machines and all that actions use of it. */
+/** Starts the machine host and assembles the context for actions. */
 async function startMachines(
   settings: Settings,
   options: StartOptions,
@@ -153,7 +150,7 @@ async function startMachines(
   return context;
 }
 
-/** The cloud's directory, and the log of calls in it. */
+/** Creates the cloud's state directory and opens the call log in it. */
 async function openState(settings: Settings, teardown: Teardown): Promise<CallLog> {
   await mkdir(join(settings.stateDir, 'host'), { recursive: true, mode: 0o700 });
   teardown.addLast(() => rm(settings.stateDir, { recursive: true, force: true }));
@@ -162,7 +159,7 @@ async function openState(settings: Settings, teardown: Teardown): Promise<CallLo
   return log;
 }
 
-/** From here on calls are answered, and faults are spoken to. */
+/** Starts serving the AWS APIs and the fault control API. */
 function serve(
   { endpoint, keys, credentials, account, motoPort }: Plane,
   { context, machineFaults, log }: Pick<CloudParts, 'context' | 'machineFaults' | 'log'>,
@@ -178,14 +175,14 @@ function serve(
   });
 }
 
-/** What is made to go wrong, and the end of all that waits for it. */
+/** The fault manager and the cloud's shutdown signal. */
 interface Failing {
   readonly faults: Faults;
   /** Aborted when the cloud goes down. */
   readonly signal: AbortSignal;
 }
 
-/** What faults keep stuck, and what else waits beside the work, ends with the cloud. */
+/** Creates the fault manager. Its blocked operations and pending timers are released when the cloud stops. */
 function startFaults(settings: Settings, teardown: Teardown): Failing {
   const end = new AbortController();
   teardown.add(() => {
@@ -213,13 +210,13 @@ function wiring(
   };
 }
 
-/** The host may ask only once machines run, which is after the context exists. */
+/** Returns the context. The host needs it only once instances run, which is after it is assembled. */
 function requireContext(context: Context | undefined): Context {
   if (context === undefined) throw new Error('the cloud is still starting');
   return context;
 }
 
-/** A file in the directory that `down --all` removes of a cloud that was killed. */
+/** Returns the call log's path, which is inside the directory that `down --all` removes. */
 export function callLogPath(settings: Settings): string {
   return join(settings.stateDir, 'host', 'calls.jsonl');
 }

@@ -1,4 +1,4 @@
-/** Undoes a start in reverse order; every step is tried even when an earlier one fails, and running twice is once. */
+/** Runs shutdown steps in reverse order. Every step runs even if an earlier one fails, and repeated calls are idempotent. */
 export class Teardown {
   readonly #steps: (() => Promise<unknown>)[] = [];
   #done: Promise<void> | undefined;
@@ -13,7 +13,7 @@ export class Teardown {
     this.#steps.unshift(step);
   }
 
-  /** Runs the steps; throws at the end what went wrong first. */
+  /** Runs the steps, and then throws an AggregateError if any failed. */
   run(): Promise<void> {
     this.#done ??= this.#run();
     return this.#done;

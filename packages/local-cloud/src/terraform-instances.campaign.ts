@@ -10,7 +10,7 @@ import { createMemoryHost } from './testing/memory-host.js';
 import { instanceConfiguration } from './testing/terraform-instance-configuration.js';
 import { openTerraform } from './testing/terraform.js';
 
-/** A cloud, and Terraform that knows of nothing else. */
+/** A cloud and a Terraform working directory that targets it. */
 interface Ground extends AsyncDisposable {
   readonly cloud: LocalCloud;
   /** Runs a command, which must succeed. */
@@ -37,7 +37,7 @@ async function groundOn(host: StartOptions['host']): Promise<Ground> {
 
 const variables = (name: string, image: string) => ['-var', `name=${name}`, '-var', `image=${image}`];
 
-/** Applies, and shows that a plan finds nothing to do afterwards. */
+/** Applies the configuration and checks that the next plan is empty. */
 async function applied({ cloud, done }: Ground, name: string, image: string): Promise<MachineSummary> {
   await done('apply', '-auto-approve', '-input=false', ...variables(name, image));
   await done('plan', '-detailed-exitcode', '-input=false', ...variables(name, image));

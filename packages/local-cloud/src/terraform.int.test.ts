@@ -22,7 +22,7 @@ beforeAll(async () => {
   cloud = await LocalCloud.start({
     registryDir,
     seed: 3,
-    // The state of Terraform's resources is what is tested, so its group needs no real machines.
+    // The test covers only Terraform's state, so the Auto Scaling group needs no real containers.
     host: () => Promise.resolve(createMemoryHost()),
   });
   const { endpoint, region, credentials } = cloud;

@@ -40,7 +40,7 @@ function at(cloud: LocalCloud, credentials: object = cloud.credentials) {
   return { endpoint, region, maxAttempts: 1, credentials: credentials as LocalCloud['credentials'] };
 }
 
-test('what one region makes in IAM the other one sees, changes and removes', async () => {
+test('IAM resources created in one region can be read, changed and removed in the other', async () => {
   const [here, there] = [new IAMClient(at(first)), new IAMClient(at(second))];
   const RoleName = 'prod-consul';
   await here.send(new CreateRoleCommand({ RoleName, AssumeRolePolicyDocument: '{}' }));
@@ -65,7 +65,7 @@ test('networks and parameters are a region’s own', async () => {
   );
 });
 
-test('the account’s keys are good in both regions, and end in both', async () => {
+test("the account's keys are valid in both regions, and expire in both", async () => {
   expect(second.credentials).toEqual(first.credentials);
   const vpcs = (cloud: LocalCloud, credentials: object) =>
     codeOf(new EC2Client(at(cloud, credentials)).send(new DescribeVpcsCommand({})));
@@ -86,7 +86,7 @@ test('the account’s keys are good in both regions, and end in both', async () 
   );
 });
 
-test('a cloud of an account of its own sees nothing of it', async () => {
+test('a cloud with a separate account sees none of these resources', async () => {
   await new IAMClient(at(first)).send(
     new CreateRoleCommand({ RoleName: 'mine', AssumeRolePolicyDocument: '{}' }),
   );

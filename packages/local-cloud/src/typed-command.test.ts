@@ -5,6 +5,6 @@ test.each([
   ['npx moult', 'npx moult local-cloud up'],
   ['infra/run', 'npx @moult/local-cloud up'],
   [undefined, 'npx @moult/local-cloud up'],
-])('a command that is printed can be typed where %s started this one', (starter, line) => {
+])('a suggested command is spelled correctly when %s started this one', (starter, line) => {
   expect(typedCommand('up', { MOULT_COMMAND: starter })).toBe(line);
 });

@@ -1,7 +1,4 @@
-/**
- * How a command of the local cloud is typed where this one was: after `npx moult`, where that started it (`MOULT_COMMAND`), else by
- * the name of its package. Pure.
- */
+/** Spells a local-cloud command for a hint: as a subcommand of `MOULT_COMMAND` if Moult started this process, otherwise by package name. */
 export function typedCommand(
   command: string,
   { MOULT_COMMAND: starter = '' }: Readonly<Record<string, string | undefined>>,

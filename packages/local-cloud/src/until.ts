@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** This package's polling loop: asks again every `everyMs` milliseconds until the answer is not undefined; undefined when `withinMs` has passed. */
+/** Polls every `everyMs` milliseconds until the probe returns a value. Returns undefined after `withinMs`. */
 export async function until<T>(
   probe: () => Promise<T | undefined>,
   limits: { readonly everyMs: number; readonly withinMs: number },

@@ -4,10 +4,10 @@ import type { XmlNode } from '../protocol/answer.js';
 import { ApiError } from '../protocol/error.js';
 import { flag, parseParams } from '../protocol/params.js';
 
-/** An EC2 action this cloud owns. */
+/** An EC2 action that the local cloud implements itself instead of forwarding it to moto. */
 export interface Action {
   readonly name: string;
-  /** The parameters that it takes: what EC2 has beyond them is in `ec2OnlyParameters`. */
+  /** The schema of the supported parameters. EC2's other parameters are listed in `ec2OnlyParameters`. */
   readonly takes: z.ZodType;
   run(context: Context, call: Call): Promise<XmlNode>;
 }
@@ -16,11 +16,11 @@ interface Definition<S extends z.ZodRawShape> {
   readonly name: string;
   readonly params: S;
   run(context: Context, params: z.output<z.ZodObject<S>>, call: Call): Promise<XmlNode> | XmlNode;
-  /** Runs before DryRun is answered; throws what the real call would throw. */
+  /** Validates the request before DryRun is handled, and throws the errors that the real call would throw. */
   check?(context: Context, params: z.output<z.ZodObject<S>>): void;
 }
 
-/** Makes an action of a request shape and what to do with it: parse, check, answer a dry run, act. */
+/** Defines an action from its parameter schema and handler. A call is parsed, validated, checked for DryRun and then executed. */
 export function defineAction<S extends z.ZodRawShape>(definition: Definition<S>): Action {
   const schema = z.strictObject({ ...definition.params, DryRun: flag });
   return {
@@ -37,5 +37,5 @@ export function defineAction<S extends z.ZodRawShape>(definition: Definition<S>)
   };
 }
 
-/** The answer of actions that only say that they were done. */
+/** The response of actions that only report success. */
 export const done: XmlNode = { return: true };

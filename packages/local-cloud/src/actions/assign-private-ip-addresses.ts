@@ -57,7 +57,7 @@ export const assignPrivateIpAddresses: Action = defineAction({
   },
 });
 
-/** Where an interface is: those of instances are ours, all others moto's. */
+/** Finds an interface's subnet. The local cloud stores the interfaces of instances, and moto stores all others. */
 async function placeOf({ store, networks }: Context, id: string): Promise<Placement> {
   const instance = instanceOfInterface(store, id);
   if (instance !== undefined) return instance.placement;
@@ -67,17 +67,17 @@ async function placeOf({ store, networks }: Context, id: string): Promise<Placem
 }
 
 interface Wish {
-  /** The interface that is to have them. */
+  /** The interface that receives the addresses. */
   readonly id: string;
   readonly subnetCidr: string;
   readonly named: readonly string[];
   readonly held: ReadonlyMap<string, Instance>;
-  /** Interfaces of the subnet that have no instance. */
+  /** The subnet's interfaces that are not attached to an instance. */
   readonly free: readonly FreeInterface[];
   readonly reassign: boolean;
 }
 
-/** A taken address is only given away with AllowReassignment, and never a primary one. */
+/** Validates explicitly requested addresses. An address in use moves only with AllowReassignment, and a primary address never does. */
 function checkNamed(wish: Wish): string[] {
   for (const address of wish.named) {
     checkInSubnet(address, wish.subnetCidr);
@@ -115,17 +115,17 @@ interface Assignment {
   readonly id: string;
   readonly vpcId: string;
   readonly addresses: readonly string[];
-  /** Other interfaces without an instance. */
+  /** The other interfaces that are not attached to an instance. */
   readonly free: readonly FreeInterface[];
 }
 
-/** Gives addresses to an interface, and takes them from whoever has them. */
+/** Assigns addresses to an interface and removes them from their previous interfaces. */
 async function assign(context: Context, { id, vpcId, addresses, free }: Assignment): Promise<void> {
   const { instances } = context.store;
   const before = instanceOfInterface(context.store, id);
   if (before !== undefined) checkRoom(before, addresses);
   await takeFromFree(context, free, addresses);
-  // Read again after waiting; from here to the commit nothing waits.
+  // Re-read the state after the await. The code from here to the commit is synchronous, so it cannot race.
   const instance = instanceOfInterface(context.store, id);
   const losers = new Set<string>();
   const held = heldAddresses(instances.all(), vpcId);
@@ -151,7 +151,7 @@ async function assign(context: Context, { id, vpcId, addresses, free }: Assignme
   else if (instance === undefined) throw noInterface(id);
 }
 
-/** An instance with other addresses assigned; what the network delivers follows later. */
+/** Returns the instance with a new list of assigned addresses. The network is updated later. */
 export function withAssigned(instance: Instance, assigned: readonly string[]): Instance {
   return { ...instance, network: { ...instance.network, assigned } };
 }

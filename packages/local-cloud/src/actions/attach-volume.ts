@@ -46,12 +46,12 @@ export const attachVolume: Action = defineAction({
 async function attach(context: Context, volumeId: string, instanceId: string): Promise<void> {
   const { volumes } = context.store;
   const attachment = volumes.get(volumeId)?.attachment;
-  // Terminated before its turn came: the volume was let go then.
+  // The instance was terminated before this queued job ran, which already detached the volume.
   if (attachment?.instanceId !== instanceId) return;
   if (attachment.state !== 'attaching') return;
   const stuck = sticks(context.faults, 'stuck-attach', { volumeId, instanceId });
   if (stuck !== undefined) {
-    // Off the machine's queue, so that a detach, a stop or a terminate gets its turn while this one sticks.
+    // Wait outside the instance's queue, so that a detach, stop or terminate can run while the attachment is stuck.
     void stuck.released.then(() => {
       context.work.queue(instanceId, `attach ${volumeId}`, () => complete(context, volumeId, attachment));
     });
@@ -63,14 +63,14 @@ async function attach(context: Context, volumeId: string, instanceId: string): P
 async function complete(context: Context, volumeId: string, attachment: Attachment): Promise<void> {
   const { volumes } = context.store;
   const { id, instanceId, device } = attachment;
-  // Given up meanwhile, and perhaps attached anew: that one is not this one.
+  // This attachment was cancelled in the meantime, and the volume may have a new one.
   if (volumes.get(volumeId)?.attachment?.id !== id) return;
   try {
     if (volumes.get(volumeId)?.kind === 'root') {
       await attachRoot(context, volumeId, attachment);
       return;
     }
-    // First: the guest has no device during that time.
+    // Apply the simulated delay first, because the guest has no device while the volume is attaching.
     await context.pause(context.latency.attach);
     await context.host.volumes.attach(volumeId, instanceId, device);
     volumes.change(volumeId, (volume) =>
@@ -102,7 +102,7 @@ function checkVolume(volume: Volume, instance: Instance): void {
   }
 }
 
-/** A root volume has a system's files here, and is no device: it can only be the root of a machine that is down. */
+/** A local root volume is a file tree, not a block device, so it can only be attached as the root of a stopped instance. */
 function checkRoot({ id, hostImageId }: Volume, instance: Instance, device: string): void {
   if (hostImageId === undefined)
     throw unsupported(`attaching ${id}, whose files the host of machines did not keep`);
@@ -112,7 +112,7 @@ function checkRoot({ id, hostImageId }: Volume, instance: Instance, device: stri
   }
 }
 
-/** EC2's words: https://github.com/hashicorp/terraform-provider-aws/issues/17547 */
+/** The error text is EC2's: https://github.com/hashicorp/terraform-provider-aws/issues/17547 */
 function checkModification({ store }: Context, volumeId: string): void {
   if (store.modifications.get(volumeId)?.state !== 'modifying') return;
   throw new ApiError(
@@ -128,7 +128,7 @@ function checkDevice(context: Context, instance: Instance, device: string): void
       `Value (${device}) for parameter device is invalid. ${device} is not a valid EBS device name.`,
     );
   }
-  // The kernel names /dev/sdf and /dev/xvdf alike, so one of them is taken when the other is.
+  // /dev/sdf and /dev/xvdf name the same attachment point.
   const plain = (name: string) => name.replace('/dev/xvd', '/dev/sd');
   const taken = volumesOf(context.store, instance.id).some(
     (volume) => plain(volume.attachment?.device ?? '') === plain(device),

@@ -3,7 +3,7 @@ import type { Volume } from '../model/volume.js';
 import { settled } from '../testing/manual-clock.js';
 import { paperCloud, type PaperCloud } from '../testing/paper-cloud.js';
 
-// The clock stands still, so that two attachments have the same time: what sticks of the first must not meet the second.
+// A fixture with a frozen clock, so that two attachments have the same timestamp and must still be distinguished.
 interface Ground {
   readonly cloud: PaperCloud;
   readonly volume: () => Volume | undefined;
@@ -32,7 +32,7 @@ async function setUp(): Promise<Ground> {
   };
 }
 
-test('an attachment that stuck and was given up does nothing to the next one of the same millisecond', async () => {
+test('a cancelled stuck attachment does not affect the next one in the same millisecond', async () => {
   const { cloud, volume, attach, detach } = await setUp();
   cloud.context.faults.add({ kind: 'stuck-attach', name: 'stuck', count: 1 });
   await attach('/dev/sdf');
@@ -42,14 +42,14 @@ test('an attachment that stuck and was given up does nothing to the next one of 
   await attach('/dev/sdg');
   expect(volume()?.attachment).toMatchObject({ device: '/dev/sdg', state: 'attached' });
   expect(volume()?.attachment?.attachTime).toBe(first?.attachTime);
-  // Were the first one to go on, the host would refuse it, and the volume would be let go.
+  // If the first attachment continued, the host would fail it and the volume would be detached.
   cloud.host.failing.add('attach');
   cloud.context.faults.remove('stuck');
   await settled();
   expect(volume()?.attachment).toMatchObject({ device: '/dev/sdg', state: 'attached' });
 });
 
-test('a detach that stuck and was forced does not take off the next attachment of the same millisecond', async () => {
+test('a forced stuck detach does not remove the next attachment in the same millisecond', async () => {
   const { cloud, volume, attach, detach } = await setUp();
   await attach('/dev/sdf');
   cloud.context.faults.add({ kind: 'stuck-detach', name: 'stuck', count: 1 });

@@ -44,7 +44,7 @@ export const copyImage: Action = defineAction({
     }),
 });
 
-/** Makes the source's root file system known to this cloud's host under the id of the copy. */
+/** Registers the source image's root file system with this cloud's host under the id of the copy. */
 async function adoptFiles(
   context: Context,
   {
@@ -73,7 +73,10 @@ interface Copy {
   readonly KmsKeyId?: string | undefined;
 }
 
-/** A copy of an encrypted image is always encrypted. Without a key of its own it has the default key. */
+/**
+ * Records the copy and its snapshots as pending. A copy of an encrypted image is always encrypted, with the default key unless another is
+ * given.
+ */
 function putPending({ store, clock }: Context, { image }: Entry, copy: Copy): void {
   const { id, KmsKeyId } = copy;
   const devices = image.devices.map((device) => ({

@@ -29,7 +29,7 @@ export const createImage: Action = defineAction({
   check: (context, params) => {
     tagsFor(params.TagSpecification, ['image', 'snapshot']);
     checkImageName(context, params.Name);
-    // Nothing of it would take effect: a device is in the image as it is at the machine.
+    // EBS overrides are refused because they would have no effect: the image copies each device's current settings.
     if (params.BlockDeviceMapping?.some(({ Ebs }) => Ebs !== undefined) === true) {
       throw unsupported('other settings of a device in CreateImage than NoDevice');
     }
@@ -56,7 +56,7 @@ export const createImage: Action = defineAction({
   },
 });
 
-/** Takes the name and puts the image and the snapshot of its root in place, both pending. */
+/** Reserves the image name by recording the image and its root snapshot as pending. */
 function begin(context: Context, instance: Instance, naming: { name: string; description: string }): Image {
   const { images, snapshots } = context.store;
   const source = findImage(context, instance.imageId);
@@ -103,7 +103,7 @@ function rootSnapshot(
   };
 }
 
-/** Data volumes go into the image as snapshots, unless the request leaves them out. */
+/** Snapshots the instance's data volumes for the image, except those that the request suppresses with NoDevice. */
 async function snapshotDevices(
   context: Context,
   instance: Instance,

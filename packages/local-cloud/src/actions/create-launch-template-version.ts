@@ -9,9 +9,8 @@ import { refuseBothNames, templateNamed, templateVersion } from './launch-templa
 
 /**
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_CreateLaunchTemplateVersion.html
- * moto keeps templates but ignores SourceVersion: a new version would silently lose everything it should inherit. So
- * the source is read, what was given is laid over it, and moto gets the whole. It ignores ClientToken too: a retry would
- * make one more version.
+ * moto stores templates but ignores SourceVersion, so the source version is merged with the request here. moto also ignores ClientToken, so
+ * a retry would otherwise create another version.
  */
 export const createLaunchTemplateVersion: Action = defineAction({
   name: 'CreateLaunchTemplateVersion',
@@ -19,7 +18,7 @@ export const createLaunchTemplateVersion: Action = defineAction({
     ...templateNamed,
     SourceVersion: templateVersion.optional(),
     VersionDescription: text(255).optional(),
-    // What it says of a machine is judged when one is launched from it.
+    // The template data is validated only when an instance is launched from it.
     LaunchTemplateData: tree,
     ClientToken: text(128).optional(),
   },

@@ -6,7 +6,7 @@ import { flatten } from '../protocol/query.js';
 import { defineAction, type Action } from './action.js';
 
 /**
- * moto takes any text for a block, and what is in a list ends in the rules of machines.
+ * Validates the CIDR blocks, because moto accepts any text and the entries end up in firewall rules.
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_CreateManagedPrefixList.html
  */
 export const createManagedPrefixList: Action = defineAction({

@@ -8,8 +8,7 @@ import { flatten } from '../protocol/query.js';
 import { defineAction, type Action } from './action.js';
 
 /**
- * moto knows no address of an instance, and would give an interface one that is in use. All else about an interface without an instance
- * is moto's.
+ * Chooses the addresses and forwards the rest to moto, which does not know the instances' addresses and could assign one that is in use.
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_CreateNetworkInterface.html
  */
 export const createNetworkInterface: Action = defineAction({
@@ -47,7 +46,7 @@ export const createNetworkInterface: Action = defineAction({
     }),
 });
 
-/** What moto is told of addresses: those that were named are free, and all others are chosen among those that are. */
+/** Checks that the requested addresses are free, or chooses free ones, and returns the extra parameters for moto. */
 async function chooseAddresses(
   context: Context,
   {

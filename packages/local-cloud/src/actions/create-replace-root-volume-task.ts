@@ -81,7 +81,7 @@ function sourceOf(context: Context, { InstanceId, ImageId, SnapshotId, VolumeId 
   return launchState(context, instance, root);
 }
 
-/** "A volume that is based on the snapshot that was used to create it". */
+/** Restores the launch state, which AWS defines as "a volume that is based on the snapshot that was used to create it". */
 function launchState(context: Context, { imageId }: Instance, { snapshotId, sizeGiB }: Volume): RootSource {
   const content = context.store.snapshots.get(snapshotId)?.content;
   const hostImageId =
@@ -114,7 +114,7 @@ function fromImage(image: Image, { instanceType }: Instance, originalGiB: number
   return { hostImageId: image.hostImageId, image, snapshotId, sizeGiB, isOwnRoot: false };
 }
 
-/** "You can only use snapshots that were created directly from the instance's current or previous root volumes." */
+/** AWS's rule: "You can only use snapshots that were created directly from the instance's current or previous root volumes." */
 function fromSnapshot(
   { id, content, state, volumeId }: Snapshot,
   { formerRoots = [], id: instanceId }: Instance,
@@ -130,7 +130,7 @@ function fromSnapshot(
   return { hostImageId: content.hostImageId, snapshotId: id, sizeGiB: root.sizeGiB, isOwnRoot: true };
 }
 
-/** It "must be in the same Availability Zone as the instance, must be in the available state, and must not be attached". */
+/** AWS's rule: the volume "must be in the same Availability Zone as the instance, must be in the available state, and must not be attached". */
 function fromVolume(volume: Volume, root: Volume): RootSource {
   const { id, zone, state, hostImageId, snapshotId, sizeGiB } = volume;
   if (zone !== root.zone) {

@@ -31,14 +31,14 @@ export const createSnapshot: Action = defineAction({
   },
 });
 
-/** A root volume's files are its machine's, or kept by the host since it is no machine's root any more. */
+/** Whether a root volume's files can be snapshotted: from its instance if attached, or from the host's saved copy if not. */
 function hasFiles({ host }: Context, { attachment, hostImageId }: Volume): boolean {
   return attachment === undefined ? hostImageId !== undefined : host.images.freeze !== undefined;
 }
 
 /**
- * Takes a snapshot of a volume. Its bytes are those of the moment of the call, so they are copied before the
- * answer; `completed` follows when EC2 would have moved them to S3.
+ * Takes a point-in-time snapshot of a volume. The data is copied before the call returns; the state becomes `completed` after a delay that
+ * simulates the upload to S3.
  */
 export async function takeSnapshot(
   context: Context,
@@ -68,7 +68,7 @@ export async function takeSnapshot(
   return snapshot;
 }
 
-/** The files of a root volume at this moment. Those that the host keeps already do not change, so they serve for both. */
+/** Captures a root volume's current files. A detached root is immutable, so the snapshot shares its files. */
 async function rootFiles(
   { host }: Context,
   { attachment, hostImageId = newId('ami') }: Volume,
@@ -77,10 +77,10 @@ async function rootFiles(
   return { kind: 'root', hostImageId };
 }
 
-/** The volumes of a launch are there once its machine is: until then there are no bytes to copy. */
+/** Waits for a launching instance's volumes to be created, because there is no data to copy before that. */
 async function madeWithItsInstance({ store, work }: Context, { attachment }: Volume): Promise<void> {
   if (attachment?.state !== 'attaching') return;
-  // One that is attached later is there already, and its attachment may take for ever.
+  // A volume attached after the launch already exists, and its attachment may be stuck indefinitely.
   if (store.instances.get(attachment.instanceId)?.state !== 'pending') return;
   await work.caughtUp(attachment.instanceId);
 }

@@ -4,7 +4,10 @@ import { flatten } from '../protocol/query.js';
 import { defineAction, done, type Action } from './action.js';
 import { changeTags, splitIds } from './tags.js';
 
-/** https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_CreateTags.html; each tag goes to whoever owns the resource. */
+/**
+ * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_CreateTags.html
+ * Tags of resources that moto stores are forwarded to moto.
+ */
 export const createTags: Action = defineAction({
   name: 'CreateTags',
   params: { ResourceId: requiredList(text(64)), Tag: tagList },

@@ -51,7 +51,7 @@ function create(context: Context, given: Params): Volume {
   if (Object.keys(tags).length > 0) tagTable.put(volume.id, tags);
   context.work.queue(volume.id, `create ${volume.id}`, async () => {
     try {
-      // The files of a root are kept already, and nothing writes to them before a machine has them.
+      // A root volume shares the snapshot's files, which stay unchanged until an instance boots from them.
       if (volume.kind === 'data') {
         await context.host.volumes.create(volume.id, {
           sizeGiB: volume.sizeGiB,

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { ApiError } from '../protocol/error.js';
 import { paperCloud } from '../testing/paper-cloud.js';
 
-test('a VPC whose making fails half-way can be made again with the same block', async () => {
+test('a VPC whose creation fails halfway can be created again with the same CIDR block', async () => {
   let tries = 0;
   const cloud = await paperCloud(
     {},

@@ -10,8 +10,8 @@ import { defineAction, type Action } from './action.js';
 
 /**
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_CreateVpc.html
- * moto makes the record, the host the bridge. A CIDR that this host already uses is refused with `InvalidVpc.Range`.
- * Whatever fails, bridge and record are taken back: a client that tries again would find its own block in use.
+ * moto creates the record and the host creates a Linux bridge. A CIDR block that is in use on the host is refused with `InvalidVpc.Range`.
+ * On failure both are removed, so that a retry does not conflict with its own block.
  */
 export const createVpc: Action = defineAction({
   name: 'CreateVpc',

@@ -27,14 +27,14 @@ export const deleteSnapshot: Action = defineAction({
   },
 });
 
-/** An image that is launched from a snapshot. */
+/** Finds a registered image that uses the snapshot. */
 export function imageUsing(context: Context, { id }: Snapshot): Image | undefined {
   return context.store.images
     .all()
     .find((image) => image.state !== 'deregistered' && image.devices.some((d) => d.snapshotId === id));
 }
 
-/** Removes a snapshot and what it kept on the host. */
+/** Removes a snapshot and its data on the host. */
 export function removeSnapshot(context: Context, snapshot: Snapshot): void {
   const { snapshots, tags } = context.store;
   snapshots.remove(snapshot.id);

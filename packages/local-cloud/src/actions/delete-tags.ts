@@ -5,7 +5,10 @@ import { flatten } from '../protocol/query.js';
 import { defineAction, done, type Action } from './action.js';
 import { changeTags, splitIds } from './tags.js';
 
-/** https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DeleteTags.html; a value given must match, none deletes any. */
+/**
+ * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DeleteTags.html
+ * A tag with a value is deleted only if the value matches.
+ */
 export const deleteTags: Action = defineAction({
   name: 'DeleteTags',
   params: {

@@ -2,7 +2,10 @@ import { ids } from '../protocol/params.js';
 import { defineAction, done, type Action } from './action.js';
 import { refuseWhileUsed } from './in-use.js';
 
-/** https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DeleteVpc.html; the bridge goes with the record. */
+/**
+ * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DeleteVpc.html
+ * Also removes the VPC's Linux bridge.
+ */
 export const deleteVpc: Action = defineAction({
   name: 'DeleteVpc',
   params: { VpcId: ids.vpc },

@@ -25,7 +25,7 @@ export const deregisterImage: Action = defineAction({
     images.change(image.id, (current) => ({ ...current, state: 'deregistered' }));
     tags.remove(image.id);
     await context.imageStore.drop(image.id);
-    // A device that comes from no snapshot has none to delete.
+    // A device mapping without a snapshot has nothing to delete.
     const own = image.devices.flatMap(({ snapshotId }) => snapshots.get(snapshotId) ?? []);
     const outcomes = params.DeleteAssociatedSnapshots === true ? own.map((one) => forget(context, one)) : [];
     context.work.queue(image.id, `drop ${image.hostImageId}`, () =>
@@ -38,7 +38,7 @@ export const deregisterImage: Action = defineAction({
   },
 });
 
-/** "If a snapshot is associated with multiple AMIs, it is not deleted": the other image could not be launched any more. */
+/** Deletes an image's snapshot unless another image needs it: "If a snapshot is associated with multiple AMIs, it is not deleted". */
 function forget(context: Context, snapshot: Snapshot): XmlNode {
   const isShared = imageUsing(context, snapshot) !== undefined;
   if (!isShared) removeSnapshot(context, snapshot);

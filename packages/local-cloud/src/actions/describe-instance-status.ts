@@ -17,7 +17,10 @@ const filters: FilterTable<Instance> = {
   'system-status.reachability': (i) => (i.state === 'running' ? 'passed' : []),
 };
 
-/** https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DescribeInstanceStatus.html; only running ones unless asked. */
+/**
+ * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DescribeInstanceStatus.html
+ * Lists only running instances unless IncludeAllInstances is set.
+ */
 export const describeInstanceStatus: Action = defineAction({
   name: 'DescribeInstanceStatus',
   params: {
@@ -38,14 +41,14 @@ export const describeInstanceStatus: Action = defineAction({
 });
 
 /**
- * "Failed to boot the operating system" is a reason why the check of an instance fails, while that of its host passes:
+ * An instance whose operating system failed to boot fails its instance status check but passes the system status check:
  * https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/monitoring-system-instance-status-check.html
  */
 function isImpaired({ state, systemDown }: Instance): boolean {
   return state === 'running' && systemDown === true;
 }
 
-/** The host reports a machine as running once its init system runs: that is what both checks stand for here. */
+/** Both status checks pass once the instance is running, which here means that its init system has started. */
 function checkStatus(instance: Instance): 'ok' | 'not-applicable' {
   return instance.state === 'running' ? 'ok' : 'not-applicable';
 }

@@ -17,7 +17,10 @@ const filters: FilterTable<InstanceType> = {
   'vcpu-info.default-vcpus': (t) => String(t.vcpus),
 };
 
-/** https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DescribeInstanceTypes.html; the types this cloud knows. */
+/**
+ * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DescribeInstanceTypes.html
+ * Lists only the types that the local cloud supports.
+ */
 export const describeInstanceTypes: Action = defineAction({
   name: 'DescribeInstanceTypes',
   params: {

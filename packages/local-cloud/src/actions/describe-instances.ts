@@ -38,7 +38,10 @@ export const describeInstances: Action = defineAction({
   },
 });
 
-/** The instances Describe calls show, all or by id; an id that is not visible yet does not exist for the caller. */
+/**
+ * Returns the instances visible to Describe calls, all or by id. An id that is not yet visible (eventual consistency) is reported as not
+ * found.
+ */
 export function visibleInstances(context: Context, wanted: readonly string[] | undefined): Instance[] {
   const { instances } = context.store;
   if (wanted === undefined) return instances.allSeen();

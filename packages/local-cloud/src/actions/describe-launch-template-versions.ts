@@ -14,13 +14,12 @@ const filters: FilterTable<ParsedXml> = {
   'is-default-version': (version) => leaf(version, 'defaultVersion'),
 };
 
-/** So many versions a template may have, which is more than moto shows when it is not asked. */
+/** EC2's maximum number of versions per template. It is sent as MaxResults, because moto's default page is smaller. */
 const maxVersions = 10_000;
 
 /**
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DescribeLaunchTemplateVersions.html
- * moto shows the tags of the template itself among those of what it launches; EC2 does not, and Terraform would take
- * them off again at every plan.
+ * moto includes the template's own tags in its launch data. EC2 does not, and Terraform would show a difference in every plan.
  */
 export const describeLaunchTemplateVersions: Action = defineAction({
   name: 'DescribeLaunchTemplateVersions',

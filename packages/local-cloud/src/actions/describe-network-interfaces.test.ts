@@ -4,7 +4,7 @@ import { paperCloud } from '../testing/paper-cloud.js';
 
 const filter = (name: string, value: string): string => `Filter.1.Name=${name}&Filter.1.Value.1=${value}`;
 
-test('an instance with one address has no interface with one that is not primary', async () => {
+test('an instance with one address does not match the filter for secondary addresses', async () => {
   const cloud = await paperCloud({ staleReads: 'off' });
   const found = async (value: string): Promise<unknown> =>
     (await cloud.call('DescribeNetworkInterfaces', filter('addresses.primary', value)))[
@@ -16,7 +16,7 @@ test('an instance with one address has no interface with one that is not primary
   expect(await found('false')).toEqual({ item: [expect.anything()] });
 });
 
-test('the control plane is asked with the filters that it has, and not asked for what only instances answer', async () => {
+test('moto is queried with the filters that it supports, and skipped for instance-only filters', async () => {
   const cloud = await paperCloud();
   await cloud.call('DescribeNetworkInterfaces', filter('attachment.device-index', '0'));
   expect(cloud.asked).toEqual([]);
@@ -26,7 +26,7 @@ test('the control plane is asked with the filters that it has, and not asked for
   ]);
 });
 
-test('a failure of the control plane is not taken for the absence of interfaces', async () => {
+test('a moto failure is not reported as an empty list', async () => {
   const broken = () => {
     throw new ApiError('InternalError', 'moto broke', 500);
   };

@@ -41,7 +41,7 @@ function filters(accountId: string): FilterTable<Instance> {
 
 /**
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DescribeNetworkInterfaces.html
- * Instances' interfaces are ours, the others moto's; the answer holds both.
+ * Merges the instances' interfaces with the unattached ones that moto stores.
  */
 export const describeNetworkInterfaces: Action = defineAction({
   name: 'DescribeNetworkInterfaces',
@@ -66,7 +66,7 @@ export const describeNetworkInterfaces: Action = defineAction({
   },
 });
 
-/** Interfaces without an instance; they are moto's, and found by the filters that moto has for them. */
+/** Queries moto for the interfaces that are not attached to an instance. */
 async function motoInterfaces(
   context: Context,
   wanted: readonly string[] | undefined,
@@ -92,7 +92,7 @@ async function motoInterfaces(
   }
 }
 
-/** What moto has filters for, of interfaces. */
+/** The interface filters that moto supports. */
 const motoFilters: ReadonlySet<string> = new Set([
   ...['addresses.private-ip-address', 'attachment.attachment-id', 'attachment.instance-id'],
   ...['attachment.instance-owner-id', 'availability-zone', 'description', 'group-id', 'network-interface-id'],
@@ -100,7 +100,7 @@ const motoFilters: ReadonlySet<string> = new Set([
   ...['owner-id', 'requester-id', 'requester-managed', 'source-dest-check', 'status'],
 ]);
 
-/** Whether a filter is among them that only interfaces of ours can answer: nothing of moto's matches that one. */
+/** Whether the request has a filter that moto does not support, in which case none of moto's interfaces match. */
 function asksMore(filter: ParamTree): boolean {
   if (typeof filter === 'string') return false;
   return Object.values(filter).some((one) => {

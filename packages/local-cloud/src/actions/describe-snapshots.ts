@@ -38,7 +38,7 @@ export const describeSnapshots: Action = defineAction({
   run({ store, accountId, clock, latency }, params) {
     const tagsOf = (snapshot: Snapshot) => store.tags.seen(snapshot.id) ?? {};
     const matches = matcher(filters(accountId), params.Filter, tagsOf);
-    // Nobody shares a snapshot here: those there are belong to this account, which alone may use them.
+    // Snapshots of other accounts are never listed, so only this account can match Owner or RestorableBy.
     const mine = [params.Owner, params.RestorableBy].every(
       (who) => who?.some((one) => one === 'self' || one === accountId) ?? true,
     );

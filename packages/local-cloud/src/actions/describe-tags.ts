@@ -20,7 +20,10 @@ const filters: FilterTable<TagEntry> = {
   'resource-type': (tag) => resourceType(tag.resourceId),
 };
 
-/** https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DescribeTags.html; ours and moto's together. */
+/**
+ * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DescribeTags.html
+ * Merges the local cloud's tags with moto's.
+ */
 export const describeTags: Action = defineAction({
   name: 'DescribeTags',
   params: { Filter: filterParams, ...pageParams },

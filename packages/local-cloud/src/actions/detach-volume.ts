@@ -9,7 +9,7 @@ import { attachmentXml } from '../views/volume.js';
 import { defineAction, type Action } from './action.js';
 import { findInstance, findVolume } from './find.js';
 
-/** How often a busy device is tried again, in milliseconds: the detach goes through when the guest lets go. */
+/** The retry interval for detaching a busy device (ms). The detach succeeds once the guest unmounts it. */
 const retryMs = 500;
 
 /** https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DetachVolume.html */
@@ -60,7 +60,7 @@ function attachmentOf(volume: Volume): Attachment {
   return volume.attachment;
 }
 
-/** "If an EBS volume is the root device of an instance, it can't be detached while the instance is running." */
+/** AWS's rule: "If an EBS volume is the root device of an instance, it can't be detached while the instance is running." */
 function checkRoot(context: Context, { id }: Volume, { instanceId }: Attachment): void {
   if (findInstance(context, instanceId).state !== 'stopped') {
     throw new ApiError(
@@ -86,7 +86,7 @@ async function detach(context: Context, volumeId: string, { attachment, force }:
     await takeOff(context, volumeId, { attachment, force });
     return;
   }
-  // Off the machine's queue: a forced detach, a stop or a terminate gets its turn while this one sticks.
+  // Wait outside the instance's queue, so that a forced detach, stop or terminate can run while this detach is stuck.
   void stuck.released.then(() => {
     context.work.queue(instanceId, `detach ${volumeId}`, () =>
       takeOff(context, volumeId, { attachment, force }),
@@ -96,7 +96,7 @@ async function detach(context: Context, volumeId: string, { attachment, force }:
 
 async function takeOff(context: Context, volumeId: string, { attachment, force }: Detachment): Promise<void> {
   const { volumes } = context.store;
-  // Torn off meanwhile, and perhaps attached anew: that one is not this one.
+  // The volume was force-detached in the meantime, and may have a new attachment.
   if (volumes.get(volumeId)?.attachment?.id !== attachment.id) return;
   await context.pause(context.latency.detach);
   const volume = volumes.get(volumeId);
@@ -109,9 +109,8 @@ async function takeOff(context: Context, volumeId: string, { attachment, force }
     volumes.change(volumeId, detached);
     return;
   }
-  // "If an EBS volume is the root device or mounted, it stays in the busy state while detaching": it is not an error,
-  // and it ends when the guest unmounts. Tried again at the back of the machine's queue, so that a forced detach,
-  // a stop or a terminate asked for meanwhile goes first.
+  // AWS: "If an EBS volume is the root device or mounted, it stays in the busy state while detaching". The detach is retried until the
+  // guest unmounts it, at the back of the instance's queue so that a forced detach, stop or terminate runs first.
   volumes.change(volumeId, (volume) => ({ ...volume, attachment: { ...attachment, state: 'busy' } }));
   void context.clock.delay(retryMs, context.work.signal).then(() => {
     if (volumes.get(volumeId)?.attachment?.state !== 'busy') return;

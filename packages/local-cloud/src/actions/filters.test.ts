@@ -7,7 +7,7 @@ beforeAll(async () => {
   cloud = await paperCloud();
 });
 
-/** What an action cannot be asked without. */
+/** The required parameters of each action. */
 const needed: Readonly<Record<string, string>> = {
   DescribeLaunchTemplateVersions: 'LaunchTemplateId=lt-0123456789abcdef0',
   GetSubnetCidrReservations: 'SubnetId=subnet-00000001',
@@ -15,7 +15,7 @@ const needed: Readonly<Record<string, string>> = {
   GetConsoleOutput: 'InstanceId=i-0123456789abcdef0',
 };
 
-/** EC2 has no filters for these. */
+/** EC2 has no filters for these actions. */
 const unfiltered: ReadonlySet<string> = new Set(['DescribeInstanceAttribute', 'GetConsoleOutput']);
 const reading = [...ownedActions.keys()].filter((name) => /^(Describe|Get)/.test(name));
 
@@ -32,12 +32,12 @@ test.each(reading.filter((name) => !unfiltered.has(name)))(
       code: 'InvalidParameterValue',
       message: "The filter 'colour' is invalid",
     });
-    // A name that every object of the language has is no filter either.
+    // A property of Object.prototype must not be mistaken for a filter.
     expect(await asked(action, 'constructor')).toMatchObject({ code: 'InvalidParameterValue' });
   },
 );
 
-// An answer without members would say that nothing has the tag.
+// An empty result would wrongly suggest that no resource has the tag.
 test.each([
   'DescribeIamInstanceProfileAssociations',
   'DescribeInstanceCreditSpecifications',

@@ -5,7 +5,7 @@ import { instanceOfInterface, rootOf } from '../model/store.js';
 import type { Snapshot, Volume } from '../model/volume.js';
 import { ApiError } from '../protocol/error.js';
 
-/** The records that actions name by id, or the error EC2 gives for an id nobody has. */
+/** Finds an instance by id, or throws EC2's NotFound error. */
 
 export function findInstance(context: Context, id: string): Instance {
   const instance = context.store.instances.get(id);
@@ -13,7 +13,7 @@ export function findInstance(context: Context, id: string): Instance {
   return instance;
 }
 
-/** All of several instances; the error names every id that does not exist, as EC2's does. */
+/** Finds several instances. As in EC2, the error names every id that does not exist. */
 export function findInstances(context: Context, ids: readonly string[]): Instance[] {
   const missing = ids.filter((id) => context.store.instances.get(id) === undefined);
   if (missing.length > 0) throw noInstances(missing);

@@ -3,7 +3,7 @@ import { paperCloud, type PaperCloud } from '../testing/paper-cloud.js';
 
 const text = (value: unknown): string => (typeof value === 'string' ? value : '');
 
-/** A snapshot of a volume, completed. */
+/** Creates a volume and returns the id of a completed snapshot of it. */
 async function snapshotted(cloud: PaperCloud): Promise<string> {
   const volume = await cloud.call('CreateVolume', 'AvailabilityZone=us-east-1a&Size=1');
   await cloud.clock.advance(1000);

@@ -2,7 +2,7 @@ import type { Context } from '../context.js';
 import { holdsResources, type Instance } from '../model/instance.js';
 import { ApiError } from '../protocol/error.js';
 
-/** moto does not know our instances, so what they stand on is guarded here. */
+/** Refuses to delete a VPC, subnet or security group that an instance uses. moto cannot check this, because it does not know the instances. */
 export function refuseWhileUsed(
   context: Context,
   { what, id }: { readonly what: string; readonly id: string },

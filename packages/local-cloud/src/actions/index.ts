@@ -62,7 +62,7 @@ import { stopInstances } from './stop-instances.js';
 import { terminateInstances } from './terminate-instances.js';
 import { unassignPrivateIpAddresses } from './unassign-private-ip-addresses.js';
 
-/** Every EC2 action this cloud answers itself, by name. */
+/** The EC2 actions that the local cloud implements itself, by name. */
 export const ownedActions: ReadonlyMap<string, Action> = new Map(
   [
     assignPrivateIpAddresses,
@@ -128,7 +128,7 @@ export const ownedActions: ReadonlyMap<string, Action> = new Map(
   ].map((action) => [action.name, hearing(action)]),
 );
 
-/** Every action gets what is asked of it, whatever else a client's request says. */
+/** Wraps an action so that it receives only the parameters that request something, without empty or default values. */
 function hearing(action: Action): Action {
   return {
     ...action,
@@ -136,10 +136,7 @@ function hearing(action: Action): Action {
   };
 }
 
-/**
- * EC2 actions that are refused: they act on instances, volumes or images, which moto does not know, so passing them
- * through would answer with a record that nothing stands behind.
- */
+/** Unsupported EC2 actions on instances, volumes and images. They are refused, because moto would report success without any effect. */
 export const refusedActions: ReadonlySet<string> = new Set([
   'AllocateHosts',
   'AssignIpv6Addresses',

@@ -3,8 +3,8 @@ import type { XmlNode } from '../protocol/answer.js';
 import { leaf } from '../protocol/read-xml.js';
 
 /**
- * moto keeps subnet reservations and rules that refer to a group, and forgets their descriptions. Terraform reads them
- * back, finds them gone, and wants to make the resources anew. So they are kept here, by id, and put into the answers.
+ * Adds a stored description to moto's response. moto drops the descriptions of subnet reservations and of rules that refer to a group,
+ * which would make Terraform recreate those resources.
  */
 export function describedBy(
   descriptions: ReadonlyMap<string, string>,

@@ -13,7 +13,7 @@ const answers: MotoAnswers = {
 };
 const create = 'LaunchTemplateId=lt-00000001&LaunchTemplateData.ImageId=ami-00000001';
 
-test('a retry with its token makes one version', async () => {
+test('a retry with the same client token creates only one version', async () => {
   const cloud = await paperCloud({}, answers);
   const made = await cloud.call('CreateLaunchTemplateVersion', `${create}&ClientToken=once`);
   expect(await cloud.call('CreateLaunchTemplateVersion', `${create}&ClientToken=once`)).toEqual(made);
@@ -36,7 +36,7 @@ test.each([
   expect(cloud.asked).toEqual([]);
 });
 
-test('versions are filtered and paged here, because the control plane does neither', async () => {
+test('versions are filtered and paged locally, because moto does neither', async () => {
   const cloud = await paperCloud({}, answers);
   const numbers = async (query: string) => {
     const answer = await cloud.call(

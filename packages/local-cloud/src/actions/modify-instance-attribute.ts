@@ -33,7 +33,7 @@ export const modifyInstanceAttribute: Action = defineAction({
   },
   check: (context, params) => {
     const instance = findInstance(context, params.InstanceId);
-    // The machine's limits are set when it is made, so another type would be a record without effect.
+    // A container's resource limits are set at creation, so changing the instance type would have no effect.
     if (params.InstanceType !== undefined) {
       if (!instanceTypes.has(params.InstanceType.Value)) {
         throw new ApiError(

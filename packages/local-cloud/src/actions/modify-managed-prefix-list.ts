@@ -8,7 +8,10 @@ import { flatten } from '../protocol/query.js';
 import { leaf, members } from '../protocol/read-xml.js';
 import { defineAction, type Action } from './action.js';
 
-/** https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_ModifyManagedPrefixList.html; the machines follow at once. */
+/**
+ * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_ModifyManagedPrefixList.html
+ * The instances' firewall rules are updated before the call returns.
+ */
 export const modifyManagedPrefixList: Action = defineAction({
   name: 'ModifyManagedPrefixList',
   params: {
@@ -26,14 +29,14 @@ export const modifyManagedPrefixList: Action = defineAction({
     return inForce(context, () =>
       context.plane.ec2('ModifyManagedPrefixList', {
         ...flatten(call.params),
-        // moto takes the name away where none is given.
+        // moto clears the name if the request has none.
         PrefixListName: params.PrefixListName ?? leaf(prefixList, 'prefixListName'),
       }),
     );
   },
 });
 
-/** The list; moto knows of no way to refuse one that it does not have, or that is AWS's. */
+/** Finds a prefix list. Missing and AWS-managed lists are refused here, because moto does not refuse them. */
 async function findPrefixList({ plane }: Context, id: string): Promise<ParsedXml> {
   const answer = await plane.ec2('DescribeManagedPrefixLists', { 'PrefixListId.1': id });
   const [found] = members(answer, 'prefixListSet');
@@ -46,7 +49,7 @@ async function findPrefixList({ plane }: Context, id: string): Promise<ParsedXml
   return found;
 }
 
-/** Whoever changes entries says which version of them it has seen. */
+/** Optimistic locking: a request that changes entries must name the list's current version. */
 function checkVersion(prefixList: ParsedXml, given: number | undefined): void {
   if (given === undefined) {
     throw new ApiError('MissingParameter', 'The request must contain the parameter CurrentVersion');

@@ -12,7 +12,7 @@ import { findByInterface } from './find.js';
 
 /**
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_ModifyNetworkInterfaceAttribute.html
- * Interfaces of instances are ours, all others moto's.
+ * Requests for interfaces without an instance are forwarded to moto.
  */
 export const modifyNetworkInterfaceAttribute: Action = defineAction({
   name: 'ModifyNetworkInterfaceAttribute',

@@ -51,13 +51,13 @@ function plan(context: Context, given: Params): VolumeModification {
   return planModification(volume, asked, { earlier: store.modifications.get(volume.id), now: clock.now() });
 }
 
-/** The size is there when the modification says `optimizing`, as on EC2; the file system on it is the guest's business. */
+/** Applies a volume modification. As on EC2, the new size is usable from the state `optimizing`, and the guest must grow the file system. */
 async function carryOut(context: Context, { volumeId, original, target }: VolumeModification): Promise<void> {
   const { volumes, modifications } = context.store;
   const become = (change: Partial<VolumeModification>) =>
     modifications.change(volumeId, (current) => ({ ...current, ...change }));
   try {
-    // A root volume is the machine's own file system, which has no size of its own.
+    // A local root volume is the container's file system, which has no fixed size.
     const isDevice = volumes.get(volumeId)?.kind === 'data';
     await context.pause(context.latency.modify);
     if (isDevice && target.sizeGiB > original.sizeGiB) {

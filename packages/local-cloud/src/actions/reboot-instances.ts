@@ -21,7 +21,7 @@ export const rebootInstances: Action = defineAction({
   },
 });
 
-/** Where no system came up so far, one may still not: that is no failure of the reboot, and the instance runs on for EC2. */
+/** Reboots an instance. If its operating system had already failed to boot, failing again is not an error and the state stays `running`. */
 async function reboot({ store, host }: Context, id: string): Promise<void> {
   if (store.instances.get(id)?.systemDown !== true) {
     await host.machines.reboot(id);

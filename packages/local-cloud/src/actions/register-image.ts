@@ -19,7 +19,7 @@ export const registerImage: Action = defineAction({
   params: {
     Name: text(128),
     Description: text(255).optional(),
-    // No machine of this host starts from the others; calls that would need one are refused as on EC2.
+    // Images of another architecture can be registered but not booted. Calls that would boot one are refused as on EC2.
     Architecture: oneOf('x86_64', 'arm64').optional(),
     RootDeviceName: name(64),
     BlockDeviceMapping: deviceMappings,
@@ -62,7 +62,7 @@ export const registerImage: Action = defineAction({
   },
 });
 
-/** Under which id the host keeps the root file system that the mapping names. */
+/** Returns the host's id for the root file system that the device mapping names. */
 function rootContent(context: Context, rootDevice: string, mappings: readonly DeviceRequest[]): string {
   const snapshotId = mappings.find((mapping) => mapping.DeviceName === rootDevice)?.Ebs?.SnapshotId;
   if (snapshotId === undefined) {
@@ -83,13 +83,13 @@ function rootContent(context: Context, rootDevice: string, mappings: readonly De
   return content.hostImageId;
 }
 
-/** What an image keeps of a device: what a launch can follow, with EC2's rules for the type of the volume. */
+/** Converts a device mapping into an image's device, applying EC2's rules for the volume type. */
 function toDevice(context: Context, { DeviceName, Ebs = {} }: DeviceRequest): ImageDevice {
   if (Ebs.KmsKeyId !== undefined) throw unsupported('KmsKeyId of a device in RegisterImage');
   const snapshot = Ebs.SnapshotId === undefined ? undefined : findSnapshot(context, Ebs.SnapshotId);
   const sizeGiB = sizeOf(DeviceName, Ebs.VolumeSize, snapshot);
   const { VolumeType: type, Iops: iops, Throughput: throughput } = Ebs;
-  // A snapshot is encrypted or it is not, whatever the request says.
+  // The snapshot's encryption takes precedence over the request.
   const encrypted = snapshot?.encrypted ?? Ebs.Encrypted;
   return {
     device: DeviceName,

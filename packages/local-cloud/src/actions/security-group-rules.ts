@@ -22,7 +22,7 @@ export const revokeSecurityGroupIngress: Action = revoking('RevokeSecurityGroupI
 /** https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_RevokeSecurityGroupEgress.html */
 export const revokeSecurityGroupEgress: Action = revoking('RevokeSecurityGroupEgress');
 
-/** An action that adds rules: moto keeps the record; when the answer is given, the machines let pass what it says. */
+/** Defines an action that adds rules. moto stores them, and the instances' firewalls are updated before the call returns. */
 function authorizing(name: string): Action {
   return defineAction({
     name,
@@ -46,7 +46,7 @@ function authorizing(name: string): Action {
   });
 }
 
-/** An action that takes rules away, by what they say or by their ids. */
+/** Defines an action that revokes rules, by their content or by their ids. */
 function revoking(name: string): Action {
   return defineAction({
     name,
@@ -59,13 +59,13 @@ function revoking(name: string): Action {
   });
 }
 
-/** What says which group is meant. */
+/** The parameters that identify a security group. */
 interface GroupReference {
   readonly GroupId?: string | undefined;
   readonly GroupName?: string | undefined;
 }
 
-/** The id of the group that is meant: a name is that of a group of the default VPC, as on EC2. */
+/** Resolves a security group's id. As on EC2, a name refers to a group in the default VPC. */
 export async function groupIdOf({ plane, networks }: Context, group: GroupReference): Promise<string> {
   const { GroupId: id, GroupName: name } = group;
   if ((id === undefined) === (name === undefined)) {
@@ -78,7 +78,7 @@ export async function groupIdOf({ plane, networks }: Context, group: GroupRefere
   return found?.id ?? '';
 }
 
-/** moto takes a name for that of any VPC's group; it is told the id. */
+/** Replaces the group name with its id, because moto would match the name in any VPC. */
 async function withGroupId(
   context: Context,
   group: GroupReference,
@@ -87,7 +87,7 @@ async function withGroupId(
   return { ...everyPort(flatten(omit(params, 'GroupName'))), GroupId: await groupIdOf(context, group) };
 }
 
-/** EC2 takes any other protocol without ports, moto does not; -1 stands for all of them. */
+/** Fills in missing ports with -1 (all), because EC2 accepts rules without ports but moto does not. */
 function everyPort(flat: Readonly<Record<string, string>>): Record<string, string> {
   const filled: Record<string, string> = { ...flat };
   for (const [name, protocol] of Object.entries(flat)) {
@@ -97,7 +97,7 @@ function everyPort(flat: Readonly<Record<string, string>>): Record<string, strin
   return filled;
 }
 
-/** The description that was given for a rule that refers to a group; the other kinds moto remembers. */
+/** Returns the requested description of a rule that refers to a group. moto stores the descriptions of other rules itself. */
 function askedFor(asked: readonly Permission[], rule: ParsedXml): string | undefined {
   const group = leaf(rule, 'referencedGroupInfo', 'groupId');
   if (group === '') return undefined;

@@ -31,7 +31,7 @@ const answers: MotoAnswers = {
   CreateManagedPrefixList: () => ({ prefixList: {} }),
 };
 
-test('a group that an instance has is not deleted, by whichever name it is called', async () => {
+test('a group that an instance uses cannot be deleted, by id or by name', async () => {
   const cloud = await paperCloud({}, answers);
   await cloud.launch();
   const codes = [
@@ -48,7 +48,7 @@ test('a group that an instance has is not deleted, by whichever name it is calle
   expect(cloud.asked.filter(({ action }) => action.startsWith('Delete'))).toEqual([]);
 });
 
-test('rules are given in one way, and whole', async () => {
+test('rules must be complete and use only one parameter style', async () => {
   const cloud = await paperCloud({}, answers);
   const refusal = (query: string) =>
     cloud.refusal('RevokeSecurityGroupIngress', `GroupId=sg-00000001&${query}`);
@@ -84,7 +84,7 @@ test('the description of a rule that refers to a group is kept, and found with t
   );
 });
 
-test('a prefix list is changed by whoever has seen its version, and keeps its name', async () => {
+test('changing a prefix list requires its current version and keeps its name', async () => {
   const cloud = await paperCloud({}, answers);
   const refusal = (query: string) => cloud.refusal('ModifyManagedPrefixList', query);
   expect(await refusal('PrefixListId=pl-00000009')).toBe('InvalidPrefixListID.NotFound');
@@ -97,7 +97,7 @@ test('a prefix list is changed by whoever has seen its version, and keeps its na
 });
 
 test.each(['banana', '10.0.0.0', '2001:db8::/32', '10.0.0.0/8\nend'])(
-  'no prefix list of IPv4 has an entry that is %j',
+  'an IPv4 prefix list refuses the entry %j',
   async (cidr) => {
     const cloud = await paperCloud({}, answers);
     const Cidr = encodeURIComponent(cidr);
@@ -110,7 +110,7 @@ test.each(['banana', '10.0.0.0', '2001:db8::/32', '10.0.0.0/8\nend'])(
   },
 );
 
-test('a prefix list is made with what its family has', async () => {
+test('a new prefix list accepts only entries of its address family', async () => {
   const cloud = await paperCloud({}, answers);
   const create = 'PrefixListName=a&MaxEntries=1&AddressFamily=IPv6&Entry.1.Cidr=2001:db8::/32';
   expect(await cloud.refusal('CreateManagedPrefixList', create)).toBe('');

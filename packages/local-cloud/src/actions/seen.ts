@@ -1,7 +1,10 @@
 import type { LaggingTable } from '../model/versioned.js';
 import type { ApiError } from '../protocol/error.js';
 
-/** What a Describe call shows, all or by id; an id that is not visible yet does not exist for the caller. */
+/**
+ * Returns the records visible to a Describe call, all or by id. An id that is not yet visible (eventual consistency) is reported as not
+ * found.
+ */
 export function seenOf<T>(
   table: LaggingTable<T>,
   wanted: readonly string[] | undefined,

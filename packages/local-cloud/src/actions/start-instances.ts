@@ -47,7 +47,7 @@ function start(context: Context, instance: Instance): void {
     } catch (cause) {
       if (staysDown(context, instance.id)) return;
       await releasePublicAddress(context, instance.id).catch(() => undefined);
-      // The machine did not come up: it is stopped, and says why, instead of staying pending forever.
+      // The container failed to start. Report it as stopped with a reason, so that it does not stay pending forever.
       context.store.instances.change(instance.id, (current) => ({
         ...current,
         state: 'stopped',
@@ -61,7 +61,7 @@ function start(context: Context, instance: Instance): void {
   });
 }
 
-/** An instance whose system did not boot before, and does not now, runs for EC2 as it did then. */
+/** If the operating system had already failed to boot before the stop, reports the instance as running again, as EC2 would. */
 function staysDown({ store }: Context, instanceId: string): boolean {
   const isDown = store.instances.get(instanceId)?.systemDown === true;
   if (isDown) store.instances.change(instanceId, (current) => ({ ...current, state: 'running' }));

@@ -4,7 +4,7 @@ import { ApiError } from '../protocol/error.js';
 import { instanceOfInterface } from '../model/store.js';
 import { noImage, noInstances, noSnapshot, noVolume } from './find.js';
 
-/** The resource types this cloud owns, by id prefix, with EC2's names for them. */
+/** EC2's names of the resource types that the local cloud stores itself, by id prefix. */
 const types: Readonly<Record<string, string>> = {
   i: 'instance',
   vol: 'volume',
@@ -14,12 +14,12 @@ const types: Readonly<Record<string, string>> = {
   replacevol: 'replace-root-volume-task',
 };
 
-/** EC2's name for the type of a resource that this cloud owns. */
+/** Returns EC2's name for the type of a resource that the local cloud stores itself. */
 export function resourceType(id: string): string {
   return types[id.split('-')[0] ?? ''] ?? 'unknown';
 }
 
-/** Splits ids into those this cloud owns, which must exist, and those that are moto's. */
+/** Splits resource ids into those that the local cloud stores, which must exist, and those that moto stores. */
 export function splitIds(
   context: Context,
   resourceIds: readonly string[],
@@ -54,7 +54,7 @@ function isMine({ store }: Context, id: string): boolean {
   }
 }
 
-/** Changes the tags of resources this cloud owns; those of a kept image outlive the cloud by then. */
+/** Changes the tags of locally stored resources. An image's tags are also saved to the image store before it returns. */
 export async function changeTags(
   context: Context,
   ids: readonly string[],

@@ -19,11 +19,11 @@ const twoZones: MotoAnswers = {
 interface Batch {
   readonly cloud: PaperCloud;
   readonly query: string;
-  /** Of the instances, in the order of the request. */
+  /** Returns the instances' states in request order. */
   readonly states: () => (string | undefined)[];
 }
 
-/** Instances A and B in one zone, C and D in another, of which C is protected; as in the document of the action. */
+/** Launches A and B in one zone, and C (protected) and D in another, as in AWS's documentation of TerminateInstances. */
 async function batch(): Promise<Batch> {
   const cloud = await paperCloud({}, twoZones);
   const guarded = 'SubnetId=subnet-00000002&DisableApiTermination=true';
@@ -43,7 +43,7 @@ async function batch(): Promise<Batch> {
   };
 }
 
-test('a protected instance keeps those of the batch in its zone; the others are terminated, and the request fails', async () => {
+test('a protected instance spares the others in its zone; the rest are terminated, and the request fails', async () => {
   const { cloud, query, states } = await batch();
   expect(await cloud.refusal('TerminateInstances', query)).toBe('OperationNotPermitted');
   await cloud.clock.advance(1000);
@@ -57,7 +57,7 @@ test('a dry run of such a batch is refused, and terminates nothing', async () =>
   expect(states()).toEqual(['running', 'running', 'running', 'running']);
 });
 
-test('an unknown id in a batch keeps all of it', async () => {
+test('an unknown id prevents the termination of the whole batch', async () => {
   const { cloud, query, states } = await batch();
   const unknown = `${query}&InstanceId.5=i-0123456789abcdef0`;
   expect(await cloud.refusal('TerminateInstances', unknown)).toBe('InvalidInstanceID.NotFound');

@@ -14,7 +14,7 @@ export const terminateInstances: Action = defineAction({
   params: { InstanceId: requiredList(ids.instance), DryRun: flag },
   check: (context, params) => {
     const { refusal } = sortOut(findInstances(context, params.InstanceId));
-    // Only a dry run is refused before anything happens: the call itself terminates in the other zones, and fails then.
+    // Only a dry run fails up front. The real call terminates the instances in other zones and then fails.
     if (params.DryRun === true && refusal !== undefined) throw refusal;
   },
   run(context, params) {
@@ -27,15 +27,15 @@ export const terminateInstances: Action = defineAction({
   },
 });
 
-/** A batch: what of it is terminated, and with which error the request fails nevertheless. */
+/** The instances of a batch to terminate, and the error that the request still fails with, if any. */
 interface Sorted {
   readonly doomed: readonly Instance[];
   readonly refusal: ApiError | undefined;
 }
 
 /**
- * A protected instance keeps those of the batch that are in its zone; those in other zones are terminated, and the request
- * fails: "The specified instances that are in the same Availability Zone as the protected instance are not terminated."
+ * Selects the instances to terminate. If one is protected, the request fails but those in other zones are terminated. AWS: "The specified
+ * instances that are in the same Availability Zone as the protected instance are not terminated."
  */
 function sortOut(batch: readonly Instance[]): Sorted {
   const kept = batch.filter((instance) => instance.disableApiTermination || instance.disableApiStop);

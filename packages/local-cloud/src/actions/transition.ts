@@ -4,7 +4,7 @@ import type { XmlNode } from '../protocol/answer.js';
 import { ApiError } from '../protocol/error.js';
 import { stateXml } from '../views/instance.js';
 
-/** One entry of the answers of Start, Stop and Terminate: `before` is the record read before the change. */
+/** Builds one state change entry of a Start, Stop or Terminate response. `before` is the record before the change. */
 export function transition(context: Context, before: Instance): XmlNode {
   const now = context.store.instances.get(before.id) ?? before;
   return {
@@ -14,7 +14,7 @@ export function transition(context: Context, before: Instance): XmlNode {
   };
 }
 
-/** Refuses the whole call when one instance is in a state from which it cannot be done. */
+/** Refuses the whole call if any instance is not in one of the allowed states. */
 export function requireState(
   instances: readonly Instance[],
   allowed: readonly InstanceState[],

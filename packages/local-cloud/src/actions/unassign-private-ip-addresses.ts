@@ -31,7 +31,7 @@ export const unassignPrivateIpAddresses: Action = defineAction({
   },
 });
 
-/** Interfaces without an instance are moto's. */
+/** Unassigns addresses from an unattached interface, which moto stores. */
 async function unassignFree(
   context: Context,
   id: string,

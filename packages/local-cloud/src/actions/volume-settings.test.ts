@@ -25,14 +25,17 @@ test.each([
   ['VolumeType=gp3&Iops=100', 8, 'InvalidParameterValue'],
   ['KmsKeyId=alias/k', 8, 'InvalidParameterDependency'],
   ['VolumeType=gp3&Iops=4000&Throughput=250', 20_000, ''],
-] as const)('%s is judged alike for a volume and for a device of a launch', async (settings, size, code) => {
-  const cloud = await paperCloud();
-  const created = `AvailabilityZone=us-east-1a&Size=${size}&${settings}`;
-  expect(await cloud.refusal('CreateVolume', created)).toBe(code);
-  expect(await launchRefused(cloud, `VolumeSize=${size}&${settings}`)).toBe(code);
-});
+] as const)(
+  '%s is validated the same way for a volume and for a launch device',
+  async (settings, size, code) => {
+    const cloud = await paperCloud();
+    const created = `AvailabilityZone=us-east-1a&Size=${size}&${settings}`;
+    expect(await cloud.refusal('CreateVolume', created)).toBe(code);
+    expect(await launchRefused(cloud, `VolumeSize=${size}&${settings}`)).toBe(code);
+  },
+);
 
-test('the root of a launch and a device of it show the baseline of gp3, as a volume does', async () => {
+test('gp3 devices of a launch report the same baseline performance as a volume', async () => {
   const cloud = await paperCloud();
   await cloud.launch(device('VolumeSize=1&VolumeType=gp3'));
   const baseline = { type: 'gp3', iops: 3000, throughput: 125 };
@@ -59,7 +62,7 @@ test('an image keeps the performance of its devices, and a launch may change the
   expect(other?.iops).toBeUndefined();
 });
 
-test('an image is registered with what it says of its devices and of its network adapter', async () => {
+test('a registered image keeps its device and network adapter settings', async () => {
   const cloud = await paperCloud();
   const source = await cloud.launch();
   await cloud.clock.advance(1000);

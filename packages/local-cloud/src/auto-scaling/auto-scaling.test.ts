@@ -67,7 +67,7 @@ test('a group launches machines with its name and its propagated tags, and they 
   expect(store.tags.get(first)).toEqual({ 'aws:autoscaling:groupName': 'kv', Role: 'kv', More: '' });
 });
 
-test('a template with a network interface is launched in the group’s subnet', async () => {
+test("a template with a network interface is launched in the group's subnet", async () => {
   const { later } = await cloudWithGroup('', { networkInterfaceSet: { item: [{ deviceIndex: '0' }] } });
   expect(await later()).toHaveLength(2);
 });

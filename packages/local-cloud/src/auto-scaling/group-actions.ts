@@ -23,7 +23,7 @@ const settings = {
   DesiredCapacity: size.optional(),
   HealthCheckType: oneOf('EC2', 'ELB').optional(),
   HealthCheckGracePeriod: integer(0, 2 ** 31 - 1).optional(),
-  // Terraform always sends it.
+  // Accepted only because Terraform always sends this parameter.
   NewInstancesProtectedFromScaleIn: z
     .literal('false', 'The local cloud has no scale-in protection.')
     .optional(),

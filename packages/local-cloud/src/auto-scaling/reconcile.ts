@@ -7,13 +7,13 @@ import type { GroupInstance, ScalingActivity, ScalingGroup } from '../model/scal
 import { nextLaunch, nextTermination, type Termination } from './decide.js';
 import { launchInstance } from './membership.js';
 
-/** AWS reacts within minutes. This is much sooner, so that a short test notices a process that is not suspended (ms). */
+/** The reconciliation interval (ms). AWS takes minutes; this is much shorter so that a test notices a process that was not suspended. */
 const everyMs = 500;
 
-/** Keeps a template that cannot boot from launching two machines a second (ms). */
+/** The delay after a failed launch (ms), so that a template that cannot boot does not launch two instances per second. */
 const retryMs = 10_000;
 
-/** One page of `DescribeScalingActivities`. */
+/** The number of activities kept, which is one page of `DescribeScalingActivities`. */
 const keptActivities = 100;
 
 /** Keeps a group at its desired capacity until it is deleted or the cloud stops. Errors go to the cloud's background failures. */
@@ -89,7 +89,7 @@ function failsHealthCheck(
   );
 }
 
-/** As on AWS, EC2's termination protection does not stop a group. */
+/** Terminates a group's instance. As on AWS, EC2's termination protection does not prevent this. */
 function terminate(context: Context, group: ScalingGroup, { instance, cause }: Termination): void {
   instance.lifecycle = 'Terminating';
   const state = context.store.instances.get(instance.id)?.state;

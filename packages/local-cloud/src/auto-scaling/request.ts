@@ -47,7 +47,10 @@ export function invalid(message: string): ApiError {
   return new ApiError('ValidationError', message);
 }
 
-/** @throws {ApiError} if there is no such group. */
+/**
+ * Finds an Auto Scaling group by name.
+ * @throws {ApiError} if there is no such group.
+ */
 export function findGroup({ store }: Context, name: string): ScalingGroup {
   const group = store.scalingGroups.get(name);
   if (group === undefined) throw invalid(`AutoScalingGroup name not found - ${name}`);

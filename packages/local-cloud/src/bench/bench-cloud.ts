@@ -20,7 +20,7 @@ import { LocalCloud } from '../cloud.js';
 import { startMoto } from '../moto/process.js';
 import { sshBanner, timed } from './measure.js';
 
-/** A cloud with five instances and a bare moto beside it with as many, and the operations that are measured. */
+/** The benchmark fixture: a local cloud and a plain moto server with five instances each, and the measured operations. */
 export interface BenchCloud extends AsyncDisposable {
   launchToBanner(): Promise<number>;
   describe(kind: 'instances' | 'vpcs', of: 'ours' | 'moto'): Promise<unknown>;
@@ -29,7 +29,7 @@ export interface BenchCloud extends AsyncDisposable {
   image(): Promise<number>;
 }
 
-/** Opens both; Describe calls are not stale here, so that what is measured is the work and not the lag. */
+/** Starts the fixture. Stale reads are off, so that the benchmark measures work and not simulated lag. */
 export async function openBenchCloud(): Promise<BenchCloud> {
   const cloud = await LocalCloud.start({ staleReads: 'off' });
   const moto = await startMoto('bench', process.env);
@@ -92,7 +92,7 @@ async function subnet(ec2: EC2Client): Promise<string> {
   return made.Subnet?.SubnetId ?? '';
 }
 
-/** The default group of a VPC lets in its members only; the one who waits for the banner stands at the VPC's router. */
+/** Allows SSH from the VPC's range, because the default group admits only its members and the benchmark connects from the router address. */
 async function admitSsh(ec2: EC2Client, vpcId: string): Promise<void> {
   const Filters = [
     { Name: 'vpc-id', Values: [vpcId] },

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { dockerFloor } from './floor.js';
 
-test('the floor of a launch ends with the banner; the container is removed, but not on its time', async () => {
+test('the baseline launch time ends at the SSH banner and excludes removing the container', async () => {
   let now = 0;
   const asked: string[] = [];
   const costs: Readonly<Record<string, number>> = { run: 300, inspect: 20, rm: 10_000 };

@@ -6,7 +6,7 @@ import { sshBanner } from './measure.js';
 
 const run = promisify(execFile);
 
-/** What the floor is measured with; `now` in milliseconds. */
+/** The dependencies of the baseline measurement; `now` returns milliseconds. */
 export interface FloorTools {
   readonly docker: (...args: string[]) => Promise<string>;
   readonly banner: (host: string) => Promise<void>;
@@ -20,10 +20,9 @@ const realTools: FloorTools = {
 };
 
 /**
- * The floor for a launch, in milliseconds: `docker run` of the same image with systemd, from the command to the SSH
- * banner. First boot is made equal: host keys of the same kinds are generated (no RSA key, whose making takes long), and
- * the units that ask the metadata service are left out, as there is none. Removing the container is not part of it, as
- * terminating the machine is no part of a launch.
+ * Measures the baseline launch time in milliseconds: from `docker run` of the same image with systemd to the SSH banner. For a fair
+ * comparison it generates the same host key types (no slow RSA key), disables the units that need the metadata service, and excludes
+ * removing the container.
  */
 export async function dockerFloor({ docker, banner, now }: FloorTools = realTools): Promise<number> {
   const boot =

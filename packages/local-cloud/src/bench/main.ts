@@ -3,7 +3,7 @@ import { dockerFloor } from './floor.js';
 import { median, timed } from './measure.js';
 import { LocalCloud } from '../cloud.js';
 
-/** Pairs measured one after the other, so that a noisy moment hits both sides. */
+/** The number of measurement pairs. Both sides are measured back to back, so that noise affects them equally. */
 const pairs = 5;
 /** Describe calls per side and pair. */
 const describes = 40;

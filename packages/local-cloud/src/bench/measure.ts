@@ -1,21 +1,21 @@
 import { connect } from 'node:net';
 import { until } from '../until.js';
 
-/** Milliseconds that something takes. */
+/** Measures how long an action takes, in milliseconds. */
 export async function timed(act: () => Promise<unknown>): Promise<number> {
   const started = performance.now();
   await act();
   return performance.now() - started;
 }
 
-/** The middle value; of an even number of values the lower middle one. */
+/** Returns the median, or the lower middle value for an even count. */
 export function median(values: readonly number[]): number {
   return [...values].sort((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? Number.NaN;
 }
 
 /**
- * Waits for the SSH banner: a connect alone proves nothing. What is sent to a machine that is not there yet is lost, as on
- * EC2, and a connection tries again after a whole second only; so each try gets a moment, and then there is a new one.
+ * Waits for the SSH banner, since a TCP connect alone proves nothing. Packets to an instance that is not up yet are dropped, as on EC2, and
+ * TCP retransmits only after a second, so it uses many short attempts.
  */
 export async function sshBanner(host: string): Promise<void> {
   const greeted = async (): Promise<true | undefined> => (await banner(host)) || undefined;

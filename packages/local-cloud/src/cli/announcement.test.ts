@@ -20,7 +20,7 @@ const recordedOnly = {
 };
 const json = (of: AnnouncedCloud) => JSON.parse(announcement(of, true).data) as unknown;
 
-test('people are told what the host cannot do, and nothing of it where it can', () => {
+test('the text mentions host limitations only if there are any', () => {
   const line = 'Cloud c1, base image ami-base, seed 5. Ctrl-C ends it.\n';
   expect(announcement(cloud, false).words).toBe(line);
   expect(announcement(recordedOnly, false).words).toBe(
@@ -28,7 +28,7 @@ test('people are told what the host cannot do, and nothing of it where it can', 
   );
 });
 
-test('programs are told whether groups are enforced, and why not', () => {
+test('the JSON reports whether security groups are enforced, and why not', () => {
   expect(json(cloud)).toMatchObject({ cloudId: 'c1', enforcesSecurityGroups: true });
   expect(json(cloud)).not.toHaveProperty('whyNotEnforced');
   expect(json(recordedOnly)).toMatchObject({
@@ -37,7 +37,7 @@ test('programs are told whether groups are enforced, and why not', () => {
   });
 });
 
-test('an image that the store could not give is named with its reason', () => {
+test('a damaged image in the store is reported with the reason', () => {
   const damagedImages = [{ imageId: 'ami-1', reason: 'Its files are gone.' }];
   expect(announcement({ ...cloud, damagedImages }, false).words).toContain(
     "The image store's ami-1 is damaged and left out. Its files are gone.\n",

@@ -1,7 +1,7 @@
 import type { LocalCloud } from '../cloud.js';
 import { shellExports } from './shell-exports.js';
 
-/** What is said of a cloud that has just started. */
+/** The properties of a cloud that `up` prints after starting it. */
 export type AnnouncedCloud = Pick<
   LocalCloud,
   | 'cloudId'
@@ -16,7 +16,7 @@ export type AnnouncedCloud = Pick<
   | 'whyNotEnforced'
 >;
 
-/** Data for programs, as shell exports or as a line of JSON, and words for people, with what this host cannot do. */
+/** Formats the output of `up`: `data` as shell exports or a JSON line, and `words` as text that includes the host's limitations. */
 export function announcement(
   cloud: AnnouncedCloud,
   asJson: boolean,

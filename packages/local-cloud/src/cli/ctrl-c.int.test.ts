@@ -22,13 +22,13 @@ const ctrlC = '\u0003';
 const workspace = join(import.meta.dirname, '../../../..');
 
 test.each<[program: string, command: string, subnet: string, code: number]>([
-  // The terminal signals npx and the command alike, and npx hands on what it got. Where its shell is bash, which becomes the
-  // command instead of waiting for it, the command hears it twice within a millisecond or two.
+  // The terminal signals both npx and the command, and npx forwards the signal. If its shell is bash, which execs the command, the command
+  // receives it twice within a millisecond or two.
   ['npx', `npx --call '"${process.execPath}" "${main}" up --seed 1'`, '10.98.2.0/24', 130],
-  // Nx hears it too, and waits for the command, whose code it does not keep.
+  // Nx also receives the signal and waits for the command, but does not preserve its exit code.
   ['nx', 'npx nx run local-cloud:up --seed=1', '10.98.3.0/24', 1],
 ])(
-  'one Ctrl-C in a terminal ends a cloud that %s started, and nothing of it is left',
+  'one Ctrl-C in a terminal stops a cloud that %s started and leaves nothing behind',
   async (_, command, subnet, code) => {
     const terminal = follow(
       spawn('script', ['--quiet', '--flush', '--return', '--command', command, '/dev/null'], {

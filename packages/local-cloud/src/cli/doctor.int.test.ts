@@ -15,7 +15,7 @@ afterEach(() => {
   else process.env['DOCKER_HOST'] = engineBefore;
 });
 
-/** What the command writes and how it ends. */
+/** Runs `doctor` and returns its output and exit codes. */
 async function doctor(...args: string[]): Promise<{ readonly stdout: string; readonly codes: number[] }> {
   let stdout = '';
   const codes: number[] = [];
@@ -28,18 +28,18 @@ async function doctor(...args: string[]): Promise<{ readonly stdout: string; rea
   return { stdout, codes };
 }
 
-test('on a host that runs clouds nothing is missing, and what a start finds out is found out here', async () => {
+test('on a working host nothing is missing, and the checks of a real start are run', async () => {
   const { stdout, codes } = await doctor('--json');
   const { runs, findings } = answer.parse(JSON.parse(stdout));
   expect(findings.filter(({ verdict }) => verdict === 'missing')).toEqual([]);
   expect([runs, codes]).toEqual([true, [0]]);
   expect(findings.find(({ check }) => check === 'security groups')?.verdict).toBe('works');
-  // Each was tried: a container with a device of its own, and a moto that served and told its version.
+  // Both were really tested: a container with its own device, and a moto server that reported its version.
   expect(findings.find(({ check }) => check === 'device filter')?.says).toMatch(/read the block device/);
   expect(findings.find(({ check }) => check === 'moto')?.says).toMatch(/\d+\.\d+\.\d+\.$/);
 });
 
-test('where no engine answers it says so, says what to type, and fails', async () => {
+test('an unreachable Docker engine is reported with the command that fixes it, and the check fails', async () => {
   process.env['DOCKER_HOST'] = 'unix:///nonexistent/docker.sock';
   const { stdout, codes } = await doctor();
   expect(stdout).toMatch(

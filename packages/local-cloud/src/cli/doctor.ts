@@ -5,7 +5,7 @@ import { gatherHostFacts } from '../doctor/gather.js';
 import { columns } from './machine-table.js';
 import type { Terminal } from './program.js';
 
-/** Adds the command; exit code 0 when a cloud can run here, 1 when something that it needs is missing. */
+/** Adds the `doctor` command, which exits with 0 if a cloud can run on this host and with 1 if a requirement is missing. */
 export function addDoctor(
   program: Command,
   terminal: Terminal,
@@ -28,7 +28,7 @@ export function addDoctor(
 
 const signs = { works: 'ok', partly: 'partly', missing: 'MISSING' } as const;
 
-/** One line a finding, and below it what to type. */
+/** Formats one line per finding, followed by the command that fixes it. */
 export function findingsText(findings: readonly Finding[]): string {
   return columns(
     findings.flatMap(({ check, verdict, says, type }) => [

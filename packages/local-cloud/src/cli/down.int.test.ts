@@ -23,14 +23,14 @@ const exists = (path: string): Promise<boolean> =>
     () => false,
   );
 
-/** The processes below one, as the kernel has them. */
+/** Lists a process's descendants from /proc. */
 async function below(pid: number): Promise<number[]> {
   const children = await readFile(`/proc/${pid}/task/${pid}/children`, 'utf8').catch(() => '');
   const direct = children.trim().split(' ').filter(Boolean).map(Number);
   return [...direct, ...(await Promise.all(direct.map(below))).flat()];
 }
 
-test('down --all removes what a killed cloud left, its key and its control plane too, and spares one that runs', async () => {
+test("down --all removes a killed cloud's resources, key and moto server, and spares a running cloud", async () => {
   const [doomed, living] = [start('up', '--seed', '1'), start('up', '--seed', '1')];
   await Promise.all([isUp(doomed.text), isUp(living.text)]);
   const [cloudId, livingId] = [cloudIdIn(doomed.text.err), cloudIdIn(living.text.err)];
@@ -42,7 +42,7 @@ test('down --all removes what a killed cloud left, its key and its control plane
   const key = join(defaultRegistryDir, 'running', `${cloudId}.json`);
   const processes = await below(doomed.child.pid ?? 0);
   expect(await exists(key)).toBe(true);
-  // The command itself is not among them: what is below it is moto and what watches over it.
+  // The list excludes the command itself; its descendants are moto and moto's watchdog.
   expect(processes.length).toBeGreaterThan(0);
 
   doomed.child.kill('SIGKILL');

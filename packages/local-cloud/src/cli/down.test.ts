@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { down } from './down.js';
 
-/** What the command says, and what it cleans up with. */
+/** Runs `down` and returns its output and the force flag that it passed to cleanup. */
 async function said(force: boolean, json: boolean): Promise<{ out: string; err: string; forced: unknown }> {
   const heard = { out: '', err: '', forced: undefined as unknown };
   const terminal = {
@@ -19,7 +19,7 @@ async function said(force: boolean, json: boolean): Promise<{ out: string; err: 
   return heard;
 }
 
-test('a cloud that runs is spared and named, with the way to remove it', async () => {
+test('a running cloud is spared and reported, with the option that removes it', async () => {
   expect(await said(false, false)).toEqual({
     out: '',
     forced: false,
@@ -31,7 +31,7 @@ test('--force removes it too', async () => {
   expect(await said(true, false)).toMatchObject({ forced: true, err: 'dead: removed.\nliving: removed.\n' });
 });
 
-test('as JSON nothing is said beside the data', async () => {
+test('--json prints only the data', async () => {
   const { out, err } = await said(false, true);
   expect(err).toBe('');
   expect(JSON.parse(out)).toMatchObject([{ cloudId: 'dead' }, { cloudId: 'living', kind: 'running' }]);

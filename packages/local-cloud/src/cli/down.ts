@@ -1,14 +1,14 @@
 import { cleanup } from '../machines/cleanup.js';
 import type { Terminal } from './program.js';
 
-/** What `down` takes. */
+/** The options of the `down` command. */
 export interface DownOptions {
   readonly all: boolean;
   readonly force: boolean;
   readonly json: boolean;
 }
 
-/** Removes what dead clouds left; a living one is named and spared unless forced. */
+/** Removes the resources of dead clouds. A running cloud is reported and kept unless `force` is set. */
 export async function down(
   options: DownOptions,
   terminal: Terminal,

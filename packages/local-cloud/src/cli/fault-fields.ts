@@ -1,12 +1,12 @@
-/** The fields that are numbers; what looks like one elsewhere is a name, a message or a code. */
+/** The numeric fields of faults. Other fields stay strings even if they look like numbers. */
 const numbers: ReadonlySet<string> = new Set([
   ...['skip', 'count', 'percent', 'seconds', 'status', 'ms', 'maxMs', 'scale'],
   ...['bytesPerSecond', 'operationsPerSecond'],
 ]);
 
 /**
- * `count=3`, `operations=AttachVolume,DetachVolume`, `between=i-…,zone` as a field of a fault: what it is by its name, whether it is
- * a good one by the cloud's judgement. Throws a sentence when it is no field.
+ * Parses a fault field such as `count=3`, `operations=AttachVolume,DetachVolume` or `between=i-…,zone`. The field's name determines its
+ * type, and the cloud validates the value. Throws if the text is not `field=value`.
  */
 export function parseField(text: string): [string, unknown] {
   const at = text.indexOf('=');

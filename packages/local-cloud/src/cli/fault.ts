@@ -4,7 +4,7 @@ import { parseField } from './fault-fields.js';
 import { columns } from './machine-table.js';
 import type { Terminal } from './program.js';
 
-/** What every `fault` command takes. */
+/** The options shared by all `fault` commands. */
 export interface FaultOptions {
   readonly cloud?: string;
   readonly json: boolean;
@@ -23,7 +23,7 @@ const happened = z.object({
   forgotten: z.number(),
 });
 
-/** Adds a fault of a kind with fields as `field=value`; the cloud judges them. */
+/** Adds a fault of the given kind with `field=value` arguments, which the cloud validates. */
 export async function addFault(
   kind: string,
   fields: readonly string[],
@@ -37,7 +37,7 @@ export async function addFault(
   else terminal.stderr(`${added.name}: added to ${cloud.cloudId}.\n`);
 }
 
-/** Lists the faults of a cloud with what they did. */
+/** Lists a cloud's faults with their hit counts. */
 export async function listFaults(options: FaultOptions, terminal: Terminal): Promise<void> {
   const cloud = await chooseCloud(options.cloud);
   const faults = z.array(status).parse(await askControl(cloud, 'GET'));
@@ -58,7 +58,7 @@ export async function listFaults(options: FaultOptions, terminal: Terminal): Pro
   terminal.stdout(columns([['FAULT', 'KIND', 'MATCHED', 'HIT', 'HOLDS', 'FIELDS'], ...rows]));
 }
 
-/** Lists what faults of a cloud did, oldest first. */
+/** Lists the events that a cloud's faults caused, oldest first. */
 export async function listEvents(options: FaultOptions, terminal: Terminal): Promise<void> {
   const cloud = await chooseCloud(options.cloud);
   const answer = happened.parse(await askControl(cloud, 'GET', { path: '/events' }));
@@ -76,7 +76,7 @@ export async function listEvents(options: FaultOptions, terminal: Terminal): Pro
   terminal.stdout(columns([['TIME', 'FAULT', 'KIND', 'WHAT'], ...rows]));
 }
 
-/** Removes a fault; what it held is let go. */
+/** Removes a fault and resumes the operations that it blocked. */
 export async function removeFault(name: string, options: FaultOptions, terminal: Terminal): Promise<void> {
   const cloud = await chooseCloud(options.cloud);
   const removed = await askControl(cloud, 'DELETE', { path: `/${encodeURIComponent(name)}` });
@@ -87,7 +87,7 @@ export async function removeFault(name: string, options: FaultOptions, terminal:
 function fieldText(value: unknown): string {
   if (Array.isArray(value)) return value.map(fieldText).join(',');
   if (typeof value !== 'object' || value === null) return String(value);
-  // A party of a partition; what it is, is plain from how it looks.
+  // Print one side of a partition without its kind, which is evident from the value.
   return Object.entries(value)
     .filter(([field, named]) => field !== 'kind' || named === 'operator')
     .map(([, named]) => String(named))

@@ -2,13 +2,13 @@ import { dropStored, listStored, type StoredImage } from '../image-store/stored-
 import { columns } from './machine-table.js';
 import type { Terminal } from './program.js';
 
-/** What `images` takes. */
+/** The options of the `images` commands. */
 export interface ImagesOptions {
   readonly imageStore: string;
   readonly json: boolean;
 }
 
-/** Lists what a store holds, damaged entries with what is wrong with them. */
+/** Lists the images in a store, including damaged entries and their problems. */
 export async function listImages(options: ImagesOptions, terminal: Terminal): Promise<void> {
   const images = await listStored(options.imageStore);
   if (options.json) {
@@ -28,7 +28,7 @@ function row(image: StoredImage): string[] {
   return [imageId, name, created, String(Math.round(bytes / 2 ** 20)), 'available'];
 }
 
-/** Removes images from a store; clouds that run keep what they have. One that is not there fails the command. */
+/** Removes images from a store without affecting running clouds. Fails if an image does not exist. */
 export async function removeImages(
   imageIds: readonly string[],
   options: ImagesOptions,

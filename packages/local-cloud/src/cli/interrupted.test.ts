@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { interruptible } from './interrupted.js';
 
-/** What comes of signals heard at these times, in milliseconds. */
+/** Delivers signals at these times (ms) and counts the repeated interrupts. */
 async function signalsAt(...times: readonly number[]): Promise<{ readonly again: number }> {
   let [now, again] = [0, 0];
   const { promise, heard } = interruptible(
@@ -16,10 +16,10 @@ async function signalsAt(...times: readonly number[]): Promise<{ readonly again:
   return { again };
 }
 
-test('one Ctrl-C that is heard more than once, as under npx, is one wish', async () => {
+test('one Ctrl-C that is delivered more than once, as under npx, counts once', async () => {
   expect(await signalsAt(1000, 1002, 1499)).toEqual({ again: 0 });
 });
 
-test('a Ctrl-C after half a second is a second wish', async () => {
+test('a Ctrl-C after half a second counts as a second interrupt', async () => {
   expect(await signalsAt(1000, 1002, 1500)).toEqual({ again: 1 });
 });

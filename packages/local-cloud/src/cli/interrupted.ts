@@ -1,4 +1,4 @@
-/** The wish to stop: Ctrl-C, SIGTERM, or the terminal was closed. */
+/** A pending stop request: Ctrl-C, SIGTERM or a closed terminal. */
 export interface Interrupt {
   readonly promise: Promise<void>;
   dispose(): void;
@@ -7,13 +7,12 @@ export interface Interrupt {
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**
- * One Ctrl-C may be heard more than once: the terminal sends it to the whole group, and `npx` and Nx hand on what they got
- * themselves. What follows the first within so many milliseconds is the same wish; taken for a second one it would end
- * the process before anything is removed.
+ * Signals within this many milliseconds of the first count as one interrupt. The terminal signals the whole process group, and `npx` and Nx
+ * forward the signal too. Treating that as a second interrupt would exit before cleanup.
  */
 const sameWishMs = 500;
 
-/** Listens for the first interrupt; a second one calls `again`, for people who will not wait. */
+/** Listens for the first interrupt. A second one calls `again`, so that the user can exit without waiting. */
 export function interrupted(again: () => void): Interrupt {
   const { promise, heard } = interruptible(again, () => performance.now());
   for (const signal of signals) process.on(signal, heard);
@@ -25,7 +24,7 @@ export function interrupted(again: () => void): Interrupt {
   };
 }
 
-/** The same without a process: `heard` is called for every signal. `now` is in milliseconds, from wherever. */
+/** The logic of {@link interrupted} without process signals: call `heard` for each signal. `now` returns milliseconds from any origin. */
 export function interruptible(
   again: () => void,
   now: () => number,

@@ -24,10 +24,10 @@ import {
 
 afterEach(endAll);
 
-/** The promise is made for this number. */
+/** The number of killed clouds after which cleanup must leave nothing behind. */
 const kills = 20;
 
-/** What a cloud is at when it is killed. A call that nobody answers any more is no failure of the test. */
+/** The operations that are in progress when a cloud is killed. Their calls may go unanswered without failing the test. */
 const moments: readonly ((ec2: EC2Client, cidr: string) => Promise<unknown>)[] = [
   () => Promise.resolve(),
   (ec2, cidr) => Promise.race([unanswered(oneMachine(ec2, cidr)), after(400)]),
@@ -43,7 +43,7 @@ const moments: readonly ((ec2: EC2Client, cidr: string) => Promise<unknown>)[] =
   },
 ];
 
-/** A machine that runs, with its volume. */
+/** Launches an instance with a volume and waits until it is running. */
 async function running(client: EC2Client, cidr: string): Promise<string> {
   const id = await oneMachine(client, cidr);
   await waitUntilInstanceRunning(

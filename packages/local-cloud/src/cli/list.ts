@@ -2,12 +2,12 @@ import { runningClouds } from '../running-clouds.js';
 import { columns } from './machine-table.js';
 import type { Terminal } from './program.js';
 
-/** What `list` takes. */
+/** The options of the `list` command. */
 export interface ListOptions {
   readonly json: boolean;
 }
 
-/** Lists the clouds that run; credentials are printed for programs only, not for who looks over a shoulder. */
+/** Lists the running clouds. Credentials appear only in the JSON output, to keep them off the screen. */
 export async function list(options: ListOptions, terminal: Terminal): Promise<void> {
   const clouds = await runningClouds();
   if (options.json) {

@@ -3,7 +3,7 @@ import { terminalLine } from './terminal-line.js';
 
 const headings = ['INSTANCE', 'NAME', 'STATE', 'TYPE', 'ZONE', 'PRIVATE', 'PUBLIC', 'VOLUMES'];
 
-/** The machines as aligned columns; a line of its own when there are none. */
+/** Formats the instances as a table, or as one line if there are none. */
 export function machineTable(machines: readonly MachineSummary[]): string {
   if (machines.length === 0) return 'No machines.\n';
   const rows = machines.map((machine) => [
@@ -19,7 +19,7 @@ export function machineTable(machines: readonly MachineSummary[]): string {
   return columns([headings, ...rows]);
 }
 
-/** Rows padded to the widest cell of each column; a name that somebody gave stays in its cell. */
+/** Pads rows to the widest cell of each column. Cells are sanitized, so that user-supplied names cannot break the layout. */
 export function columns(given: readonly (readonly string[])[]): string {
   const rows = given.map((row) => row.map(terminalLine));
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));

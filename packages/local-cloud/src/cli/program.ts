@@ -9,7 +9,7 @@ import { status } from './status.js';
 import { terminalLine } from './terminal-line.js';
 import { up } from './up.js';
 
-/** Where a command writes and how it ends; data on stdout, words for people on stderr. */
+/** The output streams and exit code of a command: data on stdout, human-readable text on stderr. */
 export interface Terminal {
   stdout(text: string): void;
   stderr(text: string): void;
@@ -83,12 +83,12 @@ export function createProgram(terminal: Terminal): Command {
   return program;
 }
 
-/** A failure is one sentence, not a stack trace. */
+/** Runs a command and reports a failure as a message instead of a stack trace. */
 async function runGuarded(terminal: Terminal, act: () => Promise<void>): Promise<void> {
   try {
     await act();
   } catch (cause) {
-    // It may quote what a program wrote, in several lines; indented, none of them reads like one of ours.
+    // The message may quote several lines of another program's output. Indent them, so that they cannot pass for this command's.
     const lines = errorMessage(cause).split('\n');
     terminal.stderr(`local-cloud: ${lines.map(terminalLine).join('\n  ')}\n`);
     terminal.exit(1);

@@ -2,7 +2,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { shellExports } from './shell-exports.js';
 
-/** What a shell with an environment of its own has after it read the exports, twice as people do. */
+/** Evaluates the exports twice in a shell with the given environment and returns the resulting variables. */
 async function after(env: Record<string, string>): Promise<string> {
   const exports = shellExports({ AWS_ACCESS_KEY_ID: "it's" });
   const show = 'echo "$AWS_ACCESS_KEY_ID|${AWS_PROFILE-none}|${AWS_SESSION_TOKEN-none}|$NO_PROXY|$no_proxy"';
@@ -13,14 +13,14 @@ async function after(env: Record<string, string>): Promise<string> {
   return stdout;
 }
 
-test('a profile and the token of an earlier session do not get in the way of the keys', async () => {
+test('an existing profile and session token do not override the keys', async () => {
   const loopback = '127.0.0.1,localhost';
   expect(await after({ AWS_PROFILE: 'work', AWS_SESSION_TOKEN: 'old' })).toBe(
     `it's|none|none|${loopback}|${loopback}`,
   );
 });
 
-test('loopback goes past a proxy, beside what went past it already', async () => {
+test('loopback is added to the existing proxy exceptions', async () => {
   const both = '.corp.example,127.0.0.1,localhost';
   expect(await after({ no_proxy: '.corp.example' })).toBe(`it's|none|none|${both}|${both}`);
   expect(await after({ NO_PROXY: '.corp.example' })).toBe(`it's|none|none|${both}|${both}`);

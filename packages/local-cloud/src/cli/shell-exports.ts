@@ -1,10 +1,10 @@
 /**
- * A profile wins over keys in some AWS clients (SDK for JavaScript) and loses in others (CLI, Terraform), and the token and the end
- * of an earlier session would go with this cloud's keys: a shell that has them would work in two accounts, or in none.
+ * Variables to unset. A profile overrides keys in some AWS clients (the JavaScript SDK) but not in others (CLI, Terraform), and an old
+ * session token or expiry would be combined with this cloud's keys.
  */
 const inTheWay = ['AWS_PROFILE', 'AWS_DEFAULT_PROFILE', 'AWS_SESSION_TOKEN', 'AWS_CREDENTIAL_EXPIRATION'];
 
-/** A proxy cannot reach this machine's loopback address; what is exempt already stays so. Some clients read one spelling only. */
+/** Adds loopback to NO_PROXY, because a proxy cannot reach it. Both spellings are set, since some clients read only one. */
 const pastProxies = `NO_PROXY="\${NO_PROXY:-\${no_proxy:-}}"
 case ",$NO_PROXY," in *,127.0.0.1,*) ;; *) NO_PROXY="\${NO_PROXY:+$NO_PROXY,}127.0.0.1,localhost" ;; esac
 export NO_PROXY no_proxy="$NO_PROXY"

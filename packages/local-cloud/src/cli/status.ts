@@ -3,12 +3,12 @@ import { alive, defaultRegistryDir, registered } from '../machines/registry.js';
 import { columns } from './machine-table.js';
 import type { Terminal } from './program.js';
 
-/** What `status` takes. */
+/** The options of the `status` command. */
 export interface StatusOptions {
   readonly json: boolean;
 }
 
-/** Lists the clouds of this machine: who owns each, whether the owner still runs, and which machines it has. */
+/** Lists the clouds on this host with their owning process, its state and their instances. */
 export async function status(options: StatusOptions, terminal: Terminal): Promise<void> {
   const owners = await registered(defaultRegistryDir);
   const machines = owners.length === 0 ? [] : await machinesOnHost();

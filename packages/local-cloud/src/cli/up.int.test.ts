@@ -62,7 +62,7 @@ test('a cloud whose terminal is gone still leaves nothing behind', async () => {
   const { child, text, ended } = start('up', '--seed', '1');
   await isUp(text);
   const cloudId = cloudIdIn(text.err);
-  // From here on every word it writes is an error.
+  // From here on, every write to stdout or stderr fails.
   child.stdout?.destroy();
   child.stderr?.destroy();
   child.kill('SIGHUP');

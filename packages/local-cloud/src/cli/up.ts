@@ -7,7 +7,7 @@ import { interrupted } from './interrupted.js';
 import type { Terminal } from './program.js';
 import { typedCommand } from '../typed-command.js';
 
-/** What `up` takes. */
+/** The options of the `up` command. */
 export interface UpOptions {
   readonly latency: 'fast' | 'ec2';
   readonly seed?: number;
@@ -21,7 +21,7 @@ export interface UpOptions {
   readonly json: boolean;
 }
 
-/** How often the machines are looked at, in milliseconds. */
+/** The refresh interval of the instance table (ms). */
 const lookEveryMs = 500;
 
 /** Runs a cloud until interrupted and leaves nothing behind. */
@@ -32,7 +32,7 @@ export async function up(options: UpOptions, terminal: Terminal): Promise<void> 
     process.exit(130);
   });
   terminal.stderr('Starting; the first time on a machine the base image is made, which takes minutes.\n');
-  // A Ctrl-C during the start is honoured when the start is through: then everything made is known and removed.
+  // A Ctrl-C during startup takes effect once startup has finished, so that every created resource is known and removed.
   const cloud = await LocalCloud.start({
     ...startOptions(options),
     tell: (phase) => terminal.stderr(`${phase}\n`),
@@ -53,7 +53,7 @@ export async function up(options: UpOptions, terminal: Terminal): Promise<void> 
   terminal.exit(130);
 }
 
-/** Another cloud's account, by the cloud's id. */
+/** Resolves `--account-of` to the running cloud whose account this cloud shares. */
 async function inAccountOf(cloudId: string | undefined): Promise<Pick<StartOptions, 'accountOf'>> {
   if (cloudId === undefined) return {};
   const accountOf = (await runningClouds()).find((cloud) => cloud.cloudId === cloudId);
@@ -76,7 +76,7 @@ function startOptions(options: UpOptions): StartOptions {
   };
 }
 
-/** Prints the machines whenever something about them has changed. */
+/** Prints the instance table whenever it changes. */
 function watch(cloud: LocalCloud, terminal: Terminal): () => void {
   let shown = '';
   const timer = setInterval(() => {

@@ -16,11 +16,11 @@ import { runName } from './run-name.js';
 import { openTarget, type Target } from './target.js';
 import { refusal } from './wait.js';
 
-// The very command that is typed for an account, with an endpoint that speaks like AWS and whose machines are in memory.
+// These tests run the command meant for a real AWS account against a local cloud with in-memory instances.
 
 const other = runName({ started: Date.now(), pid: 1, host: 'laptop' });
 
-/** VPCs of nobody and of another run, which no clean-up of this one may take. */
+/** Creates an untagged VPC and one of another run. Cleanup must not remove either. */
 async function strangers({ region, endpoint, cloud }: Target): Promise<readonly string[]> {
   const client = new EC2Client({
     region,
@@ -59,7 +59,7 @@ async function conformance(target: Target, ...flags: readonly string[]) {
   return { code, said: `${out}${err}` };
 }
 
-test('what a killed run left is removed, also what bears a template’s tags, and nothing of others', async () => {
+test("a killed run's resources are removed, including those tagged by a template, but no others", async () => {
   await using target = await openTarget('memory');
   const theirs = await strangers(target);
   const place = await makePlace(target, 64);
@@ -73,7 +73,7 @@ test('what a killed run left is removed, also what bears a template’s tags, an
   expect(await refusal(place.run())).not.toBe('no error');
 });
 
-test('on AWS nothing is made before somebody agrees, and nothing is left when the rows have run', async () => {
+test('on AWS nothing is created before confirmation, and nothing is left after the tests', async () => {
   await using target = await openTarget('memory');
   const theirs = await strangers(target);
   const refused = await conformance(target);

@@ -9,16 +9,16 @@ import { processLives } from '../process-lives.js';
 import { here, isOver, runName, thisRun } from './run-name.js';
 
 /**
- * Before and after the rows on AWS. `--before`: says what they cost, asks, and removes what killed runs left; `--yes` asks nobody.
- * `--after`: removes what the run left to which this process belongs. Neither: removes what killed runs left.
+ * Setup and cleanup for conformance runs on AWS. `--before` shows the cost, asks for confirmation (unless `--yes`) and removes the
+ * resources of killed runs. `--after` removes this run's resources. Without either, it removes the resources of killed runs.
  */
 const { values } = parseArgs({
   options: { before: { type: 'boolean' }, yes: { type: 'boolean' }, after: { type: 'boolean' } },
 });
 
 /**
- * All rows, one file after the other. US dollars in us-east-1, April 2026: https://aws.amazon.com/ec2/pricing/on-demand/ and
- * https://aws.amazon.com/vpc/pricing/; by the hour for a `t3.small` that computes above its share, with its address.
+ * The cost estimate for a sequential run, in US dollars for us-east-1, April 2026: https://aws.amazon.com/ec2/pricing/on-demand/ and
+ * https://aws.amazon.com/vpc/pricing/. The hourly rate is for a `t3.small` with surplus CPU credits and a public address.
  */
 const estimate = { hours: 2, instanceHours: 10, instance: 0.0208 + 2 * 0.05 + 0.005, storage: 0.1 };
 
@@ -55,7 +55,7 @@ async function main(): Promise<number> {
     { ec2: new EC2Client({ region }), iam: new IAMClient({ region }) },
     (run) => (values.after === true ? runName(run) === runName(thisRun) : isOver(run, world)),
   );
-  // Of what is gone EC2 shows the tags for a while: after the rows that is no news.
+  // EC2 lists the tags of deleted resources for a while, so removals are not reported after this run's own tests.
   for (const name of values.after === true ? [] : removed) say(`removed what the run ${name} left`);
   return 0;
 }

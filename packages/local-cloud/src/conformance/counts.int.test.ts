@@ -13,7 +13,7 @@ import { refusal } from './wait.js';
 
 let target: Target;
 let place: Place;
-/** A subnet with two addresses that are free. */
+/** A subnet with only two free addresses. */
 let SubnetId: string;
 usePlace(63, {
   begin: async (fixture) => {

@@ -34,7 +34,7 @@ row(
   async () => {
     const group = await defaultGroupId();
     const within = (...SecurityGroupIds: string[]) => place.runUp({ SecurityGroupIds });
-    // The runner logs in by the place's group; the one that is looked at has the default group only.
+    // The test logs in through the fixture's security group. The probed instance has only the default group.
     const [closed, member, stranger] = await Promise.all([
       within(group),
       within(group, place.groupId),

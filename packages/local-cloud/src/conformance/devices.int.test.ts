@@ -119,7 +119,7 @@ row(
     await inState(target, instance.InstanceId, 'running');
     expect(await inside(instance, `sudo head -c 4 ${device}`)).toBe('kept');
     const same = `test -b ${name} && test ${name} -ef ${device}; echo $?`;
-    // On Nitro only udev's rules of Amazon Linux make the name that was asked for; elsewhere there is the other one alone.
+    // On Nitro only Amazon Linux's udev rules create the requested device name, so it is checked only locally.
     if (target.kind === 'local') expect(await inside(instance, same)).toBe('0\n');
   },
 );
@@ -139,7 +139,7 @@ row(
     const make = `sudo mknod /dev/thief b ${major} ${minor}; sudo head -c 6 /dev/thief`;
     const read = await inside(thief, make);
     expect(read).not.toContain('secret');
-    // On EC2 the numbers are those of a device of the guest's own, or of none; here all guests have one kernel.
+    // On EC2 these device numbers are private to the guest. Local instances share one kernel, so access must be denied.
     if (target.kind === 'local') expect(read).toContain('Operation not permitted');
   },
 );

@@ -14,9 +14,9 @@ import type { Place } from './place.js';
 import type { Target } from './target.js';
 import { eventually } from './wait.js';
 
-/** What rows about volumes do with them; each waits until Describe shows what it names. */
+/** Volume helpers for conformance tests. The state helpers wait until Describe reports that state. */
 export interface Disks {
-  /** Makes an encrypted volume of 1 GiB in the place's zone, and waits until it is there. */
+  /** Creates an encrypted 1 GiB volume in the fixture's zone and waits until it is available. */
   readonly volume: (more?: Partial<CreateVolumeCommandInput>) => Promise<string>;
   readonly volumeIs: (id: string, test: (volume: Volume) => boolean) => Promise<Volume>;
   readonly attach: (id: string, instanceId: string, device: string) => Promise<AttachVolumeCommandOutput>;
@@ -26,7 +26,7 @@ export interface Disks {
   readonly completed: (snapshotId: string) => Promise<Snapshot>;
 }
 
-/** The same of whatever fixture a file has made by then. */
+/** Creates the volume helpers for a fixture that is resolved lazily. */
 export function disksOf(fixture: () => { readonly target: Target; readonly place: Place }): Disks {
   const ec2 = () => fixture().target.ec2;
   const volumeIs: Disks['volumeIs'] = (id, test) =>

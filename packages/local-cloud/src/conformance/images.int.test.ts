@@ -114,7 +114,7 @@ row(
         BlockDeviceMappings: [{ DeviceName, Ebs }],
         VirtualizationType: 'hvm',
         Architecture: 'x86_64',
-        // Without it EC2 launches no type that has only this adapter, and T3 is one.
+        // EC2 refuses to launch ENA-only instance types such as T3 without this flag.
         EnaSupport: true,
       }),
     );
@@ -152,7 +152,7 @@ row(
   async () => {
     const instance = await place.runUp();
     const door = { instanceId: instance.InstanceId };
-    // What was deleted is of the image that the machine was launched from, and of the machine itself.
+    // Delete one file from the source image and one created on the instance.
     const change =
       'echo kept | sudo tee /etc/kept; echo secret | sudo tee /etc/deleted; sudo rm /etc/deleted /etc/debian_version; sync';
     await on(target, place, door, change);

@@ -120,7 +120,7 @@ row(
       if (seen.at(-1) !== state) seen.push(state);
       return state === 'terminated' ? instance : undefined;
     });
-    // A lagging answer may still say running, and a quick end may be over before the first answer.
+    // A stale read may still show running, and a fast termination may finish before the first read.
     expect('running shutting-down terminated').toContain(seen.join(' '));
     expect(terminated.StateReason?.Code).toBe('Client.UserInitiatedShutdown');
   },
@@ -183,7 +183,7 @@ row(
       return text === '' ? undefined : text;
     });
     expect(mark).toBe('made-by-user-data\n');
-    // The runner is outside the VPC on AWS; here the host stands at its router and reaches the private address too.
+    // On AWS the test runner is outside the VPC. Locally it is the VPC's router and can also reach the private address.
     const inside = target.kind === 'local' ? { ...door, host: PrivateIpAddress } : door;
     expect(await on(target, place, inside, 'cat /var/tmp/mark')).toBe(mark);
   },
@@ -247,7 +247,7 @@ row(
   async () => {
     const { InstanceId } = await place.runUp({ InstanceType: 't3.micro' });
     const door = { instanceId: InstanceId };
-    // Written to, not only reserved: memory that is promised and never touched is nobody's.
+    // The memory is written to, because untouched allocations do not count towards the limit.
     const hold = (mib: number) =>
       on(
         target,
@@ -256,7 +256,7 @@ row(
         `perl -e '$held = "x" x (${mib} << 20); print "held\\n"' 2>/dev/null || echo refused`,
       );
     expect(await hold(400)).toBe('held\n');
-    // The guest may kill the session with the offender; then there is no answer at all.
+    // The OOM killer may also kill the SSH session, in which case there is no output.
     expect((await hold(1200)).split('\n')).not.toContain('held');
   },
 );

@@ -46,7 +46,7 @@ usePlace(95, {
   },
 });
 
-/** No image and no type of its own: both come from the template. */
+/** The request has no image or instance type, so both come from the template. */
 const bare = { ImageId: undefined, InstanceType: undefined };
 
 row('a launch from a template takes its metadata options, tags and devices', { doc }, async () => {

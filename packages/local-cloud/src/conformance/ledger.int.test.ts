@@ -20,9 +20,9 @@ import { makePlace } from './place.js';
 import { openTarget, type Target } from './target.js';
 import { eventually } from './wait.js';
 
-// On AWS what a failed row leaves costs money. The set-up and the removal are the same code on every target.
+// On AWS the leftovers of a failed test cost money. Setup and cleanup use the same code on every target.
 
-/** What is there of everything that the suite makes, base images and default networks apart. */
+/** Counts the resources of each kind that the suite creates, excluding base images and default networks. */
 async function whatIsThere({ ec2 }: Target): Promise<Record<string, number>> {
   const { Reservations = [] } = await ec2.send(new DescribeInstancesCommand({}));
   const instances = Reservations.flatMap(({ Instances = [] }) => Instances);
@@ -61,7 +61,7 @@ const nothing = {
   keys: 0,
 };
 
-/** What a row may leave when it fails in the middle. */
+/** Creates the resources that a test could leave behind if it failed midway. */
 async function leaveAll(target: Target): Promise<void> {
   const { ec2 } = target;
   const place = await makePlace(target, 61);
@@ -80,7 +80,7 @@ async function leaveAll(target: Target): Promise<void> {
   await ec2.send(new CreateImageCommand({ InstanceId, Name: `left-${Date.now()}` }));
 }
 
-/** What a row may leave that has a tag of its run, by EC2's names of types. */
+/** EC2's names of the resource types that are tagged with their run. */
 const kinds = [
   ...['instance', 'image', 'snapshot', 'volume'],
   ...['vpc', 'subnet', 'security-group', 'internet-gateway'],
@@ -92,14 +92,14 @@ async function taggedTypes({ ec2 }: Target): Promise<ReadonlySet<string | undefi
   return new Set(Tags.map(({ ResourceType }) => ResourceType));
 }
 
-test('what a failed row leaves is tagged, and gone when the target ends', async () => {
+test("a failed test's resources are tagged, and removed when the target is closed", async () => {
   await using target = await openTarget('memory');
   expect(await whatIsThere(target)).toEqual(nothing);
   await leaveAll(target);
   await eventually('something of every kind', async () =>
     Object.values(await whatIsThere(target)).every((count) => count > 0) ? true : undefined,
   );
-  // One answer may lag behind another: what DescribeVolumes shows DescribeTags may not know yet.
+  // DescribeTags may lag behind DescribeVolumes.
   await eventually('everything has its tag', async () => {
     const types = await taggedTypes(target);
     return kinds.every((kind) => types.has(kind)) ? true : undefined;
@@ -113,9 +113,9 @@ test('what a failed row leaves is tagged, and gone when the target ends', async 
   ).toEqual(nothing);
 });
 
-test('a set-up that fails half-way is removed too', async () => {
+test('a setup that fails halfway is cleaned up too', async () => {
   await using target = await openTarget('memory');
-  // By then the VPC, its gateway, its subnets and a group are there.
+  // At that point the VPC, its gateway, its subnets and a security group exist.
   const failing: Target = {
     ...target,
     runnerCidrs: () => Promise.reject(new Error('nobody knows where this runs')),
@@ -126,10 +126,10 @@ test('a set-up that fails half-way is removed too', async () => {
   expect(await whatIsThere(target)).toEqual(nothing);
 });
 
-test('what cannot be removed is said, and does not keep the rest', async () => {
+test('a resource that cannot be removed is reported, and the rest are still removed', async () => {
   await using target = await openTarget('memory');
   await makePlace(target, 56);
-  // Somebody else's image, as far as removal goes.
+  // The base image belongs to another account, so removing it fails.
   target.ledger.made.images.push(target.imageId);
   await expect(target.ledger.clear()).rejects.toThrow('Not everything that was made could be removed');
   expect(await whatIsThere(target)).toEqual(nothing);

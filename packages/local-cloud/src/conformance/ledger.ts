@@ -2,7 +2,7 @@ import type { EC2Client } from '@aws-sdk/client-ec2';
 import { removeAll } from './remove-all.js';
 import { lifeMs, runName, thisRun } from './run-name.js';
 
-/** What was made through a client, by kind; ids in the order in which they were made. */
+/** The ids of the resources created through a client, by kind and in creation order. */
 export interface Made {
   readonly instances: string[];
   readonly images: string[];
@@ -17,11 +17,11 @@ export interface Made {
   readonly vpcs: string[];
 }
 
-/** Which answer says what was made, and as what type of resource it is tagged at creation. */
+/** Describes a create command: the kind of resource it creates and its resource type for tagging. */
 interface Maker {
   readonly kind: keyof Made;
   readonly tagged: string;
-  /** Reads ids from an answer; members are as the SDK names them. */
+  /** Extracts the created ids from an SDK response. */
   readonly ids: (answer: Answer) => readonly unknown[];
 }
 
@@ -64,27 +64,27 @@ const makers: Readonly<Record<string, Maker>> = {
   CreateVpcCommand: { kind: 'vpcs', tagged: 'vpc', ids: one('Vpc', 'VpcId') },
 };
 
-/** Which list a type of resource belongs to, as EC2's tags name it. */
+/** Maps an EC2 resource type to its list in {@link Made}. */
 export function kindOf(resourceType: string): keyof Made | undefined {
   return Object.values(makers).find(({ tagged }) => tagged === resourceType)?.kind;
 }
 
-/** The key of the tag of everything that a run of the suite makes; its value names the run, for who must clean up after a kill. */
+/** The tag key on every resource that the suite creates. Its value names the run, for cleanup after a kill. */
 export const runKey = 'conformance-run';
 
-/** Below it lie the roles that rows make, each called like its run. */
+/** The IAM path of the roles that tests create. Each role is named after its run. */
 export const rolePath = '/conformance/';
 
 /** The name of this run. */
 export const run: string = runName(thisRun);
 
-/** Which run a thing belongs to, and when its time is over. */
+/** The tags that record a resource's run and expiry. */
 const runTags = [
   { Key: runKey, Value: run },
   { Key: 'moult:expires', Value: new Date(thisRun.started + lifeMs).toISOString() },
 ];
 
-/** Lists to fill. */
+/** Returns an empty record of created resources. */
 export function nothingMade(): Made {
   return {
     instances: [],
@@ -101,14 +101,14 @@ export function nothingMade(): Made {
   };
 }
 
-/** Everything made through a client, to be removed whatever became of the rows. */
+/** A record of all resources created through a client, so that they are removed even if tests fail. */
 export interface Ledger {
   readonly made: Made;
-  /** Removes what is left, in the order in which EC2 lets go of it; throws at the end what could not be removed. */
+  /** Removes the remaining resources in dependency order, then throws if any could not be removed. */
   clear(): Promise<void>;
 }
 
-/** Tags what a client makes, and writes it down. */
+/** Installs client middleware that tags and records every created resource. */
 export function keepLedger(ec2: EC2Client): Ledger {
   const made = nothingMade();
   ec2.middlewareStack.add(
@@ -127,7 +127,7 @@ export function keepLedger(ec2: EC2Client): Ledger {
   return { made, clear: () => removeAll(ec2, made) };
 }
 
-/** A launch from a template is left as it is: tags of its own would take the place of the template's. */
+/** Adds the run's tags to a request. Launches from a template are unchanged, because request tags would replace the template's. */
 function tagged(input: Answer, { tagged: ResourceType }: Maker): Answer {
   if (input['LaunchTemplate'] !== undefined) return input;
   const given = (input['TagSpecifications'] ?? []) as { ResourceType: string; Tags: object[] }[];

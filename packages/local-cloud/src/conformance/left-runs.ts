@@ -16,13 +16,13 @@ import { kindOf, type Made, nothingMade, rolePath, runKey } from './ledger.js';
 import { isGone, removeAll } from './remove-all.js';
 import { parseRunName, type Run } from './run-name.js';
 
-/** The account that runs were made in. */
+/** Clients for the account in which the conformance runs took place. */
 export interface Account {
   readonly ec2: EC2Client;
   readonly iam: IAMClient;
 }
 
-/** Removes what runs left that are over, and nothing else; gives their names. Rejects when something cannot be removed. */
+/** Removes the resources of finished runs and returns the runs' names. Rejects if a resource cannot be removed. */
 export async function removeLeftRuns(
   { ec2, iam }: Account,
   isOver: (run: Run) => boolean,
@@ -40,7 +40,7 @@ export async function removeLeftRuns(
   return [...new Set([...runs.map(([name]) => name), ...roles])];
 }
 
-/** What there is of every run, by its name. */
+/** Lists the tagged resources of every run, by run name. */
 async function madeByRuns(client: EC2Client): Promise<ReadonlyMap<string, Made>> {
   const runs = new Map<string, Made>();
   const madeBy = (name: string): Made => {
@@ -52,7 +52,7 @@ async function madeByRuns(client: EC2Client): Promise<ReadonlyMap<string, Made>>
   for await (const { Tags = [] } of paginateDescribeTags({ client }, { Filters })) {
     for (const { ResourceId = '', ResourceType = '', Value = '' } of Tags) {
       const kind = kindOf(ResourceType);
-      // A key pair is deleted by its name, which its tags do not say.
+      // A key pair is deleted by name, which DescribeTags does not return.
       if (kind !== undefined && kind !== 'keyPairs') madeBy(Value)[kind].push(ResourceId);
     }
   }
@@ -70,7 +70,7 @@ async function keyPairsOfRuns(
   );
 }
 
-/** What a run made without its tag: launches from a template, which bear that one's tags, and reservations in its subnets. */
+/** Adds a run's untagged resources: instances launched from a template, and reservations in its subnets. */
 async function addUntagged(ec2: EC2Client, made: Made): Promise<void> {
   if (made.vpcs.length > 0) {
     const Filters = [{ Name: 'vpc-id', Values: made.vpcs }];
@@ -86,7 +86,7 @@ async function addUntagged(ec2: EC2Client, made: Made): Promise<void> {
   }
 }
 
-/** None in a subnet that is gone already: its tags are shown for a while. */
+/** Lists a subnet's reservations. The subnet may already be deleted, because its tags remain visible for a while. */
 async function reservationsIn(ec2: EC2Client, SubnetId: string): Promise<readonly string[]> {
   try {
     const { SubnetIpv4CidrReservations = [] } = await ec2.send(
@@ -99,7 +99,7 @@ async function reservationsIn(ec2: EC2Client, SubnetId: string): Promise<readonl
   }
 }
 
-/** Roles and their profiles are called like the run. */
+/** Removes the roles and instance profiles of finished runs, which are named after their run. */
 async function removeRoles(client: IAMClient, isLeft: (name: string) => boolean): Promise<readonly string[]> {
   const names: string[] = [];
   for await (const { Roles = [] } of paginateListRoles({ client }, { PathPrefix: rolePath }))
@@ -108,7 +108,7 @@ async function removeRoles(client: IAMClient, isLeft: (name: string) => boolean)
   return names;
 }
 
-/** Removes a role and the instance profile of the same name; what is gone already is no error. */
+/** Removes a role and the instance profile of the same name, ignoring those already deleted. */
 export async function removeRole(iam: IAMClient, name: string): Promise<void> {
   const gone = (cause: unknown): void => {
     if (!(cause instanceof Error && cause.name.startsWith('NoSuchEntity'))) throw cause;

@@ -9,16 +9,16 @@ import type { Place } from './place.js';
 import type { Target } from './target.js';
 import { eventually } from './wait.js';
 
-/** Where to log in, and as the instance that must answer there. */
+/** An SSH destination and the instance that is expected to answer there. */
 export interface LoginAddress {
   readonly instanceId: string;
-  /** Default: the address at which the runner reaches it now, which another start changes. */
+  /** Default: the instance's current public address, which changes at each start. */
   readonly host?: string;
   /** SHA-256 fingerprints of its host keys, in Base64. Default: those that its console shows. */
   readonly fingerprints?: readonly string[];
 }
 
-/** The name of a machine's first interface, in its shell: eth0 on some, ens5 on others. */
+/** A shell expression for the name of the instance's first network interface, such as eth0 or ens5. */
 export const firstInterface = "$(ip -o -4 route show default | cut -d' ' -f5 | head -n 1)";
 
 /** The SHA-256 fingerprints of host keys that the instance's own console shows. */
@@ -31,7 +31,7 @@ export async function consoleFingerprints(target: Target, instanceId: string): P
   });
 }
 
-/** The newest there is: types that are not Nitro's show what was posted some time ago, and refuse `Latest`. */
+/** Fetches the latest console output. Non-Nitro types refuse `Latest` and return older buffered output instead. */
 async function consoleOf(target: Target, InstanceId: string): Promise<GetConsoleOutputCommandOutput> {
   try {
     return await target.ec2.send(new GetConsoleOutputCommand({ InstanceId, Latest: true }));
@@ -89,7 +89,7 @@ function attempt(
         username: 'admin',
         privateKey: place.privateKey,
         readyTimeout: 5000,
-        // A machine that reboots under the connection says no goodbye.
+        // An instance that reboots does not close the connection, so keepalives must detect it.
         keepaliveInterval: 1000,
         keepaliveCountMax: 3,
         hostVerifier: (key: Buffer) => {

@@ -117,7 +117,7 @@ row(
     };
     expect(credentials).toMatchObject({ Code: 'Success', Type: 'AWS-HMAC' });
     if (target.endpoint === undefined) return;
-    // The guest has no AWS client; the scope of a signature is what this cloud's guard reads.
+    // The guest has no AWS client. A header with the credential scope is enough, since that is all the local cloud checks.
     const scope = `AWS4-HMAC-SHA256 Credential=${credentials.AccessKeyId}/20260101/${target.region}/sts/aws4_request`;
     const router = `$(ip route show default | cut -d' ' -f3):${new URL(target.endpoint).port}`;
     const identity = await guest(
@@ -134,7 +134,7 @@ row(
   'a token’s answer travels as many hops as the instance’s limit says',
   { doc: `${guide}configuring-IMDS-existing-instances.html`, machines: true },
   async () => {
-    // A container’s place, as far as packets are concerned: a network of its own behind one more router, the instance.
+    // Simulates a container's network: a separate namespace one routing hop behind the instance.
     const inner = instance.PrivateIpAddress.replace(/\d+$/, '250');
     await target.ec2.send(
       new AssignPrivateIpAddressesCommand({

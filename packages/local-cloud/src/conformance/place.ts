@@ -17,30 +17,30 @@ import {
 import type { Target } from './target.js';
 import { eventually } from './wait.js';
 
-/** A VPC for the rows of one file; everything in it is the target's to remove. */
+/** The VPC fixture for one conformance test file. The target's ledger removes everything in it. */
 export interface Place extends AsyncDisposable {
   readonly vpcId: string;
   readonly subnetId: string;
   readonly otherSubnetId: string;
   readonly zone: string;
-  /** Lets SSH in from the runner and from the VPC. */
+  /** A security group that allows SSH from the test runner and from the VPC. */
   readonly groupId: string;
   readonly keyName: string;
   readonly privateKey: string;
-  /** A group that lets nothing in and everything out, as EC2 makes them. */
+  /** Creates a security group with EC2's defaults: no ingress and all egress. */
   newGroup(name: string): Promise<string>;
   /** An address of the first subnet, by its last byte. */
   address(last: number): string;
-  /** Runs one instance in the first subnet. */
+  /** Launches one instance in the first subnet. */
   run(more?: Partial<RunInstancesCommandInput>): Promise<Instance>;
-  /** Runs one and waits until it is running. */
+  /** Launches one instance and waits until it is running. */
   runUp(more?: Partial<RunInstancesCommandInput>): Promise<RunningInstance>;
 }
 
 /** An instance that runs, so that it has an id and an address. */
 export type RunningInstance = Instance & { readonly InstanceId: string; readonly PrivateIpAddress: string };
 
-/** Makes the place, the same way on every target; `second` is the second byte of its CIDR, so that files can run side by side. */
+/** Creates the VPC fixture, identically on every target. `second` is the second byte of its CIDR block, so that files can run in parallel. */
 export async function makePlace(target: Target, second: number): Promise<Place> {
   const { ec2, region } = target;
   const zone = `${region}a`;
@@ -84,12 +84,12 @@ export async function makePlace(target: Target, second: number): Promise<Place> 
       const up = await inState(target, InstanceId, 'running');
       return { ...up, InstanceId, PrivateIpAddress };
     },
-    // Bare moto ends with the file, and refuses to clear what a row that had to fail left in disorder.
+    // Skip cleanup on plain moto: it stops with the test file, and cannot remove what expected failures leave behind.
     [Symbol.asyncDispose]: () => (target.kind === 'moto' ? Promise.resolve() : target.ledger.clear()),
   };
 }
 
-/** Without a gateway and a route to it nobody outside a VPC reaches a machine in it. */
+/** Adds an internet gateway and a default route, so that the test runner can reach instances from outside the VPC. */
 async function openToTheInternet({ ec2 }: Target, VpcId: string): Promise<void> {
   const { InternetGateway } = await ec2.send(new CreateInternetGatewayCommand({}));
   const GatewayId = InternetGateway?.InternetGatewayId ?? '';
@@ -114,7 +114,7 @@ interface SubnetPlan {
   readonly zone: string;
 }
 
-/** A subnet whose machines get a public address: the runner is not in the VPC. */
+/** Creates a subnet that assigns public addresses, because the test runner is outside the VPC. */
 async function publicSubnet({ ec2 }: Target, { vpcId, cidr, zone }: SubnetPlan): Promise<string> {
   const { Subnet } = await ec2.send(
     new CreateSubnetCommand({ VpcId: vpcId, CidrBlock: cidr, AvailabilityZone: zone }),

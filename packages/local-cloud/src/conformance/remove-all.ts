@@ -22,7 +22,7 @@ import {
 import type { Made } from './ledger.js';
 import { eventually } from './wait.js';
 
-/** Removes what was made, dependents first. What is gone already is no error; any other one is thrown at the end. */
+/** Removes the recorded resources, dependents first. Already deleted ones are ignored; other errors are thrown at the end. */
 export async function removeAll(ec2: EC2Client, made: Made): Promise<void> {
   const errors: unknown[] = [];
   const each = async (ids: readonly string[], remove: (id: string) => Promise<unknown>) => {
@@ -53,7 +53,7 @@ export async function removeAll(ec2: EC2Client, made: Made): Promise<void> {
   await each(made.groups, (GroupId) => ec2.send(new DeleteSecurityGroupCommand({ GroupId })));
   await each(made.gateways, (id) => removeGateway(ec2, id));
   await each(made.vpcs, (VpcId) => ec2.send(new DeleteVpcCommand({ VpcId })));
-  // Asked again, it removes what was made since.
+  // Clear the lists, so that another call removes only newer resources.
   for (const ids of Object.values(made) as string[][]) ids.length = 0;
   if (errors.length > 0) throw new AggregateError(errors, 'Not everything that was made could be removed.');
 }
@@ -68,7 +68,7 @@ async function volumesOf(ec2: EC2Client, instanceIds: readonly string[]): Promis
   return (Volumes ?? []).map(({ VolumeId }) => VolumeId ?? '');
 }
 
-/** One that Describe does not show (any more) has ended too. */
+/** Waits until an instance is terminated. */
 async function terminated(ec2: EC2Client, InstanceId: string): Promise<void> {
   await eventually(`${InstanceId} terminated`, async () => {
     const { Reservations } = await ec2.send(new DescribeInstancesCommand({ InstanceIds: [InstanceId] }));
@@ -76,7 +76,7 @@ async function terminated(ec2: EC2Client, InstanceId: string): Promise<void> {
   });
 }
 
-/** A volume may be on its way off an instance that has just ended. */
+/** Deletes a volume, retrying while it is still detaching from a terminated instance. */
 async function volumeGone(ec2: EC2Client, VolumeId: string): Promise<void> {
   await eventually(`${VolumeId} deleted`, () =>
     ec2.send(new DeleteVolumeCommand({ VolumeId })).then(
@@ -112,7 +112,7 @@ async function removeGateway(ec2: EC2Client, InternetGatewayId: string): Promise
   await ec2.send(new DeleteInternetGatewayCommand({ InternetGatewayId }));
 }
 
-/** Whether a call was refused because what it names is not there any more. */
+/** Whether an error means that the resource no longer exists. */
 export function isGone(cause: unknown): boolean {
   return cause instanceof Error && /\.(NotFound|Unavailable|NotFoundException)$/.test(cause.name);
 }

@@ -18,7 +18,7 @@ import { usePlace } from './use-place.js';
 import { eventually, refusal } from './wait.js';
 
 const errors = 'https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html';
-/** What a poll every 100 ms and a busy machine may add to the lag of a read, in milliseconds. */
+/** The tolerance added to the measured read lag for 100 ms polling and a busy host (ms). */
 const slackMs = 2000;
 
 let target: Target;
@@ -131,7 +131,7 @@ row(
       });
       waited.push(performance.now() - started);
     }
-    // EC2 promises no lag, and bounds it only by a guide; here both are ours to keep.
+    // EC2 guarantees neither that reads lag nor a maximum lag, so both are checked only on the local cloud.
     if (target.cloud === undefined) return;
     expect(missed).toBeGreaterThan(0);
     expect(Math.max(...waited)).toBeLessThan(latencyProfiles.fast.staleness[1] + slackMs);

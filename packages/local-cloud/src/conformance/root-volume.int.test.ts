@@ -124,7 +124,7 @@ row(
       const now = await volume(replaced);
       return now?.State === 'available' && now.Attachments?.length === 0 ? true : undefined;
     });
-    // Nobody made it through a client, so nobody else removes it.
+    // The replaced volume was not created through the client, so the ledger would not remove it.
     await target.ec2.send(new DeleteVolumeCommand({ VolumeId: replaced }));
   },
 );

@@ -17,21 +17,21 @@ import type { Place } from './place.js';
 import type { Target } from './target.js';
 import { eventually } from './wait.js';
 
-/** What rows about root volumes do with them; each waits until it has happened. */
+/** Root volume helpers for conformance tests. */
 export interface Roots {
-  /** Asks for a replacement; the task is at its beginning. */
+  /** Starts a root volume replacement and returns the new task. */
   readonly replace: (
     input: CreateReplaceRootVolumeTaskCommandInput,
   ) => Promise<ReplaceRootVolumeTask | undefined>;
-  /** Waits until a replacement is over, however it ended. */
+  /** Waits until a replacement has succeeded or failed. */
   readonly ended: (task: ReplaceRootVolumeTask | undefined) => Promise<ReplaceRootVolumeTask>;
   readonly described: (instanceId: string) => Promise<Instance | undefined>;
-  /** Waits until Describe shows an instance with another root than this, and gives the instance. */
+  /** Waits until Describe shows the instance with a root volume other than this one, and returns the instance. */
   readonly withAnotherRoot: (instanceId: string, volumeId: string) => Promise<Instance>;
   readonly imageOf: (instanceId: string, name: string) => Promise<string>;
   readonly snapshotOf: (volumeId: string) => Promise<string>;
   readonly statusIs: (instanceId: string, wanted: string) => Promise<unknown>;
-  /** Ends an instance, and the root volume that stays behind because it was attached by its id. */
+  /** Terminates an instance and deletes its root volume, which survives termination because it was attached by id. */
   readonly removeWithRoot: (instanceId: string) => Promise<void>;
 }
 
@@ -41,7 +41,7 @@ export function rootOf(instance: Instance | undefined): string {
   return mappings.find(({ DeviceName }) => DeviceName === instance?.RootDeviceName)?.Ebs?.VolumeId ?? '';
 }
 
-/** The same of whatever fixture a file has made by then. */
+/** Creates the root volume helpers for a fixture that is resolved lazily. */
 export function rootsOf(fixture: () => { readonly target: Target; readonly place: Place }): Roots {
   const ec2 = () => fixture().target.ec2;
   const disks = disksOf(fixture);
@@ -63,7 +63,7 @@ export function rootsOf(fixture: () => { readonly target: Target; readonly place
     withAnotherRoot: (id, volumeId) =>
       eventually('another root is shown', async () => {
         const now = await described(id);
-        // Between the two a lagging answer may show none.
+        // During the swap, a stale read may show no root volume.
         return ['', volumeId].includes(rootOf(now)) ? undefined : now;
       }),
     async imageOf(InstanceId, Name) {

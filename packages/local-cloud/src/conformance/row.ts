@@ -3,30 +3,30 @@ import { targetKind } from './target.js';
 
 declare module 'vitest' {
   interface TaskMeta {
-    /** The AWS document that a row tests; reporters may print it. */
+    /** The URL of the AWS documentation that a conformance test verifies. Reporters may print it. */
     doc?: string;
   }
 }
 
-/** Where a behaviour is documented, and what else must be said about the row. */
+/** The metadata of a conformance test. */
 export interface RowFacts {
   /** The AWS document the behaviour comes from. */
   readonly doc: string;
-  /** For a row that passes on bare moto too: why it is here nevertheless. */
+  /** The reason to keep a test that also passes on plain moto. */
   readonly why?: string;
-  /** Set for rows that need a machine that really runs: `memory` and `moto` have none. */
+  /** Set for tests that need a running instance, which the `memory` and `moto` targets lack. */
   readonly machines?: boolean;
 }
 
-/** On EC2 a row waits for boots, images and snapshots, each up to five minutes; so long and no longer, in milliseconds. */
+/** The test timeout on AWS (ms), where each boot, image and snapshot can take up to five minutes. */
 const awsTimeout = 900_000;
 
-/** A row that bare moto does not satisfy may hang there in a wait; so long and no longer, in milliseconds. */
+/** The test timeout on plain moto (ms), where an unsupported behaviour may hang in a wait. */
 const motoTimeout = 15_000;
 
 /**
- * One behaviour of EC2 as a test. On bare moto a row must fail, or say why it exists: a row that moto satisfies
- * proves nothing about what this cloud adds.
+ * Defines a conformance test for one EC2 behaviour. It must fail on plain moto or state why it is kept, because a test that moto passes
+ * proves nothing about the local cloud.
  */
 export function row(name: string, facts: RowFacts, body: () => Promise<void>): void {
   if (!facts.doc.startsWith('https://docs.aws.amazon.com/'))

@@ -5,7 +5,7 @@ const now = 1_780_000_000_000;
 const world = { now, here: 'builder', lives: (pid: number) => pid === 1 };
 const run: Run = { started: now - 1_000, pid: 1, host: 'builder' };
 
-// Safety rule: without it a clean-up takes the things of rows that are being run.
+// Safety rule: cleanup must not remove the resources of a run that is still in progress.
 test.each<[string, Run, boolean]>([
   ['whose process lives here is not over', run, false],
   ['whose process died here is over', { ...run, pid: 2 }, true],
@@ -15,7 +15,7 @@ test.each<[string, Run, boolean]>([
   expect(isOver(one, world)).toBe(over);
 });
 
-test('a name is read back, and what is none is nobody’s run', () => {
+test('a run name round-trips, and other text is not parsed as a run', () => {
   expect(parseRunName(runName(run))).toEqual(run);
   for (const text of ['', '1780000000000-1', 'x-1-builder', '1780000000000-1-a/b'])
     expect(parseRunName(text)).toBeUndefined();

@@ -1,24 +1,24 @@
 import { hostname } from 'node:os';
 
-/** A run of the suite, as the tag of everything that it makes names it: enough to tell later whether it is over. */
+/** The identity of a conformance run, which is stored in resource tags and is enough to tell later whether the run has finished. */
 export interface Run {
-  /** Milliseconds since 1970. */
+  /** The start time in milliseconds since the Unix epoch. */
   readonly started: number;
   readonly pid: number;
   readonly host: string;
 }
 
-/** Longer than all rows take on EC2 (ms): after it nobody waits for a run any more, wherever its process is. */
+/** The age after which a run counts as finished on any host (ms). It is longer than the whole suite takes on EC2. */
 export const lifeMs: number = 6 * 3_600_000;
 
-/** This host, in characters that tags and names of roles may have. */
+/** This host's name, reduced to characters that are valid in tags and role names. */
 export const here: string = hostname()
   .replaceAll(/[^\w.]/g, '_')
   .slice(0, 24);
 
 /**
- * The run that this process belongs to. Files of one run are processes of their own, and whoever started them all has said in
- * `MOULT_CONFORMANCE_RUN` when, and which process it is.
+ * The run that this process belongs to. Each test file is a separate process, so the parent passes its start time and pid in
+ * `MOULT_CONFORMANCE_RUN`.
  */
 export const thisRun: Run = startedBy(process.env['MOULT_CONFORMANCE_RUN']) ?? {
   started: Date.now(),
@@ -30,7 +30,7 @@ function startedBy(text: string | undefined): Run | undefined {
   return text === undefined ? undefined : parseRunName(`${text}-${here}`);
 }
 
-/** One tag value: `1767225600000-4711-builder`. */
+/** Formats a run as a tag value: `1767225600000-4711-builder`. */
 export function runName({ started, pid, host }: Run): string {
   return `${started}-${pid}-${host}`;
 }
@@ -43,14 +43,14 @@ export function parseRunName(text: string): Run | undefined {
     : { started: Number(started), pid: Number(pid), host };
 }
 
-/** Where a run is looked at from. */
+/** The current time, host name and process check used to decide whether a run has finished. */
 export interface World {
   readonly now: number;
   readonly here: string;
   readonly lives: (pid: number) => boolean;
 }
 
-/** Whether a run is over, so that what it left may be removed: its process on this host has ended, or its time is over. Pure but for `lives`. */
+/** Whether a run has finished, so that its resources may be removed: its process on this host has exited, or it has expired. */
 export function isOver({ started, pid, host }: Run, world: World): boolean {
   return started + lifeMs < world.now || (host === world.here && !world.lives(pid));
 }

@@ -51,7 +51,7 @@ const revoke = (GroupId: string, ...IpPermissions: IpPermission[]) =>
 const letOut = (GroupId: string, ...IpPermissions: IpPermission[]) =>
   target.ec2.send(new AuthorizeSecurityGroupEgressCommand({ GroupId, IpPermissions }));
 
-/** A group that lets everybody log in and nothing out. */
+/** Creates a security group that allows SSH from anywhere and no egress. */
 async function muteGroup(name: string): Promise<string> {
   const GroupId = await place.newGroup(name);
   await authorize(GroupId, from('0.0.0.0/0'));
@@ -60,7 +60,7 @@ async function muteGroup(name: string): Promise<string> {
   return GroupId;
 }
 
-/** The machine that looks, in the place's group, and the one that is looked at, in a group of the row's own. */
+/** The instance that sends the probes. It is in the fixture's group, while each probed instance is in the test's own group. */
 let looker: RunningInstance | undefined;
 const inGroup = (...SecurityGroupIds: string[]) => place.runUp({ SecurityGroupIds });
 async function lookerUp(): Promise<RunningInstance> {
@@ -68,16 +68,16 @@ async function lookerUp(): Promise<RunningInstance> {
   return looker;
 }
 
-/** What greets a machine that knocks at another one's sshd; '' when nothing does. */
+/** Returns the SSH banner that the probing instance receives from this address, or '' if there is none. */
 async function greeting(address: string): Promise<string> {
   return sshBannerFrom({ target, place }, await lookerUp(), address);
 }
 
-/** What a machine says, whatever became of the command. */
+/** Runs a command on an instance and returns its output, ignoring the exit code. */
 const said = async (machine: RunningInstance, command: string) =>
   (await on(target, place, loginOf(machine), `${command}; true`)).trim();
 
-/** The same once the machine is up: its sshd may not be yet. */
+/** Waits for the SSH banner, since sshd may still be starting. */
 const greets = (address: string) =>
   eventually(`${address} greets`, async () => ((await greeting(address)) === 'SSH-' ? true : undefined));
 
@@ -201,7 +201,7 @@ row(
     const group = await muteGroup('mute');
     const machine = await inGroup(group);
     const { PrivateIpAddress: other } = await lookerUp();
-    // The login works all the same: answers to what was let in need no rule.
+    // The login still works, because security groups are stateful and replies need no egress rule.
     expect(await sshBannerFrom({ target, place }, machine, other)).toBe('');
     await letOut(group, from(`${other}/32`));
     expect(await sshBannerFrom({ target, place }, machine, other)).toBe('SSH-');
@@ -242,7 +242,7 @@ row(
     expect(await received()).toBe('0');
     await authorize(group, { IpProtocol: 'icmp', FromPort: 13, ToPort: -1, IpRanges: me });
     expect(await received()).toBe('0');
-    // Echo request, any code.
+    // ICMP type 8 is an echo request, and -1 allows any code.
     await authorize(group, { IpProtocol: 'icmp', FromPort: 8, ToPort: -1, IpRanges: me });
     await eventually('an answer', async () => ((await received()) === '1' ? true : undefined));
   },

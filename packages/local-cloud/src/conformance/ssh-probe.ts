@@ -4,18 +4,18 @@ import { on, type LoginAddress } from './login.js';
 import type { Place, RunningInstance } from './place.js';
 import type { Target } from './target.js';
 
-/** A connection to an sshd that stays open: a peer that answers, from the SSH banner on. */
+/** An open TCP connection to an sshd, used to test whether packets still pass. */
 export interface SshProbe extends Disposable {
   /** The server's greeting; '' when there was none in time. A TCP connect alone would prove nothing. */
   readonly banner: string;
-  /** Says something once and waits for the answer: false when none comes in time. Asked again, it goes on waiting. */
+  /** Sends one message and returns whether a reply arrives in time. Later calls keep waiting for the same reply. */
   answers(): Promise<boolean>;
 }
 
-/** How long silence must last to count as silence, in milliseconds; a first lost packet is sent again after one second. */
+/** How long to wait before treating packets as dropped (ms). TCP retransmits a first lost packet after one second. */
 const silenceMs = 2500;
 
-/** Opens one to port 22 of a host. */
+/** Opens a probe connection to port 22 of a host. */
 export async function probeSsh(host: string): Promise<SshProbe> {
   const socket = createConnection({ host, port: 22 });
   let seen = '';
@@ -36,13 +36,13 @@ export async function probeSsh(host: string): Promise<SshProbe> {
   };
 }
 
-/** Whose machines knock. */
+/** The target and VPC fixture of the instance that sends a probe. */
 export interface ProbeOrigin {
   readonly target: Target;
   readonly place: Place;
 }
 
-/** What greets a machine that knocks at the sshd of an address: `SSH-`, or '' when nothing does in time. */
+/** Connects from an instance to port 22 of an address. Returns `SSH-`, or '' if no banner arrives in time. */
 export async function sshBannerFrom(
   { target, place }: ProbeOrigin,
   machine: RunningInstance,
@@ -52,7 +52,7 @@ export async function sshBannerFrom(
   return (await on(target, place, loginOf(machine), ask)).trim();
 }
 
-/** Where the runner logs in to a machine. */
+/** Returns the address at which the test runner logs in to an instance. */
 export function loginOf({ InstanceId, PublicIpAddress, PrivateIpAddress }: RunningInstance): LoginAddress {
   return { instanceId: InstanceId, host: PublicIpAddress ?? PrivateIpAddress };
 }

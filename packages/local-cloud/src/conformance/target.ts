@@ -8,10 +8,10 @@ import { startMoto } from '../moto/process.js';
 import { createMemoryHost } from '../testing/memory-host.js';
 import { keepLedger, type Ledger } from './ledger.js';
 
-/** What the conformance suite runs against; `MOULT_TARGET` chooses. */
+/** The backend that the conformance suite runs against, selected by `MOULT_TARGET`. */
 export type TargetKind = 'local' | 'memory' | 'aws' | 'moto';
 
-/** Clients for whatever is tested, and what it needs to be told about it. */
+/** The AWS clients and settings for the backend under test. */
 export interface Target extends AsyncDisposable {
   readonly kind: TargetKind;
   readonly ec2: EC2Client;
@@ -19,20 +19,20 @@ export interface Target extends AsyncDisposable {
   readonly s3: S3Client;
   readonly sts: STSClient;
   readonly region: string;
-  /** What was made through `ec2`; the target removes what is left of it when it ends, also after a failure. */
+  /** The resources created through `ec2`. They are removed when the target is disposed, even after a failure. */
   readonly ledger: Ledger;
-  /** The addresses from which this process reaches machines, as they see them. */
+  /** The source addresses of this process, as seen by instances. */
   runnerCidrs(): Promise<readonly string[]>;
   /** An image to launch from. */
   readonly imageId: string;
   readonly endpoint: string | undefined;
-  /** The cloud itself where it is ours; rows that look inside use it only to look, never to act. */
+  /** The local cloud, if that is the target. Tests use it only for inspection. */
   readonly cloud: LocalCloud | undefined;
 }
 
 const kinds: readonly TargetKind[] = ['local', 'memory', 'aws', 'moto'];
 
-/** The target that was asked for. */
+/** The target selected by `MOULT_TARGET`. */
 export const targetKind: TargetKind = readKind(process.env['MOULT_TARGET'] ?? 'local');
 
 function readKind(given: string): TargetKind {
@@ -66,7 +66,7 @@ async function ours(kind: 'local' | 'memory'): Promise<Target> {
   return {
     kind,
     ...made,
-    // The host reaches a machine from its VPC's router, which is inside the VPC.
+    // The host connects from the VPC's router address, which is inside the VPC.
     runnerCidrs: () => Promise.resolve([]),
     region: cloud.region,
     imageId: cloud.baseImageId,
@@ -92,9 +92,10 @@ async function bareMoto(): Promise<Target> {
   };
 }
 
-/** The account and region of the environment; `MOULT_IMAGE` is an image with sshd and a user `admin`, Debian's newest where none is named.
- * Goes to AWS directly: neither the SDK's clients nor Node's `fetch` take a proxy from the environment, and nothing that this package
- * depends on does it for them. */
+/**
+ * Connects to the AWS account and region of the environment, without a proxy. `MOULT_IMAGE` selects an image with sshd and the user
+ * `admin`; the default is Debian's newest.
+ */
 async function aws(): Promise<Target> {
   const region = process.env['AWS_REGION'] ?? 'us-east-1';
   const made = clients({ region });
@@ -125,7 +126,7 @@ async function newestDebian(ec2: EC2Client): Promise<string> {
   return newest.ImageId;
 }
 
-/** Removes what rows left, and ends the target whatever became of that. */
+/** Removes the tests' resources, then closes the target even if that failed. */
 async function cleared(ledger: Ledger, end: () => Promise<void>): Promise<void> {
   try {
     await ledger.clear();
@@ -134,7 +135,7 @@ async function cleared(ledger: Ledger, end: () => Promise<void>): Promise<void> 
   }
 }
 
-/** This machine's public address: told by `MOULT_RUNNER_CIDR`, or asked of AWS's own service for it. */
+/** Returns this host's public address, from `MOULT_RUNNER_CIDR` or checkip.amazonaws.com. */
 async function runnerCidrs(): Promise<readonly string[]> {
   const told = process.env['MOULT_RUNNER_CIDR'];
   if (told !== undefined) return [z.cidrv4().parse(told)];

@@ -3,7 +3,7 @@ import type { Place } from './place.js';
 import type { Target } from './target.js';
 import { endFixture } from './use-place.js';
 
-/** Something that notes that it ended, and may fail at that. */
+/** Creates a disposable that logs its disposal and optionally fails. */
 function ending(name: string, log: string[], fails = false): AsyncDisposable {
   return {
     [Symbol.asyncDispose]: () => {
@@ -17,7 +17,7 @@ test.each([
   ['nothing fails', false, false],
   ['what the file does besides fails', true, false],
   ['clearing the place fails', false, true],
-])('the target ends when %s', async (_, endFails, placeFails) => {
+])('the target is closed when %s', async (_, endFails, placeFails) => {
   const log: string[] = [];
   const target = ending('target', log) as Target;
   const place = ending('place', log, placeFails) as Place;
@@ -31,7 +31,7 @@ test.each([
   expect(log).toEqual(['place', 'own', 'target']);
 });
 
-test('the target ends when the place could not be made', async () => {
+test('the target is closed when the VPC fixture could not be created', async () => {
   const log: string[] = [];
   await endFixture(ending('target', log) as Target, undefined, () => Promise.reject(new Error('never')));
   expect(log).toEqual(['target']);

@@ -2,21 +2,21 @@ import { afterAll, beforeAll } from 'vitest';
 import { makePlace, type Place } from './place.js';
 import { openTarget, type Target } from './target.js';
 
-/** What the rows of one file stand on. */
+/** The fixture shared by the conformance tests of one file. */
 interface Fixture {
   readonly target: Target;
   readonly place: Place;
 }
 
-/** What a file does with its fixture besides. */
+/** A test file's own setup and teardown hooks. */
 interface FixtureSteps {
-  /** Takes the fixture, and makes what all rows share. */
+  /** Receives the fixture and creates the resources that the file's tests share. */
   readonly begin: (fixture: Fixture) => void | Promise<void>;
-  /** Removes what the target's ledger does not know of, when the place is cleared. */
+  /** Removes resources that the target's ledger does not track, after the VPC is removed. */
   readonly end?: (fixture: Fixture) => Promise<void>;
 }
 
-/** Opens the target and makes a place in it before the rows of a file, and removes both after them, whatever failed. */
+/** Opens the target and creates a VPC fixture before a file's tests, and removes both afterwards even if something failed. */
 export function usePlace(second: number, { begin, end }: FixtureSteps): void {
   let target: Target | undefined;
   let place: Place | undefined;
@@ -28,7 +28,7 @@ export function usePlace(second: number, { begin, end }: FixtureSteps): void {
   afterAll(() => endFixture(target, place, end));
 }
 
-/** Each step whether the one before it failed or not: on AWS what stays costs money, and here a cloud stays running. */
+/** Runs every teardown step even if an earlier one fails. Leftovers cost money on AWS, and locally a cloud would keep running. */
 export async function endFixture(
   target: Target | undefined,
   place: Place | undefined,

@@ -179,7 +179,7 @@ row(
     await nextBoot(machine, before);
     expect(await on(target, place, door(second), read)).toBe(written);
     const same = `test -b ${name} && test ${name} -ef ${device}; echo $?`;
-    // On Nitro only udev's rules of Amazon Linux make the name that was asked for; elsewhere there is the other one alone.
+    // On Nitro only Amazon Linux's udev rules create the requested device name, so it is checked only locally.
     if (target.kind === 'local') expect(await on(target, place, door(second), same)).toBe('0\n');
   },
 );
@@ -209,7 +209,7 @@ row(
     const id = await volume();
     await attach(id, first.InstanceId, '/dev/sdf');
     await attached(id);
-    // It writes on until after the tear, so that something is unsynced then, whoever else syncs meanwhile.
+    // Keep writing through the forced detach, so that some data is unsynced even if another process syncs.
     const write = 'i=0; while i=$((i+1)); do echo $i >>/mnt/rest || exit; echo $i >>/var/tmp/written; done';
     const start = `sudo sh -c 'mkfs.ext4 -q ${byId(id)} && mount ${byId(id)} /mnt && echo synced >/mnt/kept && sync -f /mnt; (${write}) </dev/null >/dev/null 2>&1 & echo $! >/var/tmp/writer; ${untilTrue('[ -s /var/tmp/written ]')}'`;
     await on(target, place, door(first), start);
@@ -223,7 +223,7 @@ row(
     );
     await attach(id, second.InstanceId, '/dev/sdf');
     await attached(id);
-    // The last block may have reached the volume in part: what follows in it is no number.
+    // The last block may be only partly written, so lines that are not numbers are ignored.
     const last = `cat /mnt/rest 2>/dev/null | tr -d '\\000' | grep -E '^[0-9]+$' | tail -n 1`;
     const read = `sudo mount ${byId(id)} /mnt && cat /mnt/kept; ${last}; sudo umount /mnt`;
     const [kept, reached = ''] = (await on(target, place, door(second), read)).split('\n');

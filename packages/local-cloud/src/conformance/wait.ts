@@ -1,10 +1,10 @@
 import { until } from '../until.js';
 
-/** How long a row waits for what EC2 does asynchronously, in milliseconds. */
+/** How long a test waits for an asynchronous EC2 operation (ms). */
 const deadlineMs =
   process.env['MOULT_TARGET'] === 'aws' ? 300_000 : process.env['MOULT_TARGET'] === 'moto' ? 3000 : 45_000;
 
-/** Asks again until there is an answer; errors of "not visible yet" count as no answer, others end the wait. */
+/** Polls until `ask` returns a value. NotFound errors are retried as eventual consistency; other errors are thrown. */
 export async function eventually<T>(what: string, ask: () => Promise<T | undefined>): Promise<T> {
   let last: unknown;
   const notYet = (cause: unknown): undefined => {
@@ -20,7 +20,7 @@ function isNotYet(cause: unknown): boolean {
   return cause instanceof Error && /\.NotFound$/.test(cause.name);
 }
 
-/** The name of the error that a call ends with; fails when it does not end with one. */
+/** Returns the name of the error that a call rejects with, or 'no error'. */
 export async function refusal(call: Promise<unknown>): Promise<string> {
   return call.then(
     () => 'no error',

@@ -2,21 +2,21 @@ import type { EngineFacts } from '../machines/engine.js';
 import { typedCommand } from '../typed-command.js';
 import { missing, partly, works, type Finding } from './finding.js';
 
-/** Whether the engine gives a container the block devices it is to have, and no others. */
+/** The result of testing whether a container can access its own block devices and no others. */
 export type DeviceFilter =
   | { readonly kind: 'works' }
-  /** Nothing to try it with: no base image has been made yet, or no loop device is to be had. */
+  /** The test could not run, because there is no base image yet or no free loop device. */
   | { readonly kind: 'untried' }
-  /** The container was not given its own. */
+  /** The container could not open its own device. */
   | { readonly kind: 'denies-all'; readonly why: string }
-  /** The container opened one that is another's. */
+  /** The container could open a device that it was not given. */
   | { readonly kind: 'denies-nothing' };
 
-/** What to type for a hierarchy of cgroup v1 that is not mounted. */
+/** Returns the command that mounts a missing cgroup v1 hierarchy. */
 const mount = (controller: string) =>
   `mkdir -p /sys/fs/cgroup/${controller} && mount -t cgroup -o ${controller} ${controller} /sys/fs/cgroup/${controller}`;
 
-/** A machine has its volumes by this filter: cgroup v1's controller `devices`, or a program in the kernel on v2. */
+/** Evaluates the device filter that gives instances their volumes: the `devices` controller on cgroup v1, or a BPF program on v2. */
 export function deviceFilter(filter: DeviceFilter, cgroup: EngineFacts['cgroup']): Finding {
   const check = 'device filter';
   const type =
@@ -39,7 +39,7 @@ export function deviceFilter(filter: DeviceFilter, cgroup: EngineFacts['cgroup']
   }
 }
 
-/** Nothing but the fault `volume-slow` needs it. */
+/** Evaluates block I/O throttling, which only the `volume-slow` fault needs. */
 export function slowVolumes(hasBlockCgroups: boolean, cgroup: EngineFacts['cgroup']): Finding {
   const check = 'slow volumes';
   if (hasBlockCgroups) return works(check, 'The kernel limits block devices by cgroup.');

@@ -1,4 +1,4 @@
-/** One thing that a cloud needs: `works`, works in part, or not at all; and what to type for what does not. */
+/** The result of checking one requirement. If it is not fully met, `type` is the command that fixes it. */
 export type Finding = Said & (Works | Lacks);
 
 interface Said {
@@ -20,12 +20,12 @@ export function works(check: string, says: string): Finding {
   return { check, verdict: 'works', says };
 }
 
-/** Clouds run, and lack something. */
+/** Creates a finding for a limitation that still allows clouds to run. */
 export function partly(check: string, says: string, type: string): Finding {
   return { check, verdict: 'partly', says, type };
 }
 
-/** No cloud runs here. */
+/** Creates a finding for a missing requirement that prevents clouds from running. */
 export function missing(check: string, says: string, type: string): Finding {
   return { check, verdict: 'missing', says, type };
 }

@@ -34,7 +34,7 @@ const found = (facts: Partial<HostFacts>, check: string): Finding | undefined =>
 
 afterEach(() => vi.unstubAllEnvs());
 
-test('its own commands are named as they can be typed where moult was installed', () => {
+test('suggested commands use the spelling that works where moult is installed', () => {
   vi.stubEnv('MOULT_COMMAND', 'npx moult');
   expect(found({ uid: 1000 }, 'system')?.type).toBe('sudo env PATH="$PATH" npx moult local-cloud doctor');
   expect(found({ deviceFilter: { kind: 'untried' } }, 'device filter')?.type).toBe(
@@ -42,13 +42,13 @@ test('its own commands are named as they can be typed where moult was installed'
   );
 });
 
-test('a host that has everything works, and nothing is to be typed', () => {
+test('a host that meets all requirements gets no suggested commands', () => {
   const findings = examine(good);
   expect(findings.filter(({ verdict }) => verdict !== 'works')).toEqual([]);
   expect(findings.filter(({ type }) => type !== undefined)).toEqual([]);
 });
 
-describe('what keeps a cloud from running', () => {
+describe('missing requirements', () => {
   test.each([
     ['system', { platform: 'darwin' }, 'limactl'],
     ['system', { uid: 1000 }, 'sudo'],
@@ -83,7 +83,7 @@ describe('what keeps a cloud from running', () => {
   });
 });
 
-describe('what works in part', () => {
+describe('partly met requirements', () => {
   test.each([
     ['engine', { engine: { ...engine, version: '19.03.8' } }],
     ['file systems', { programs: { ...all, chattr: false } }],
@@ -101,7 +101,7 @@ describe('what works in part', () => {
     expect(finding?.type).toMatch(/\w/);
   });
 
-  test('a moto whose version cannot be told is taken, as a start takes it', () => {
+  test('a moto of unknown version is accepted, as it is at startup', () => {
     const of = (version: string | undefined) =>
       found({ moto: { kind: 'serves', source: 'moto_server', version } }, 'moto');
     expect(of(undefined)).toMatchObject({
@@ -112,7 +112,7 @@ describe('what works in part', () => {
     expect(of('4.2.14')?.says).toBe('moto_server is version 4.2.14; 5.1.0 or newer is needed.');
   });
 
-  test('what an engine’s API has is known by its version, number by number', () => {
+  test('engine API versions are compared numerically', () => {
     const says = (apiVersion: string) => found({ engine: { ...engine, apiVersion } }, 'engine API')?.says;
     expect(['1.9', '1.43', '1.44', '1.52', '2.0'].map(says)).toEqual([
       '1.9: link-layer addresses are given for the whole container.',
@@ -123,7 +123,7 @@ describe('what works in part', () => {
     ]);
   });
 
-  test('a machine of CI runners: cgroup v2 and AppArmor are handled, and said', () => {
+  test('cgroup v2 and AppArmor, as on CI runners, are supported and reported', () => {
     const modern = { engine: { ...engine, cgroup: 'v2', appArmor: 'on' } } as const;
     expect(found(modern, 'cgroups')).toMatchObject({
       verdict: 'works',
@@ -136,7 +136,7 @@ describe('what works in part', () => {
   });
 });
 
-describe('what the engine says of itself', () => {
+describe('facts reported by the engine', () => {
   test.each([
     [{ NCPU: 4 }, { cgroup: 'v1', appArmor: 'off', mode: 'rootful' }],
     [
@@ -165,7 +165,7 @@ describe('what the engine says of itself', () => {
   });
 });
 
-test('as text: one line a finding, and below it what to type', () => {
+test('the text has one line per finding, followed by the command that fixes it', () => {
   expect(
     findingsText([
       { check: 'moto', verdict: 'missing', says: 'None.', type: 'apt-get' },

@@ -6,21 +6,21 @@ import { deviceFilter, slowVolumes, type DeviceFilter } from './device-findings.
 import { missing, partly, works, type Finding } from './finding.js';
 import { moto, type MotoFacts } from './moto-finding.js';
 
-/** What was found out about a host, without any judgement. */
+/** The raw results of probing a host, before evaluation. */
 export interface HostFacts {
   readonly platform: string;
-  /** Effective user id; undefined where there is no such thing. */
+  /** The effective user id; undefined on platforms without one. */
   readonly uid: number | undefined;
   readonly engine:
     | ({ readonly kind: 'answers'; readonly version: string } & EngineFacts)
     | { readonly kind: 'silent'; readonly why: string };
-  /** Programs of the host by name: whether each is there. */
+  /** Whether each required program is installed, by name. */
   readonly programs: Readonly<Record<string, boolean>>;
-  /** Undefined: a loop device took a file and let go of it. */
+  /** The error from attaching a file to a loop device; undefined if it worked. */
   readonly loopFailure: string | undefined;
   readonly enforcement: Enforcement;
   readonly deviceFilter: DeviceFilter;
-  /** Whether the kernel limits block devices by cgroup, of the version that the engine uses. */
+  /** Whether the engine's cgroup version supports block I/O throttling on this kernel. */
   readonly blockCgroups: boolean;
   readonly moto: MotoFacts;
   readonly base: 'made' | 'mmdebstrap' | 'registry-image' | 'absent';
@@ -28,7 +28,7 @@ export interface HostFacts {
   readonly inotifyInstances: number | undefined;
 }
 
-/** Programs without which no machine is made, and the Debian package of each. */
+/** The programs required to run instances, with the Debian package of each. */
 export const neededPrograms: Readonly<Record<string, string>> = {
   ip: 'iproute2',
   bridge: 'iproute2',
@@ -40,19 +40,19 @@ export const neededPrograms: Readonly<Record<string, string>> = {
   losetup: 'mount',
 };
 
-/** Clouds run without these: a machine has an mkfs of its own, and only a forced detach needs chattr. */
+/** Optional programs: instances have their own mkfs, and only a forced detach needs chattr. */
 export const usefulPrograms: Readonly<Record<string, string>> = {
   'mkfs.ext4': 'e2fsprogs',
   chattr: 'e2fsprogs',
 };
 
-/** About so many inotify instances a machine takes (some twenty machines on the usual 128). */
+/** The approximate number of inotify instances per container. The usual limit of 128 allows about twenty containers. */
 const inotifyPerMachine = 6;
 
-/** The oldest engine that this was run on. */
+/** The oldest Docker Engine version that has been tested. */
 const oldestEngine = [20, 10] as const;
 
-/** Judges the facts: pure, so that other hosts than this one can be tried in tests. */
+/** Evaluates the host facts. It is pure, so that tests can cover other kinds of hosts. */
 export function examine(facts: HostFacts): readonly Finding[] {
   return [
     system(facts),
@@ -116,7 +116,7 @@ function engine(facts: HostFacts): Finding {
     : works('engine', `Docker Engine ${version}, rootful.`);
 }
 
-/** Nothing to do for the user: how machines are made differs, and this says how. */
+/** Informational findings about engine features that change how containers are created but need no action. */
 function handled(facts: EngineFacts): Finding[] {
   const { cgroup, appArmor, apiVersion } = facts;
   const macs = speaks(facts, macPerNetwork) ? 'network by network' : 'for the whole container';

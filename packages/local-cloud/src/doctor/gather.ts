@@ -11,7 +11,7 @@ import { neededPrograms, usefulPrograms, type HostFacts } from './findings.js';
 import type { MotoFacts } from './moto-finding.js';
 import { tryDevices } from './try-devices.js';
 
-/** Finds out what this host has, by trying; leaves nothing behind. */
+/** Probes the host's capabilities and removes everything that the probes create. */
 export async function gatherHostFacts(env: NodeJS.ProcessEnv): Promise<HostFacts> {
   const engine = openEngine();
   const answer = await engineAnswer(engine);
@@ -59,7 +59,7 @@ async function findPrograms(): Promise<Record<string, boolean>> {
   return Object.fromEntries(found);
 }
 
-/** Started as a cloud starts it, because a command tells its version to nobody before it runs. Nothing is downloaded. */
+/** Starts moto as a cloud would, because it reports its version only when running. Nothing is downloaded. */
 async function tryMoto(env: NodeJS.ProcessEnv): Promise<MotoFacts> {
   const found = await presentMoto(env['PATH'] ?? '');
   if (found === undefined) return { kind: 'absent' };

@@ -2,16 +2,16 @@ import { oldestMoto } from '../moto/find.js';
 import { isTooOld } from '../moto/version.js';
 import { missing, partly, works, type Finding } from './finding.js';
 
-/** What of moto is on this machine; what is there was started. */
+/** The result of looking for moto on this host and starting it. */
 export type MotoFacts =
   | { readonly kind: 'absent' }
-  /** The version is undefined when it cannot be told. */
+  /** `version` is undefined if it cannot be determined. */
   | { readonly kind: 'serves'; readonly source: string; readonly version: string | undefined }
   | { readonly kind: 'fails'; readonly source: string; readonly why: string };
 
 const install = `pip install --upgrade "moto[server]>=${oldestMoto}"`;
 
-/** A start refuses what is too old, and what does not serve; none at all it pulls, and says in its turn where that fails. */
+/** Evaluates moto. An outdated or broken one prevents startup; a missing one does not, because startup pulls its image. */
 export function moto(found: MotoFacts): Finding {
   switch (found.kind) {
     case 'absent':

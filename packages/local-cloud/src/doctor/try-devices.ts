@@ -6,14 +6,14 @@ import type { Engine } from '../machines/engine.js';
 import { hostCommand } from '../machines/host-command.js';
 import type { DeviceFilter } from './device-findings.js';
 
-/** What came of binding files to loop devices, and of handing one of them to a container. */
+/** The result of attaching files to loop devices and passing one of them to a container. */
 export interface DeviceTrial {
-  /** Undefined: loop devices took files and let go of them. */
+  /** The error from attaching the loop devices; undefined if it worked. */
   readonly loopFailure: string | undefined;
   readonly filter: DeviceFilter;
 }
 
-/** Tries both; `image` is a base image to try with, undefined where there is none. Leaves nothing behind. */
+/** Tests loop devices and the device filter, then cleans up. `image` is the base image for the test container, if one exists. */
 export async function tryDevices(engine: Engine, image: string | undefined): Promise<DeviceTrial> {
   const directory = await mkdtemp(join(tmpdir(), 'local-cloud-doctor-'));
   const devices: string[] = [];
@@ -38,13 +38,16 @@ async function bind(file: string): Promise<string> {
   return (await hostCommand('losetup', ['--find', '--show', file])).trim();
 }
 
-/** A container that reads two bytes and takes longer than this does not end by itself. */
+/** The time limit for the test container (ms). It only reads two bytes, so exceeding this means that it hangs. */
 const trialMs = 20_000;
 
-/** How the container ends; a shell has 1 and 2 for failures of its own. */
+/** The test container's exit codes. The shell itself uses 1 and 2. */
 const codes = { works: 0, deniesAll: 10, deniesNothing: 11 } as const;
 
-/** Minors as arguments: its own, and one that it was not given. Nodes may be made of any device, opened only of one's own. */
+/**
+ * The test script. Its arguments are the minor numbers of an allowed and a forbidden device; both nodes can be created, but only the first
+ * must open.
+ */
 const script = `mknod /run/own b 7 "$1" && mknod /run/other b 7 "$2" || exit 2
 head -c 1 /run/own >/dev/null || exit ${codes.deniesAll}
 head -c 1 /run/other >/dev/null 2>&1 && exit ${codes.deniesNothing}

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { readBody } from './body.js';
 
-/** A request as Node.js gives it: chunked when no length is told. */
+/** Creates a fake Node.js request, which is chunked if no length is given. */
 function request(chunks: readonly string[], length?: number): IncomingMessage {
   const headers = length === undefined ? {} : { 'content-length': String(length) };
   return Object.assign(Readable.from(chunks.map((chunk) => Buffer.from(chunk))), {
@@ -19,7 +19,7 @@ test('a body of exactly the limit is read, chunked or not', async () => {
   expect((await readBody(request(['12345678'], 8), 8)).toString()).toBe('12345678');
 });
 
-test('a body that says it is larger is refused before it is read', async () => {
+test('a body with an oversized Content-Length is refused before it is read', async () => {
   const asked = request(['123456789'], 9);
   await expect(readBody(asked, 8)).rejects.toMatchObject(tooLarge);
   expect((asked as unknown as Readable).readableDidRead).toBe(false);
@@ -35,6 +35,6 @@ test('a chunked body is counted, and refused at the chunk that goes over the lim
   expect(given).toBeLessThan(10);
 });
 
-test('a body that says less than it is does not get past the limit', async () => {
+test('an understated Content-Length does not bypass the limit', async () => {
   await expect(readBody(request(['1234', '56789'], 4), 8)).rejects.toMatchObject(tooLarge);
 });

@@ -31,7 +31,7 @@ function called(action: string, more: Partial<CallRecord> = {}): CallRecord {
 }
 const listed = (query?: CallQuery) => log.list(query).map(({ action }) => action);
 
-test('calls are listed as they arrived, whenever they ended, also those of one millisecond', () => {
+test('calls are listed in arrival order, even within one millisecond', () => {
   const [slow, quick, slower, quicker] = [log.arrive(), log.arrive(), log.arrive(), log.arrive()];
   quick(called('Quick'));
   quicker(called('Quicker'));
@@ -41,7 +41,7 @@ test('calls are listed as they arrived, whenever they ended, also those of one m
   expect(listed()).toEqual(['Slow', 'Quick', 'Slower', 'Quicker']);
 });
 
-test('in the file they are as they ended', async () => {
+test('the file lists calls in completion order', async () => {
   const [slow, quick] = [log.arrive(), log.arrive()];
   quick(called('Quick'));
   slow(called('Slow'));
@@ -50,7 +50,7 @@ test('in the file they are as they ended', async () => {
   expect(lines.map((line) => (JSON.parse(line) as CallRecord).action)).toEqual(['Quick', 'Slow']);
 });
 
-test('calls are selected by who called, by key or by principal', () => {
+test('calls can be filtered by access key or principal', () => {
   log.arrive()(called('ByRoot'));
   const caller = { accessKeyId: 'ASIAROLE', principal: 'role/node/i-1' };
   log.arrive()(called('ByRole', { caller }));
@@ -62,7 +62,7 @@ test('calls are selected by who called, by key or by principal', () => {
   expect(listed({ caller: 'node' })).toEqual([]);
 });
 
-test('calls are selected by when they arrived: from a moment on, and up to another one without it', () => {
+test('calls can be filtered by arrival time, with since inclusive and until exclusive', () => {
   for (const second of [0, 1, 2])
     log.arrive()(called(`At${second}`, { time: `2026-01-01T00:00:0${second}.000Z` }));
   const at = (second: number) => new Date(Date.UTC(2026, 0, 1, 0, 0, second));

@@ -1,21 +1,21 @@
 import { createWriteStream, type WriteStream } from 'node:fs';
 import { finished } from 'node:stream/promises';
 
-/** Who made a call. */
+/** The identity that made an API call. */
 export interface Caller {
   readonly accessKeyId: string;
-  /** `root`, `role/<name>/<instance id>` or what IAM and STS issued the key for; undefined for an unknown key. */
+  /** `root`, `role/<name>/<instance id>`, or the principal of a key issued by IAM or STS; undefined for an unknown key. */
   readonly principal: string | undefined;
 }
 
-/** What became of a call. */
+/** The HTTP status of an API call and its error, if any. */
 export type Outcome =
   | { readonly kind: 'ok'; readonly status: number }
   | { readonly kind: 'error'; readonly status: number; readonly code: string; readonly message: string };
 
 /** One API call as it was seen at the endpoint; secrets are redacted. */
 export interface CallRecord {
-  /** ISO 8601, when the request had arrived. */
+  /** The request's arrival time (ISO 8601). */
   readonly time: string;
   readonly requestId: string;
   readonly service: string;
@@ -25,7 +25,7 @@ export interface CallRecord {
   readonly handled: 'ours' | 'passed' | 'refused';
   readonly outcome: Outcome;
   readonly durationMs: number;
-  /** Names of the faults that hit the call; absent when none did. */
+  /** The names of the faults that affected the call; omitted if none did. */
   readonly faults?: readonly string[];
 }
 
@@ -34,11 +34,11 @@ export interface CallQuery {
   readonly service?: string;
   readonly action?: string | readonly string[];
   readonly outcome?: Outcome['kind'];
-  /** Who called: an access key id, or a principal as `Caller` has it. */
+  /** The caller's access key id, or its principal as in `Caller`. */
   readonly caller?: string;
-  /** Calls that arrived then or later. */
+  /** Selects calls that arrived at or after this time. */
   readonly since?: Date;
-  /** Calls that arrived before: what is `since` of one question and `until` of another is in one answer only. */
+  /** Selects calls that arrived before this time. It is exclusive, so adjacent ranges do not overlap. */
   readonly until?: Date;
   /** Name of a fault that hit the call. */
   readonly fault?: string;
@@ -46,21 +46,21 @@ export interface CallQuery {
   readonly parameters?: Readonly<Record<string, string>>;
 }
 
-/** Memory is bounded: the oldest calls are forgotten first, the file keeps them all. */
+/** The number of calls kept in memory. The oldest are dropped first; the file keeps all of them. */
 const keptCalls = 100_000;
 
-/** Writes down a call that has ended. */
+/** Records a completed call. */
 export type EndCall = (call: CallRecord) => void;
 
 interface Entry {
-  /** The how manieth call it was that arrived: several arrive in one millisecond. */
+  /** The call's arrival sequence number, since several calls can arrive in one millisecond. */
   readonly arrival: number;
   readonly call: CallRecord;
 }
 
 /**
- * The record of every call that has ended, in memory for tests and as JSON lines in a file. A line is written when its
- * call ends, and no line is moved, so the file is in that order; every line has the time of its arrival.
+ * The log of completed API calls, kept in memory for tests and as JSON lines in a file. The file is in completion order, and each line has
+ * the call's arrival time.
  */
 export class CallLog {
   readonly #entries: Entry[] = [];
@@ -73,7 +73,7 @@ export class CallLog {
     this.#file.on('error', () => undefined);
   }
 
-  /** Takes the place of a call that arrives now; it is listed there when it has ended. */
+  /** Reserves a position in arrival order, and returns the function that records the call when it completes. */
   arrive(): EndCall {
     const arrival = (this.#arrivals += 1);
     return (call) => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { ApiError } from '../protocol/error.js';
 import { dialectOf, errorBody } from './dialect.js';
 
-// What XML must escape, and a character that it cannot carry.
+// The message has characters that XML must escape and one that XML cannot represent.
 const error = new ApiError('Odd', 'a < b & "c" > d\u0001');
 const escaped = 'a &lt; b &amp; "c" &gt; d';
 

@@ -3,7 +3,7 @@ import { errorXml } from '../protocol/answer.js';
 import type { ApiError } from '../protocol/error.js';
 import { xmlText } from '../protocol/xml-text.js';
 
-/** How a service words an error. */
+/** The wire format of a service's error responses. */
 export type Dialect = 'json' | 's3' | 'ec2' | 'query';
 
 /** Whether a call is in AWS's JSON protocol, which names its operation in a header. */
@@ -11,7 +11,7 @@ export function isJsonCall(headers: IncomingHttpHeaders): boolean {
   return headers['x-amz-target'] !== undefined;
 }
 
-/** The dialect that a caller of a service expects. */
+/** Returns the error format that a service's clients expect. */
 export function dialectOf(service: string, json: boolean): Dialect {
   if (json) return 'json';
   return service === 's3' || service === 'ec2' ? service : 'query';

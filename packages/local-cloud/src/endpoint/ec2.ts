@@ -5,7 +5,7 @@ import { withoutEmptyTexts } from '../protocol/asked.js';
 import { ApiError, unsupported } from '../protocol/error.js';
 import { flatten, parseQuery, type ParamNode } from '../protocol/query.js';
 
-/** An EC2 request after parsing: which action, with which parameters, and whose business it is. */
+/** A parsed EC2 request: its action, its parameters, and whether it is handled locally, forwarded to moto or refused. */
 export interface Ec2Request {
   readonly action: string;
   readonly params: ParamNode;
@@ -35,8 +35,8 @@ export function parseEc2(encoded: string): Ec2Request {
 }
 
 /**
- * The body with which a request goes on to moto: without the optional texts that were given empty, which EC2 takes as not given
- * and moto as names. A call without a body has its parameters in its address, and goes on as it is.
+ * Returns the request body to forward to moto, without empty optional strings: EC2 treats them as absent but moto as names. A request with
+ * its parameters in the URL is forwarded unchanged.
  */
 export function bodyForMoto(request: Ec2Request, body: Buffer): Buffer {
   const given = flatten(request.params);
@@ -46,7 +46,7 @@ export function bodyForMoto(request: Ec2Request, body: Buffer): Buffer {
   return Buffer.from(form.toString());
 }
 
-/** Answers an action of ours; whatever goes wrong inside is an error of EC2's, never a stack trace. */
+/** Runs a locally implemented action and returns its XML response. Failures reach the client as EC2 errors. */
 export async function answerEc2(
   context: Context,
   request: Ec2Request,

@@ -2,10 +2,10 @@ import { request, type IncomingMessage, type OutgoingHttpHeaders, type ServerRes
 import { once } from 'node:events';
 import { pipeline } from 'node:stream/promises';
 
-/** An answer of moto's, as far as the log needs it. */
+/** The part of a moto response that the call log needs. */
 export interface Forwarded {
   readonly status: number;
-  /** The body's beginning. */
+  /** The beginning of the response body. */
   readonly head: string;
 }
 
@@ -20,20 +20,18 @@ const hopByHop = new Set([
   'expect',
 ]);
 
-/** So much of an answer is kept for the log and for reading issued keys, in bytes; and as much is passed on in one piece. */
+/** How many bytes of a response are kept for logging and for finding issued keys. Responses up to this size are sent in one write. */
 const keptBytes = 64 * 1024;
 
-/** What to hand on, and whether the answer reaches the client. */
+/** Options for forwarding a request to moto. */
 export interface Passing {
-  /** What was read of the request already, or undefined to stream it. */
+  /** The request body if it was already read, or undefined to stream it. */
   readonly body: Buffer | undefined;
-  /** `lost`: moto executes the request, and the connection breaks in place of its answer. */
+  /** With `lost`, moto executes the request but the client's connection is dropped instead of answered. */
   readonly answered?: 'yes' | 'lost';
 }
 
-/**
- * Hands a request on to moto and the answer back: a short one in one piece, any other as it comes, so that objects of any size pass.
- */
+/** Proxies a request to moto. Short responses are buffered and others are streamed, so that objects of any size pass. */
 export async function forward(
   port: number,
   incoming: IncomingMessage,
@@ -47,7 +45,7 @@ export async function forward(
     path: incoming.url,
     headers: headersFor(incoming, body),
   });
-  // The client went away: nobody waits for moto's answer any more.
+  // Abort the upstream request if the client disconnects.
   response.once('close', () => {
     if (!response.writableEnded) upstream.destroy();
   });
@@ -65,14 +63,14 @@ export async function forward(
   const headers = Object.entries(answer.headers).filter(([name]) => !hopByHop.has(name));
   response.writeHead(status, Object.fromEntries(headers));
   if (Number(answer.headers['content-length'] ?? Infinity) <= keptBytes) {
-    // The usual answer is short and goes on in one piece.
+    // Most responses are short, so they are sent in one write.
     await once(answer, 'end');
     response.end(head());
   } else await pipeline(answer, response);
   return { status, head: head().toString('utf8') };
 }
 
-/** A body that was read may be another one than came. */
+/** Returns the upstream headers. Content-Length is recomputed, because a buffered body may have been rewritten. */
 function headersFor(incoming: IncomingMessage, body: Buffer | undefined): OutgoingHttpHeaders {
   const headers = Object.fromEntries(
     Object.entries(incoming.headers).filter(([name]) => !hopByHop.has(name)),

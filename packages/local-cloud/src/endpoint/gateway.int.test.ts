@@ -8,7 +8,7 @@ beforeAll(async () => {
 });
 afterAll(() => ground[Symbol.asyncDispose]());
 
-test('a call that takes long is listed before those that came while it did', async () => {
+test('a slow call is listed before calls that arrived while it ran', async () => {
   const { cloud, ec2 } = ground;
   const since = new Date();
   cloud.faults.add({ kind: 'latency', name: 'slow', operations: ['DescribeVpcs'], ms: 1500 });
@@ -21,7 +21,7 @@ test('a call that takes long is listed before those that came while it did', asy
   expect(actions()).toEqual(['DescribeVpcs', 'DescribeRegions']);
 });
 
-test('an optional text that is given empty counts as not given, in calls that go on to moto too', async () => {
+test('an empty optional string counts as absent, also in calls forwarded to moto', async () => {
   const { ec2 } = ground;
   const { Vpcs } = await ec2.send(new DescribeVpcsCommand({}));
   const input = { VpcId: Vpcs?.[0]?.VpcId, CidrBlock: '172.31.128.0/20' };
@@ -31,7 +31,7 @@ test('an optional text that is given empty counts as not given, in calls that go
   expect(Subnet?.AvailabilityZone).toMatch(/^us-east-1[a-f]$/);
 });
 
-test('objects pass byte for byte, whether they go on in one piece or as they come', async () => {
+test('objects pass byte for byte, whether buffered or streamed', async () => {
   const { endpoint, credentials, region } = ground.cloud;
   const signed = `${credentials.accessKeyId}/20260101/${region}/s3/aws4_request`;
   const headers = { authorization: `AWS4-HMAC-SHA256 Credential=${signed}, SignedHeaders=host, Signature=x` };

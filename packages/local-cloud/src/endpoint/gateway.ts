@@ -18,17 +18,17 @@ import { redact } from './redact.js';
 import { expiredKey, refuse, unknownKey } from './refuse.js';
 import type { Exchange, Handler } from './server.js';
 
-/** What the gateway stands between. */
+/** The components that the gateway routes requests between. */
 export interface GatewayParts {
   readonly context: Context;
   readonly motoPort: number;
-  /** Where IAM and STS are, when they are another cloud's. */
+  /** The location of IAM and STS, if this cloud shares another cloud's account. */
   readonly account: SharedAccount | undefined;
   readonly keys: KeyRing;
   readonly log: CallLog;
 }
 
-/** What is known of a call while it is handled; the log entry is written from it. */
+/** The details collected while a call is handled, from which its log entry is written. */
 interface Handling {
   action: string;
   parameters: Record<string, string>;
@@ -37,10 +37,10 @@ interface Handling {
   answered: 'yes' | 'lost';
 }
 
-/** Services other than S3 take small documents; KMS and SSM stop far below this. */
+/** The body size limit for services other than S3. KMS and SSM have much lower limits of their own. */
 const maxDocumentBytes = 8 * 1024 * 1024;
 
-/** Guard, then ours or moto's, then the log: every request passes here. */
+/** Creates the handler for all requests: it checks credentials, runs the action locally or forwards it to moto, and logs the call. */
 export function gateway(parts: GatewayParts): Handler {
   return async (exchange) => {
     const started = performance.now();
@@ -115,7 +115,10 @@ async function handle(
   return outcomeOf(answer);
 }
 
-/** A key is this cloud's own, or one that the cloud which keeps the account's IAM knows: it is asked each time, for keys end. */
+/**
+ * Accepts a key issued by this cloud or by the cloud that hosts the account's IAM. That cloud is queried on every call, because keys
+ * expire.
+ */
 async function recogniseKey(parts: GatewayParts, credential: Credential, json: boolean): Promise<void> {
   const { accessKeyId, service } = credential;
   const known = parts.keys.principal(accessKeyId) !== undefined;
@@ -185,7 +188,7 @@ function sendXml({ response, requestId }: Exchange, { answered }: Handling, xml:
   return { kind: 'ok', status: 200 };
 }
 
-/** Waits and refuses as faults say, and notes whether the answer is to be lost. */
+/** Applies injected faults to a call: delays it, fails it, or marks its response as lost. */
 async function meetFaults(
   parts: GatewayParts,
   exchange: Exchange,
@@ -204,7 +207,7 @@ async function meetFaults(
   handling.answered = fate.kind === 'lose' ? 'lost' : 'yes';
 }
 
-/** EC2 counts requests before it looks at them: https://docs.aws.amazon.com/ec2/latest/devguide/ec2-api-throttling.html */
+/** Applies request rate limits, which EC2 does before validation: https://docs.aws.amazon.com/ec2/latest/devguide/ec2-api-throttling.html */
 function throttle({ faults, clock }: Context, handling: Handling): void {
   const { action, parameters } = handling;
   const fault = faults.throttle({ action, parameters, at: clock.now() });
@@ -213,7 +216,7 @@ function throttle({ faults, clock }: Context, handling: Handling): void {
   throw new ApiError('RequestLimitExceeded', 'Request limit exceeded.', 503);
 }
 
-/** One cloud is one region; a client set to another would otherwise see an empty one and believe it. */
+/** Refuses requests for another region. A cloud has one region, and a misconfigured client would otherwise see an empty one. */
 function checkRegion(context: Context, credential: Credential, request: Ec2Request): void {
   if (credential.region === context.region || request.action === 'DescribeRegions') return;
   throw new ApiError(

@@ -1,12 +1,12 @@
 import { randomBytes, randomInt } from 'node:crypto';
 
-/** Long-lived credentials for whoever started the cloud. */
+/** Long-lived credentials, such as the cloud's root key. */
 export interface AccessKey {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
 }
 
-/** Credentials that end, as a session's do. */
+/** Session credentials with an expiry. */
 export interface TemporaryCredentials extends AccessKey {
   readonly sessionToken: string;
   readonly expiration: Date;
@@ -20,8 +20,8 @@ interface Holder {
 const base32 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 
 /**
- * The access keys this cloud has issued. They are its tokens: a request that names none of them is refused, so that
- * no other program on the machine talks to an API that can start machines as root.
+ * The access keys that this cloud has issued. They act as bearer tokens: requests without a known key are refused, so that other local
+ * programs cannot use an API that starts containers as root.
  */
 export class KeyRing {
   readonly #principals = new Map<string, Holder>();
@@ -34,25 +34,25 @@ export class KeyRing {
     return key;
   }
 
-  /** Temporary credentials that are good until a time in milliseconds since the epoch. */
+  /** Issues temporary credentials that expire at a time in milliseconds since the epoch. */
   issueSession(expiresAt: number): TemporaryCredentials {
     const key = newKey('ASIA');
     this.admit(key.accessKeyId, 'session', expiresAt);
     return { ...key, sessionToken: randomBytes(48).toString('base64'), expiration: new Date(expiresAt) };
   }
 
-  /** Makes a key that moto issued known; `expiresAt` in milliseconds since the epoch, absent for one that lasts. */
+  /** Registers a key that moto issued. `expiresAt` is in milliseconds since the epoch; omit it for a permanent key. */
   admit(accessKeyId: string, principal: string, expiresAt?: number): void {
     this.#principals.set(accessKeyId, { principal, expiresAt: expiresAt ?? Infinity });
   }
 
-  /** Notes a key that another cloud of the same account issued. */
+  /** Registers a key that another cloud of the same account issued. */
   admitOfAccount(accessKeyId: string, principal: string): void {
     this.admit(accessKeyId, principal);
     this.#ofAccount.add(accessKeyId);
   }
 
-  /** Whether another cloud of the same account issued it, and knows whether it is still good. */
+  /** Whether the key came from another cloud of the same account, which must be asked if it is still valid. */
   isOfAccount(accessKeyId: string): boolean {
     return this.#ofAccount.has(accessKeyId);
   }
@@ -63,17 +63,17 @@ export class KeyRing {
     this.admit(id, principal, Number.isNaN(expiry) ? undefined : expiry);
   }
 
-  /** Whose key it is, or undefined when it is nobody's. */
+  /** Returns a key's principal, or undefined for an unknown key. */
   principal(accessKeyId: string): string | undefined {
     return this.#principals.get(accessKeyId)?.principal;
   }
 
-  /** Whether a key of this cloud's is good no more at a time in milliseconds since the epoch. */
+  /** Whether a key has expired at `now`, in milliseconds since the epoch. */
   expired(accessKeyId: string, now: number): boolean {
     return now >= (this.#principals.get(accessKeyId)?.expiresAt ?? Infinity);
   }
 
-  /** Looks for keys in an answer of STS or IAM. */
+  /** Registers any access key in an STS or IAM response. */
   admitFrom(service: string, action: string, answer: string): void {
     const id = /<AccessKeyId>([A-Z0-9]{16,128})<\/AccessKeyId>/.exec(answer)?.[1];
     if (id === undefined) return;

@@ -4,7 +4,7 @@ import { ApiError } from '../protocol/error.js';
 import { omit } from '../model/omit.js';
 import { flatten, parseQuery } from '../protocol/query.js';
 
-/** What a request to a service that is passed through asks for. */
+/** The action and parameters of a request that is forwarded to moto. */
 export interface NamedCall {
   readonly action: string;
   readonly parameters: Readonly<Record<string, string>>;
@@ -34,7 +34,7 @@ function queryParams(parts: RequestParts): Record<string, string> {
   try {
     return flatten(parseQuery(parts.body === '' ? parts.url.search.slice(1) : parts.body));
   } catch (cause) {
-    // Not a form after all: moto decides what it is; the log does without parameters.
+    // The body is not a form. Leave it to moto, and log the call without parameters.
     if (cause instanceof ApiError) return {};
     throw cause;
   }
@@ -71,7 +71,7 @@ const bucketVerbs: Readonly<Record<string, string>> = {
   POST: 'PostBucket',
 };
 
-/** S3 says what it wants by method, path and the name of a sub-resource in the query. */
+/** Derives an S3 action from the method, the path and any sub-resource in the query string. */
 function nameS3({ method, url, headers }: RequestParts): NamedCall {
   const [, bucket = '', ...rest] = decodePath(url.pathname).split('/');
   const key = rest.join('/');

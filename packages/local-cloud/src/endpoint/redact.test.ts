@@ -20,7 +20,7 @@ test('user data, key material and parameter values never reach the log', () => {
   expect(redact('ssm', { Name: '/a/b', Value: 'secret' })).toEqual({ Name: '/a/b', Value: '(redacted)' });
 });
 
-test('tag values are data of EC2 and stay readable', () => {
+test('EC2 tag values are not redacted', () => {
   expect(redact('ec2', { 'Tag.1.Value': 'green' })).toEqual({ 'Tag.1.Value': 'green' });
 });
 

@@ -2,13 +2,13 @@
 const secret =
   /(^|\.)(UserData|KeyMaterial|PublicKeyMaterial|Password|NewPassword|OldPassword|SecretAccessKey|SessionToken|SecurityToken|WebIdentityToken|SAMLAssertion|TokenCode|SecretString|SecretBinary|Plaintext|CiphertextBlob|PrivateKey)(\.Value)?$/i;
 
-/** Services whose `Value` is data rather than a name. */
+/** Services whose `Value` parameter may contain a secret. */
 const secretValues = new Set(['ssm', 'secretsmanager', 'kms']);
 
-/** Longer values are cut: the log says what was called, it is not a copy of the traffic. */
+/** Longer values are truncated, because the log only needs to identify the call. */
 const longest = 1000;
 
-/** Parameters as they may be written down. */
+/** Returns the parameters for the call log, with secrets redacted and long values truncated. */
 export function redact(
   service: string,
   parameters: Readonly<Record<string, string>>,

@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ApiError } from '../protocol/error.js';
 import { dialectOf, errorBody, isJsonCall } from './dialect.js';
 
-/** Answers with an error in the dialect of the service that was called. */
+/** Sends an error response in the format of the service that was called. */
 export function refuse(
   incoming: IncomingMessage,
   response: ServerResponse,
@@ -20,13 +20,13 @@ export function refuse(
     'content-type': dialect === 'json' ? 'application/x-amz-json-1.1' : 'text/xml;charset=UTF-8',
     'content-length': Buffer.byteLength(body),
     'x-amzn-requestid': requestId,
-    // What was not read of the request must not be taken for the next one.
+    // Close the connection, so that an unread request body is not parsed as the next request.
     connection: 'close',
   });
   response.end(body);
 }
 
-/** The refusal of a key that this cloud did not issue, in the words of the service. */
+/** Creates the service's own error for an access key that this cloud did not issue. */
 export function unknownKey(service: string): ApiError {
   if (service === 'ec2') {
     return new ApiError('AuthFailure', 'AWS was not able to validate the provided access credentials', 401);
@@ -42,9 +42,9 @@ export function unknownKey(service: string): ApiError {
 }
 
 /**
- * The refusal of temporary credentials that are good no more, in the words of the service. EC2 says RequestExpired:
- * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html ("this error can also occur if the
- * credentials have expired"); the others: https://docs.aws.amazon.com/STS/latest/APIReference/CommonErrors.html
+ * Creates the service's own error for expired credentials. EC2 uses RequestExpired:
+ * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html ("this error can also occur if the credentials have
+ * expired"). For other services see https://docs.aws.amazon.com/STS/latest/APIReference/CommonErrors.html
  */
 export function expiredKey(service: string, json: boolean): ApiError {
   if (service === 'ec2') return new ApiError('RequestExpired', 'Request has expired.');

@@ -2,10 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 
-/** What handles one request; it always answers and never throws. */
+/** A request handler, which always responds and never throws. */
 export type Handler = (exchange: Exchange) => Promise<void>;
 
-/** One request on its way. */
+/** A request in progress, with its response. */
 export interface Exchange {
   readonly incoming: IncomingMessage;
   readonly response: ServerResponse;
@@ -17,23 +17,22 @@ export interface Exchange {
 export interface Endpoint {
   readonly port: number;
   readonly url: string;
-  /** Requests before this are answered with 503: the port must be known before what stands behind it can be made. */
+  /** Installs the handler. Earlier requests get 503, because the port must be known before the cloud can be assembled. */
   serve(handler: Handler): void;
   [Symbol.asyncDispose](): Promise<void>;
 }
 
 /**
- * How long a connection stays open without a request, and until a request's headers are there, in milliseconds.
- * Clients keep connections and use them again; where the endpoint closes one while a request is on its way, the client sees
- * a reset. Node's own 5 s are what many a poll pauses, so that the two met often. The headers get more than an idle
- * connection, or their limit could end it before.
+ * The idle and header timeouts of connections (ms). A client sees a reset if the server closes a connection just as it is reused, which
+ * happened often with Node's default of 5 s, a common polling interval. The header timeout must be the longer one, or it would close idle
+ * connections first.
  */
 export const patience: { readonly keepAliveTimeout: number; readonly headersTimeout: number } = {
   keepAliveTimeout: 65_000,
   headersTimeout: 70_000,
 };
 
-/** Listens on loopback only: an API that starts machines as root is nobody else's business. */
+/** Listens on loopback only, because this API starts containers as root. */
 export async function listen(port: number): Promise<Endpoint> {
   let handler: Handler | undefined;
   const server = createServer(patience, (incoming, response) => {

@@ -3,15 +3,15 @@ import type { SharedAccount } from '../moto/client.js';
 import type { StartOptions } from '../options.js';
 import { ApiError } from '../protocol/error.js';
 
-/** IAM and STS know no region: what they keep is the account's. Everything else is a region's own. */
+/** Whether a service is global. IAM and STS are shared by all regions of an account; other services are regional. */
 export function isGlobal(service: string): boolean {
   return service === 'iam' || service === 'sts';
 }
 
-/** Who has a key of the account. */
+/** The result of looking up an access key in the shared account. */
 type KeyHolder = { readonly kind: 'known'; readonly principal: string } | { readonly kind: 'expired' };
 
-/** Finds the cloud in whose account another one starts; throws one sentence when it does not know the key. */
+/** Connects to the cloud whose account this cloud will share. Throws if that cloud does not know the key. */
 export async function sharedAccount(of: StartOptions['accountOf']): Promise<SharedAccount | undefined> {
   if (of === undefined) return undefined;
   const account = { port: Number(new URL(of.endpoint).port), accessKeyId: of.credentials.accessKeyId };
@@ -20,7 +20,7 @@ export async function sharedAccount(of: StartOptions['accountOf']): Promise<Shar
   throw new Error(`The cloud at ${of.endpoint} does not know the key ${account.accessKeyId}.`);
 }
 
-/** Asks the cloud that keeps the account's IAM whose key it is; undefined when it is nobody's. */
+/** Looks up an access key in the cloud that hosts the account's IAM. Returns undefined for an unknown key. */
 export async function holderOf({ port }: SharedAccount, accessKeyId: string): Promise<KeyHolder | undefined> {
   const scope = `${accessKeyId}/20200101/us-east-1/sts/aws4_request`;
   const answer = await fetch(`http://127.0.0.1:${port}/`, {

@@ -4,20 +4,20 @@ import type { FaultEvent } from '../faults/fault-log.js';
 import type { Faults, FaultStatus } from '../faults/faults.js';
 import { parseFault } from '../faults/parse-fault.js';
 
-/** A fault of either sort; one of machines is at work from its injection on, so it counts nothing. */
+/** The status of an API fault or a machine fault. Machine faults are active from injection on, so they have no hit counts. */
 type AnyFaultStatus = FaultStatus | MachineFaultStatus;
 
-/** Faults of calls and of machines under one name each, for who speaks to them from outside. */
+/** A single interface to API faults and machine faults, used by the HTTP control endpoint. */
 export interface AllFaults {
-  /** Throws a TypeError that names the field, or an Error when it cannot be done here. */
+  /** Adds a fault. Throws a TypeError that names an invalid field, or an Error if the host cannot apply the fault. */
   add(given: unknown): Promise<AnyFaultStatus>;
   remove(name: string): Promise<boolean>;
   list(): readonly AnyFaultStatus[];
-  /** What they did, and how many events before those are not kept any more. */
+  /** Returns the retained fault events and the number of older ones that were dropped. */
   events(): { readonly events: readonly FaultEvent[]; readonly forgotten: number };
 }
 
-/** Tells the two sorts apart by kind. */
+/** Combines the two fault managers, dispatching on each fault's kind. */
 export function allFaults(
   calls: Pick<Faults, 'add' | 'remove' | 'list' | 'events' | 'forgottenEvents'>,
   machines: Pick<MachineFaults, 'inject' | 'heal' | 'list'>,

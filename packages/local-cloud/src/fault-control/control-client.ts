@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { runningClouds, type RunningCloud } from '../running-clouds.js';
 import { controlPath } from './control.js';
 
-/** The cloud that runs under an id, or the only one; throws a sentence that says which there are. */
+/** Selects the running cloud with this id, or the only running cloud. The error lists the available ids. */
 export async function chooseCloud(
   cloudId: string | undefined,
   options: { readonly registryDir?: string } = {},
@@ -20,12 +20,12 @@ export async function chooseCloud(
 }
 
 /**
- * A fault of machines is answered when it is at work. A partition waits for the change of rules before it and for its own, each up
- * to 10 s where somebody holds a packet filter's lock; a pause or a full volume for the engine. What takes longer never comes.
+ * The timeout of a control request (ms). Injecting a machine fault blocks until it is active: a partition waits for up to two firewall
+ * updates of 10 s each if the iptables lock is held, and a pause or a full volume waits for the engine.
  */
 const timeoutMs = 60_000;
 
-/** Asks a cloud's control endpoint; throws the sentence with which it refuses. */
+/** Sends a request to a cloud's fault control endpoint, and throws its error message on failure. */
 export async function askControl(
   cloud: RunningCloud,
   method: 'GET' | 'POST' | 'DELETE',

@@ -16,7 +16,7 @@ import { createMemoryHost } from '../testing/memory-host.js';
 
 let directory: string;
 let cloud: LocalCloud;
-/** In the registry that the command looks at, as anybody's cloud would be. */
+/** The cloud uses the default registry, where the command looks for it. */
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'local-cloud-test-'));
   cloud = await LocalCloud.start({
@@ -53,7 +53,7 @@ async function vpcs(): Promise<string> {
   );
 }
 
-test('without the secret of the root key, nobody hears of faults or adds one', async () => {
+test("listing or adding faults requires the root key's secret", async () => {
   for (const headers of [
     {},
     { authorization: 'Bearer x' },
@@ -66,7 +66,7 @@ test('without the secret of the root key, nobody hears of faults or adds one', a
   expect(cloud.faults.list()).toEqual([]);
 });
 
-test('a fault is added, listed, seen at work and removed over HTTP', async () => {
+test('a fault is added, listed, triggered and removed over HTTP', async () => {
   const body = JSON.stringify({
     kind: 'error',
     name: 'one',
@@ -86,7 +86,7 @@ test('a fault is added, listed, seen at work and removed over HTTP', async () =>
   expect(await vpcs()).toBe('done');
 });
 
-test('a fault may be called as the list of events is, and is removed by that name', async () => {
+test('a fault can be named "events" and removed by that name', async () => {
   const body = JSON.stringify({ kind: 'tag-lag', name: 'events', seconds: 1 });
   expect((await fetch(url(), { method: 'POST', headers: bearer(), body })).status).toBe(201);
   expect((await fetch(url('/events'), { method: 'DELETE', headers: bearer() })).status).toBe(200);
@@ -102,7 +102,7 @@ test.each<[string, string, string]>([
   expect(JSON.stringify(await answer.json())).toContain(says);
 });
 
-test('faults of machines are spoken to in the same words, and one that cannot be done says so', async () => {
+test('machine faults use the same API, and an unsupported one is reported', async () => {
   const { endpoint, region, credentials } = cloud;
   const ec2 = new EC2Client({ endpoint, region, credentials });
   const { Instances } = await ec2.send(
@@ -123,7 +123,7 @@ test('faults of machines are spoken to in the same words, and one that cannot be
   expect(await (await fetch(url(), { headers: bearer() })).json()).toMatchObject([
     { name: 'still', fault: { kind: 'pause', instanceId } },
   ]);
-  // Understood, and refused for what it is: a host in memory has no packets to stop.
+  // The fault is valid but refused, because an in-memory host has no network to partition.
   const parties = [`between=${instanceId}`, 'and=operator,us-east-1b'];
   expect(await fault('add', 'partition', ...parties)).toMatchObject({
     code: 1,
@@ -132,7 +132,7 @@ test('faults of machines are spoken to in the same words, and one that cannot be
   expect((await fault('list')).out).toMatch(
     new RegExp(`^still +pause +- +- +- +instanceId=${instanceId}`, 'm'),
   );
-  // One name means one fault, also where the other sort has it.
+  // Names are unique across API faults and machine faults.
   const lag = { kind: 'tag-lag', name: 'still', seconds: 1 };
   expect((await post(lag)).status).toBe(400);
   expect(await fault('remove', 'still')).toMatchObject({ code: 0 });
@@ -150,7 +150,7 @@ test('faults of machines are spoken to in the same words, and one that cannot be
   expect(cloud.machineFaults.list()).toEqual([]);
 });
 
-test('a fault of machines that would hit nothing is refused with a sentence, over HTTP and by the command', async () => {
+test('a machine fault without an existing target is refused, over HTTP and by the command', async () => {
   const nobody = 'i-0123456789abcdef0';
   const faults: readonly (readonly [object, string])[] = [
     [{ kind: 'kill', instanceId: nobody }, `field instanceId: there is no instance ${nobody}`],

@@ -5,15 +5,15 @@ import { errorMessage } from '../error-message.js';
 import { ApiError } from '../protocol/error.js';
 import type { AllFaults } from './all-faults.js';
 
-/** Where a cloud's faults are spoken to over HTTP: no service of AWS has a path like it, and no bucket a name like it. */
+/** The URL path of the fault control API. It cannot collide with an AWS service path or a bucket name. */
 export const controlPath = '/_local-cloud/faults';
 
-/** More than any fault needs, in bytes. */
+/** The body size limit of a control request, in bytes. */
 const maxBytes = 64 * 1024;
 
 /**
- * Speaks to the faults of calls and of machines alike. `GET` lists faults, `GET …/events` gives what they did
- * (`{ events, forgotten }`), `POST` adds one, `DELETE …/<name>` removes one; JSON both ways. The token is the root key's secret (`Authorization: Bearer …`): machines and roles do not have it.
+ * Handles the JSON API for API faults and machine faults. `GET` lists faults, `GET …/events` returns `{ events, forgotten }`, `POST` adds a
+ * fault and `DELETE …/<name>` removes one. The bearer token is the root key's secret, which instances and roles do not have.
  */
 export async function control(faults: AllFaults, token: string, exchange: Exchange): Promise<void> {
   const { incoming, response } = exchange;
@@ -41,7 +41,7 @@ interface Answer {
 
 async function handle(faults: AllFaults, { incoming, url }: Exchange): Promise<Answer> {
   const name = url.pathname.slice(controlPath.length).replace(/^\//, '');
-  // What is read under `events` is no name there; a fault may be called so all the same, and is removed by it.
+  // Only GET treats `events` as the event list, so a fault with that name can still be deleted.
   const below = name === '' ? '' : name === 'events' && incoming.method === 'GET' ? 'events' : 'name';
   switch (`${incoming.method ?? ''} ${below}`.trimEnd()) {
     case 'GET':

@@ -7,7 +7,7 @@ interface Run {
   readonly scale?: number;
 }
 
-/** How many of so many calls at one moment pass, and the buckets after them. */
+/** Sends a burst of simultaneous calls and returns the number allowed and the resulting buckets. */
 function burst(
   calls: number,
   { action, parameters = {}, scale = 1 }: Run,
@@ -38,7 +38,7 @@ test.each<[string, Run, number, number]>([
   ['RunInstances', { action: 'RunInstances' }, 5, 2],
   ['CreateTags', { action: 'CreateTags' }, 100, 10],
   ['AttachVolume', { action: 'AttachVolume' }, 50, 5],
-])('%s: so many at once, so many each second', (_, run, capacity, perSecond) => {
+])('%s has the documented burst size and refill rate', (_, run, capacity, perSecond) => {
   const first = burst(capacity + 10, run);
   expect(first.allowed).toBe(capacity);
   const second = burst(capacity + 10, run, first.buckets, 1000);
@@ -55,7 +55,7 @@ test('each action has a bucket of its own', () => {
 test('a launch takes tokens for its instances too, and a refused one takes none', () => {
   const big = { action: 'RunInstances', parameters: { MaxCount: '600' } };
   const first = burst(3, big);
-  // 600 of 1000 are gone: the next two of 600 are refused although four requests are left.
+  // 600 of 1000 resource tokens are used, so two more launches of 600 are refused although request tokens remain.
   expect(first.allowed).toBe(1);
   const small = { action: 'RunInstances', parameters: { MaxCount: '100' } };
   expect(burst(9, small, first.buckets).allowed).toBe(4);
@@ -68,7 +68,7 @@ test('a scale makes buckets smaller and slower', () => {
   expect(burst(30, run, first.buckets, 1000).allowed).toBe(2);
 });
 
-test('time that goes back fills nothing', () => {
+test('a clock that goes backwards refills nothing', () => {
   const { buckets } = burst(60, { action: 'AttachVolume' }, new Map(), 5000);
   expect(burst(1, { action: 'AttachVolume' }, buckets, 1000).allowed).toBe(0);
 });

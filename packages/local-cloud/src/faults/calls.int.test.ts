@@ -14,7 +14,7 @@ import type { LocalCloud } from '../cloud.js';
 import type { RoleCredentials } from '../imds-facts.js';
 import { codeOf, startFaultyCloud, type FaultyCloud } from './testing/faulty-cloud.js';
 
-// Every effect is seen by clients that know of no faults.
+// Each fault's effect is observed through unmodified AWS clients.
 let faulty: FaultyCloud;
 let cloud: LocalCloud;
 let ec2: EC2Client;
@@ -27,7 +27,7 @@ afterAll(() => faulty[Symbol.asyncDispose]());
 
 const vpcs = () => codeOf(ec2.send(new DescribeVpcsCommand({})));
 
-test('an error hits the operation it names, so often, and is in the log of calls and of faults', async () => {
+test('an error fault hits the named operation the given number of times, and appears in the call and fault logs', async () => {
   cloud.faults.add({
     kind: 'error',
     name: 'busy',
@@ -70,7 +70,7 @@ test('a percentage hits the same calls again when a fault of the same name is ad
   expect(await hits()).toEqual(first);
 });
 
-test('services that pass through to moto are hit in their own words', async () => {
+test('services forwarded to moto fail in their own error format', async () => {
   const [s3, ssm] = [
     new S3Client({ ...faulty.client(), forcePathStyle: true }),
     new SSMClient(faulty.client()),
@@ -85,7 +85,7 @@ test('services that pass through to moto are hit in their own words', async () =
   expect([await parameter(), await parameter()]).toEqual(['ThrottlingException', 'done']);
 });
 
-test('a lost response leaves what was executed, ours and moto’s', async () => {
+test('a call whose response is lost is still executed, locally and in moto', async () => {
   cloud.faults.add({ kind: 'lost-response', operations: ['RunInstances', 'ssm:PutParameter'], name: 'lost' });
   expect(await codeOf(ec2.send(faulty.launching({ ClientToken: 'once' })))).not.toBe('done');
   await cloud.idle();
@@ -97,12 +97,12 @@ test('a lost response leaves what was executed, ours and moto’s', async () => 
   expect((await ssm.send(new GetParameterCommand({ Name: '/lost' }))).Parameter?.Value).toBe('kept');
   expect(cloud.calls({ fault: 'lost' }).map(({ outcome }) => outcome.kind)).toEqual(['ok', 'ok']);
   cloud.faults.remove('lost');
-  // Asked again under the same token, the launch is found and not repeated.
+  // A retry with the same client token returns the existing instance.
   await ec2.send(faulty.launching({ ClientToken: 'once' }));
   expect(cloud.machines()).toHaveLength(1);
 });
 
-test('latency is felt, and a retrying client gets through a few errors', async () => {
+test('latency delays calls, and a retrying client survives a few errors', async () => {
   cloud.faults.add({ kind: 'latency', operations: ['DescribeVpcs'], ms: 400, count: 1 });
   const start = performance.now();
   await vpcs();
@@ -114,7 +114,7 @@ test('latency is felt, and a retrying client gets through a few errors', async (
 
 test('throttling refuses what exceeds the documented buckets, each action for itself', async () => {
   cloud.faults.add({ kind: 'throttling', name: 'limits', scale: 0.05 });
-  // 100 × 0.05: five reads at once, and one each second.
+  // The bucket of 100 scaled by 0.05 allows a burst of five reads and then one per second.
   const burst = await Promise.all(Array.from({ length: 8 }, vpcs));
   expect(burst.filter((code) => code === 'done').length).toBeLessThan(8);
   expect(burst).toContain('RequestLimitExceeded');
@@ -123,7 +123,7 @@ test('throttling refuses what exceeds the documented buckets, each action for it
   expect(cloud.calls({ fault: 'limits' })[0]?.outcome).toMatchObject({ status: 503 });
 });
 
-test('expired credentials are refused in every service’s words, and root’s are spared', async () => {
+test("expired credentials are refused with each service's own error, except for root", async () => {
   await new IAMClient(faulty.client()).send(
     new CreateRoleCommand({ RoleName: 'operator', AssumeRolePolicyDocument: '{}' }),
   );
@@ -172,7 +172,7 @@ test('role credentials with a short life expire, and the metadata service has ne
   expect(await call(next)).toBe('done');
 });
 
-test('a fault that is none is refused in a sentence, and a name is taken once', () => {
+test('an invalid fault and a duplicate name are refused', () => {
   expect(() => cloud.faults.add({ kind: 'error', operations: [], code: 'X' })).toThrow(
     'Fault, field operations: must name an action',
   );

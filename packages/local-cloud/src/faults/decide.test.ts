@@ -50,7 +50,7 @@ test.each([
   expect(matchesOperation(pattern, attach)).toBe(meant);
 });
 
-test('the first are skipped, then so many are hit, then none', () => {
+test('skip lets the first calls pass, and count limits the hits', () => {
   const fates = Array.from({ length: 6 }, (_, matched) => {
     const hits = Math.min(Math.max(0, matched - 2), 3);
     return decide([armed(error({ skip: 2, count: 3 }), { matched, hits })], attach, never).fate.kind;
@@ -68,7 +68,7 @@ test('a percentage hits the calls whose draw is below it', () => {
   });
 });
 
-test('delays of several faults add up, and one that ends the call comes after the delays before it', () => {
+test('delays of several faults add up, and precede a later fault that fails the call', () => {
   const verdict = decide(
     [
       armed({ kind: 'latency', name: 'slow', operations: ['*'], ms: 100 }),
@@ -123,7 +123,7 @@ test.each<[string, object, string]>([
   expect(() => parseFault(fault)).toThrow(says);
 });
 
-test('whatever the faults and the draws, no call gets more than one fate, and only what matched is hit', () => {
+test('for any faults and random draws, a call has one outcome and only matching faults hit', () => {
   const fault = fc.oneof(
     fc.record({
       kind: fc.constant('error' as const),

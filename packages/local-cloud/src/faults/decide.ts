@@ -1,38 +1,38 @@
 import type { Fault, FaultKind, FaultOf, Selection } from './fault.js';
 import { matchesOperation, wildcard } from './pattern.js';
 
-/** A call as a fault sees it. */
+/** The attributes of an API call that faults match on. */
 export interface FaultyCall {
   readonly service: string;
   readonly action: string;
-  /** `root`, `role/<name>/<instance id>`, or what IAM and STS issued the key for. */
+  /** `root`, `role/<name>/<instance id>`, or the principal of a key issued by IAM or STS. */
   readonly principal: string;
 }
 
-/** A fault with what has happened to it so far. */
+/** An active fault with its counters. */
 export interface ArmedFault<F extends Fault = Fault> {
   readonly name: string;
   readonly fault: F;
-  /** Calls that matched. */
+  /** The number of calls that matched the fault. */
   readonly matched: number;
-  /** Calls that were hit. */
+  /** The number of matching calls that the fault affected. */
   readonly hits: number;
 }
 
-/** Draws from [0, 1) for one fault; each fault has a sequence of its own, so that another one does not shift it. */
+/** Draws a number in [0, 1) for the named fault. Each fault has its own sequence, so faults do not affect each other's draws. */
 export type DrawFor = (name: string) => number;
 
-/** What becomes of a call. */
+/** The effect of the faults on a call. */
 type Fate =
   | { readonly kind: 'pass' }
   | { readonly kind: 'refuse'; readonly code: string; readonly message: string; readonly status: number }
   | { readonly kind: 'expire' }
-  /** Executed; its answer never arrives. */
+  /** The call is executed, but its response is dropped. */
   | { readonly kind: 'lose' };
 
 /** The outcome of all faults for one call. */
 export interface Verdict {
-  /** To wait before anything else. */
+  /** The delay before the call is executed or refused. */
   readonly delayMs: number;
   readonly fate: Fate;
   /** Names of the faults that matched, and of those that hit. */
@@ -40,7 +40,7 @@ export interface Verdict {
   readonly hit: readonly string[];
 }
 
-/** Decides, in the order in which faults were added: delays add up, and the first that ends the call does so. */
+/** Applies faults to a call in the order in which they were added. Delays add up, and the first fault that fails the call wins. */
 export function decide(faults: readonly ArmedFault[], call: FaultyCall, draw: DrawFor): Verdict {
   const matched: string[] = [];
   const hit: string[] = [];
@@ -58,7 +58,7 @@ export function decide(faults: readonly ArmedFault[], call: FaultyCall, draw: Dr
   return { delayMs, fate, matched, hit };
 }
 
-/** Whether a fault that matched hits this time; a kind without a selection hits whatever it concerns. */
+/** Whether a matching fault hits this time, according to its `skip`, `count` and `percent`. */
 export function strikes({ fault, matched, hits }: ArmedFault, draw: () => number): boolean {
   const { skip = 0, count = Infinity, percent = 100 }: Selection = fault;
   if (matched < skip || hits >= count) return false;
@@ -67,7 +67,10 @@ export function strikes({ fault, matched, hits }: ArmedFault, draw: () => number
 
 type OnCall = FaultOf<'error' | 'lost-response' | 'latency' | 'expired-credentials'>;
 
-/** Which kinds act on a call as such: for the others buckets, launches, volumes, addresses, keys and reads ask for themselves. */
+/**
+ * Classifies each kind: `calls` faults are applied by the gateway, and `others` by the code for throttling, launches, volumes, addresses,
+ * keys or reads.
+ */
 const actsOn: { readonly [K in FaultKind]: K extends OnCall['kind'] ? 'calls' : 'others' } = {
   error: 'calls',
   'lost-response': 'calls',
@@ -122,7 +125,7 @@ function fateOf(fault: OnCall): Fate {
   }
 }
 
-/** Codes with which AWS services say that it is their own fault, and the HTTP status they come with. */
+/** AWS's server-side error codes and their HTTP statuses. */
 const serverErrors: Readonly<Record<string, number>> = {
   InternalError: 500,
   InternalFailure: 500,
@@ -133,7 +136,7 @@ const serverErrors: Readonly<Record<string, number>> = {
   Unavailable: 503,
 };
 
-/** What AWS says with codes that are asked for often. */
+/** AWS's messages for commonly injected error codes. */
 const sentences: Readonly<Record<string, string>> = {
   RequestLimitExceeded: 'Request limit exceeded.',
   SlowDown: 'Please reduce your request rate.',

@@ -3,14 +3,14 @@ import type { Faults } from './faults.js';
 import type { Hold } from './holds.js';
 import { wildcard } from './pattern.js';
 
-/** Where somebody wants an instance to run. */
+/** The zone and instance type of a launch or start. */
 interface Wanted {
   readonly zone: string;
   readonly instanceType: string;
 }
 
 /**
- * Refuses a launch or a start where a fault says that capacity is exhausted. A server error on EC2:
+ * Refuses a launch or start if a `capacity` fault matches. EC2 reports this as a server error:
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html#api-error-codes-table-server
  */
 export function requireCapacity(faults: Faults, { zone, instanceType }: Wanted): void {
@@ -29,13 +29,13 @@ export function requireCapacity(faults: Faults, { zone, instanceType }: Wanted):
   );
 }
 
-/** A volume on its way to or from an instance. */
+/** A volume that is being attached to or detached from an instance. */
 interface Passage {
   readonly volumeId: string;
   readonly instanceId: string;
 }
 
-/** Whether an attachment sticks on its way in or out. */
+/** Returns a hold if a fault makes this attach or detach get stuck. */
 export function sticks(
   faults: Faults,
   kind: 'stuck-attach' | 'stuck-detach',
@@ -52,13 +52,13 @@ export function sticks(
   return struck && faults.hold(struck.name, what, struck.fault.seconds);
 }
 
-/** What becomes of the replacement of a root volume; `held` while it stays pending. */
+/** The injected outcome of a root volume replacement. `held` is set while it must stay pending. */
 export interface ReplacementFate {
   readonly outcome: 'as-asked' | 'failed' | 'failed-detached' | 'not-booting';
   readonly held?: Hold;
 }
 
-/** Whether a fault decides how the replacement of an instance's root volume ends. */
+/** Returns the outcome that faults impose on an instance's root volume replacement. */
 export function fateOfReplacement(faults: Faults, instanceId: string): ReplacementFate {
   const what = `root of ${instanceId}`;
   const struck = faults.strike(
@@ -72,7 +72,7 @@ export function fateOfReplacement(faults: Faults, instanceId: string): Replaceme
   return { outcome: 'as-asked', held: faults.hold(struck.name, what, seconds) };
 }
 
-/** Whether the addresses of an instance that ends stay in use for a while. */
+/** Returns a hold if a fault keeps a terminated instance's addresses in use. */
 export function addressesLinger(faults: Faults, instanceId: string): Hold | undefined {
   const what = `addresses of ${instanceId}`;
   const struck = faults.strike(
@@ -83,13 +83,13 @@ export function addressesLinger(faults: Faults, instanceId: string): Hold | unde
   return struck && faults.hold(struck.name, what, struck.fault.seconds);
 }
 
-/** How long tags that are written now lag behind, in milliseconds: so long as the slowest fault says; 0 without one. */
+/** Returns the visibility delay of newly written tags (ms): the longest of all `tag-lag` faults, or 0. */
 export function tagLagMs(faults: Faults, resourceId: string): number {
   const struck = faults.strikeAll('tag-lag', () => true, `tags of ${resourceId}`);
   return Math.max(0, ...struck.map(({ fault }) => fault.seconds * 1000));
 }
 
-/** For how many seconds credentials that a machine gets now for its role are good; undefined without a fault. */
+/** Returns the lifetime in seconds that a fault imposes on an instance's new role credentials, if any. */
 export function roleCredentialSeconds(
   faults: Faults,
   roleName: string,

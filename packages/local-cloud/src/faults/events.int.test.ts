@@ -19,7 +19,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import type { Fault, FaultKind } from './fault.js';
 import { codeOf, startFaultyCloud, type FaultyCloud } from './testing/faulty-cloud.js';
 
-// Whatever a fault does is in the one log of what was made to go wrong. Faults of machines: machine-faults.int.test.ts.
+// Every fault must record its effects in the event log. Machine faults are covered in machine-faults.int.test.ts.
 let faulty: FaultyCloud;
 beforeAll(async () => (faulty = await startFaultyCloud()));
 afterEach(() => faulty.clear());
@@ -44,7 +44,7 @@ async function makeRole(name: string): Promise<void> {
   await iam.send(new AddRoleToInstanceProfileCommand({ InstanceProfileName: name, RoleName: name }));
 }
 
-/** What to add, and what meets it; gives what its event is to say. */
+/** A fault and an action that triggers it. The action returns the expected event text. */
 interface Scenario {
   readonly fault: Fault;
   readonly meet: () => Promise<string>;
@@ -56,7 +56,7 @@ const met = async (what: string, ...calls: (() => Promise<unknown>)[]) => {
   return what;
 };
 
-/** A kind without a scenario here does not compile. */
+/** The type requires a scenario for every fault kind. */
 const scenarios: { readonly [K in FaultKind]: Scenario } = {
   error: {
     fault: { kind: 'error', ...onVpcs, code: 'Unavailable' },
@@ -159,21 +159,26 @@ const actOnCalls: ReadonlySet<FaultKind> = new Set<FaultKind>([
   ...(['error', 'lost-response', 'latency', 'throttling', 'expired-credentials'] as const),
 ]);
 
-test.each(Object.values(scenarios))('what $fault.kind does is counted, and is an event', async (scenario) => {
-  const { cloud } = faulty;
-  const { name } = cloud.faults.add({ ...scenario.fault, name: `one-${scenario.fault.kind}` });
-  const what = await scenario.meet();
-  await cloud.idle();
-  const events = cloud.faults.events().filter(({ fault }) => fault === name);
-  expect(events).toContainEqual({
-    time: expect.any(String) as string,
-    fault: name,
-    kind: scenario.fault.kind,
-    what: expect.stringContaining(what) as string,
-  });
-  const status = cloud.faults.list().find((one) => one.name === name);
-  expect(status?.hits).toBe(events.length);
-  expect(status?.matched).toBeGreaterThanOrEqual(events.length);
-  // A launch that finds no capacity, say, is refused by the launch and not as a call: the README says which are which.
-  expect(cloud.calls({ fault: name })).toHaveLength(actOnCalls.has(scenario.fault.kind) ? events.length : 0);
-});
+test.each(Object.values(scenarios))(
+  'each hit of $fault.kind is counted and logged as an event',
+  async (scenario) => {
+    const { cloud } = faulty;
+    const { name } = cloud.faults.add({ ...scenario.fault, name: `one-${scenario.fault.kind}` });
+    const what = await scenario.meet();
+    await cloud.idle();
+    const events = cloud.faults.events().filter(({ fault }) => fault === name);
+    expect(events).toContainEqual({
+      time: expect.any(String) as string,
+      fault: name,
+      kind: scenario.fault.kind,
+      what: expect.stringContaining(what) as string,
+    });
+    const status = cloud.faults.list().find((one) => one.name === name);
+    expect(status?.hits).toBe(events.length);
+    expect(status?.matched).toBeGreaterThanOrEqual(events.length);
+    // Only faults that the gateway applies appear in the call log. A capacity fault, for example, acts inside the launch.
+    expect(cloud.calls({ fault: name })).toHaveLength(
+      actOnCalls.has(scenario.fault.kind) ? events.length : 0,
+    );
+  },
+);

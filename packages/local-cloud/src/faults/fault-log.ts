@@ -2,20 +2,20 @@ import type { MachineFaultKind } from './machine-fault.js';
 import { timestamp, type Clock } from '../model/clock.js';
 import type { FaultKind } from './fault.js';
 
-/** Something that a fault did. */
+/** One effect of an injected fault. */
 export interface FaultEvent {
-  /** ISO 8601 */
+  /** The time of the event (ISO 8601). */
   readonly time: string;
   readonly fault: string;
   readonly kind: FaultKind | MachineFaultKind;
-  /** The action, or what happened to which resource. */
+  /** The affected action or resource. */
   readonly what: string;
 }
 
-/** Memory is bounded: the oldest events are forgotten first. */
+/** The number of events kept in memory. The oldest are dropped first. */
 const keptEvents = 10_000;
 
-/** What faults did, those of calls and those of machines: there is one log of all that was made to go wrong. */
+/** The shared event log of API faults and machine faults. */
 export class FaultLog {
   readonly #events: FaultEvent[] = [];
   readonly #clock: Clock;
@@ -32,12 +32,12 @@ export class FaultLog {
     this.#forgotten += 1;
   }
 
-  /** How many there were before the first of the list. */
+  /** The number of older events that were dropped. */
   get forgotten(): number {
     return this.#forgotten;
   }
 
-  /** Oldest first. */
+  /** Returns the retained events, oldest first. */
   list(): readonly FaultEvent[] {
     return [...this.#events];
   }

@@ -1,13 +1,13 @@
 /**
- * The names of a cloud's faults, those of calls and those of machines: one name means one fault, whoever removes it. A
- * name is taken before anything is done, so that of two requests at once for one name only one is served.
+ * Keeps fault names unique across API faults and machine faults. A name is reserved before the fault is applied, so only one of two
+ * concurrent requests for it succeeds.
  */
 export class FaultNames {
   readonly #taken = new Set<string>();
-  /** Numbers by kind: a fault of one kind does not change what the next one of another is called. */
+  /** A counter per kind, so that faults of one kind do not affect the default names of another. */
   readonly #numbers = new Map<string, number>();
 
-  /** Takes the name that was given, else the kind with the next number; throws a TypeError when it is taken. */
+  /** Reserves the given name, or generates one from the kind and a number. Throws a TypeError if it is taken. */
   take(given: string | undefined, kind: string): string {
     const name = given ?? this.#next(kind);
     if (this.#taken.has(name)) throw new TypeError(`Fault, field name: ${name} is taken.`);
@@ -15,7 +15,7 @@ export class FaultNames {
     return name;
   }
 
-  /** From now on somebody else may have it. */
+  /** Makes the name available again. */
   free(name: string): void {
     this.#taken.delete(name);
   }

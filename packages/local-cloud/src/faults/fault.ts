@@ -1,23 +1,23 @@
 import type { ResourceKind } from './resource-kinds.js';
 
-/** Which of the things that match are hit. */
+/** Selects which of the matching calls or resources a fault affects. */
 export interface Selection {
-  /** By which it is listed, removed and found in logs. Default: its kind and a number. */
+  /** The name that identifies the fault in lists, removals and logs. Default: its kind and a number. */
   readonly name?: string;
-  /** So many that match pass first. Default 0. */
+  /** The number of matches to skip first. Default: 0. */
   readonly skip?: number;
-  /** So many are hit, then none. Default: all. */
+  /** The maximum number of hits. Default: unlimited. */
   readonly count?: number;
-  /** How many of the rest are hit, drawn from the cloud's seed. Default 100. */
+  /** The percentage of the remaining matches to hit, drawn from the cloud's seed. Default: 100. */
   readonly percent?: number;
 }
 
-/** Actions like `AttachVolume`, `Describe*`, `s3:PutObject` or `ssm:*`: of any service, or of one. */
+/** A fault on API operations, such as `AttachVolume`, `Describe*`, `s3:PutObject` or `ssm:*`. Without a prefix, any service matches. */
 interface OnCalls extends Selection {
   readonly operations: readonly string[];
 }
 
-/** Something that stays stuck for so many seconds, without them until the fault is removed. */
+/** A fault that blocks an operation for `seconds`, or until the fault is removed if that is omitted. */
 interface Stuck extends Selection {
   readonly seconds?: number;
 }
@@ -28,11 +28,11 @@ interface ErrorFault extends OnCalls {
   /** The service's own error code. */
   readonly code: string;
   readonly message?: string;
-  /** HTTP status, 400-599. Default: 500 or 503 for codes that say that the service is at fault, else 400. */
+  /** The HTTP status, 400-599. Default: 500 or 503 for server-side error codes, otherwise 400. */
   readonly status?: number;
 }
 
-/** Executes calls, and breaks the connection in place of the answer. */
+/** Executes calls, then drops the connection instead of responding. */
 interface LostResponse extends OnCalls {
   readonly kind: 'lost-response';
 }
@@ -40,7 +40,7 @@ interface LostResponse extends OnCalls {
 /** Makes calls wait before they are executed. */
 interface Latency extends OnCalls {
   readonly kind: 'latency';
-  /** Milliseconds; drawn evenly from here to `maxMs` when that is given. */
+  /** The delay in milliseconds. With `maxMs`, it is drawn uniformly between the two. */
   readonly ms: number;
   readonly maxMs?: number;
 }
@@ -49,7 +49,7 @@ interface Latency extends OnCalls {
 interface Throttling {
   readonly kind: 'throttling';
   readonly name?: string;
-  /** Which part of EC2's buckets and rates there is: 0.1 throttles ten times sooner. Default 1. */
+  /** A factor for EC2's bucket sizes and refill rates: 0.1 throttles ten times sooner. Default: 1. */
   readonly scale?: number;
 }
 
@@ -62,7 +62,7 @@ interface NoCapacity extends Selection {
   readonly instanceType?: string;
 }
 
-/** A zone does not offer an instance type: neither to who asks for offerings, nor to a launch. */
+/** Removes an instance type from a zone, both in DescribeInstanceTypeOfferings and for launches. */
 interface NotOffered {
   readonly kind: 'not-offered';
   readonly name?: string;
@@ -71,10 +71,10 @@ interface NotOffered {
   readonly instanceType?: string;
 }
 
-/** Instances that have just come to run lose their machine and are terminated. */
+/** Crashes and terminates instances shortly after they reach `running`. */
 interface InstanceDies extends Selection {
   readonly kind: 'instance-dies';
-  /** So long after `running`. Default: at once. */
+  /** The delay after the instance reaches `running`. Default: none. */
   readonly seconds?: number;
   readonly zone?: string;
   readonly instanceType?: string;
@@ -96,9 +96,9 @@ interface StuckDetach extends Stuck {
 }
 
 /**
- * Replacements of root volumes end otherwise than asked. `pending`: the task stays so, until its seconds are over or the fault is
- * removed; `failed`: the instance was rebooted on its old root; `failed-detached`: it has no root, and the old one is `available`;
- * `not-booting`: the task succeeds, and the new system does not come up.
+ * Changes the outcome of root volume replacements. `pending`: the task stays pending for `seconds` or until the fault is removed. `failed`:
+ * the instance reboots on its old root. `failed-detached`: it has no root, and the old one is `available`. `not-booting`: the task
+ * succeeds, but the new system does not boot.
  */
 interface RootReplacement extends Stuck {
   readonly kind: 'root-replacement';
@@ -122,7 +122,7 @@ interface ExpiredCredentials extends Selection {
   readonly principal?: string;
 }
 
-/** The credentials that machines get for their role from now on live for a short time, and expire then. */
+/** Shortens the lifetime of the role credentials that instances receive from now on. */
 interface ShortCredentials {
   readonly kind: 'short-credentials';
   readonly name?: string;
@@ -132,14 +132,14 @@ interface ShortCredentials {
 }
 
 /**
- * What is made from now on exists and is not known everywhere yet: calls that name it get EC2's `…NotFound`, as
- * https://docs.aws.amazon.com/ec2/latest/devguide/eventual-consistency.html warns.
+ * Simulates eventual consistency: calls that name a newly created resource get EC2's `…NotFound` error. See
+ * https://docs.aws.amazon.com/ec2/latest/devguide/eventual-consistency.html
  */
 interface NotVisibleYet extends Selection {
   readonly kind: 'not-visible-yet';
-  /** Default: every one. */
+  /** Default: every kind of resource. */
   readonly resource?: ResourceKind;
-  /** How long after it was made. */
+  /** How long the resource stays invisible after its creation. */
   readonly seconds: number;
 }
 
@@ -150,7 +150,7 @@ interface TagLag {
   readonly seconds: number;
 }
 
-/** Something that is to go wrong. */
+/** An injectable fault of the cloud's API. */
 export type Fault =
   | ErrorFault
   | LostResponse
@@ -168,7 +168,7 @@ export type Fault =
   | NotVisibleYet
   | TagLag;
 
-/** What a fault does. */
+/** The kind of an API fault. */
 export type FaultKind = Fault['kind'];
 
 /** The fault of one kind. */

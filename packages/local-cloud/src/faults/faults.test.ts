@@ -6,7 +6,7 @@ import { Faults } from './faults.js';
 const attach = { service: 'ec2', action: 'AttachVolume', principal: 'root' };
 const asOf = (at: number) => ({ action: 'DescribeVpcs', parameters: {}, at });
 
-/** Delays end when the test says so, in the order in which they began. */
+/** A clock whose delays the test resolves manually, in the order in which they began. */
 function manualClock(): Clock & { readonly delays: (() => void)[] } {
   const delays: (() => void)[] = [];
   return { delays, now: () => 0, delay: () => new Promise((end) => delays.push(end)) };
@@ -15,7 +15,7 @@ function manualClock(): Clock & { readonly delays: (() => void)[] } {
 const faultsOf = (seed: number, clock: Clock = manualClock()) =>
   new Faults({ seed, clock, signal: new AbortController().signal });
 
-/** Which of so many calls a fault with even odds hits. */
+/** Returns the pattern of calls that a 50 % fault hits. */
 function hitsOf(faults: Faults): string {
   faults.add({ kind: 'error', name: 'dice', operations: ['*'], code: 'Unavailable', percent: 50 });
   return Array.from({ length: 64 }, () => (faults.judge(attach).hit.includes('dice') ? 'x' : '.')).join('');
@@ -28,30 +28,30 @@ test('the same seed hits the same calls, in whichever cloud, and another seed hi
   expect(hitsOf(faultsOf(8))).not.toBe(first);
 });
 
-test('what another fault draws does not change whom a fault hits', () => {
+test("another fault's random draws do not change which calls a fault hits", () => {
   const beside = faultsOf(7);
   beside.add({ kind: 'latency', name: 'other', operations: ['*'], ms: 1, maxMs: 9, percent: 50 });
   expect(hitsOf(beside)).toBe(hitsOf(faultsOf(7)));
 });
 
-test('every fault that limits requests acts: a request must pass the buckets of all', () => {
+test('a request must pass the buckets of every throttling fault', () => {
   const faults = faultsOf(1);
   faults.add({ kind: 'throttling', name: 'whole' });
   faults.add({ kind: 'throttling', name: 'tenth', scale: 0.02 });
   const seen = Array.from({ length: 4 }, () => faults.throttle(asOf(0)));
-  // Of 100 tokens a fiftieth is left: two.
+  // The bucket of 100 tokens is scaled to a fiftieth, which leaves two.
   expect(seen).toEqual([undefined, undefined, 'tenth', 'tenth']);
   expect(faults.list().map(({ matched, hits }) => [matched, hits])).toEqual([
     [4, 0],
     [4, 2],
   ]);
-  // What one refused has cost nothing in the other.
+  // A request that one fault refused took no tokens from the other.
   faults.remove('tenth');
   const rest = Array.from({ length: 99 }, () => faults.throttle(asOf(0)));
   expect(rest.filter((name) => name === undefined)).toHaveLength(98);
 });
 
-test('events are kept in memory, the last ten thousand of them, and those that were forgotten are counted', () => {
+test('the last ten thousand events are kept, and dropped ones are counted', () => {
   const faults = faultsOf(1);
   const happen = (from: number, times: number) => {
     for (let n = from; n < from + times; n += 1) faults.record({ fault: 'x', kind: 'kill', what: String(n) });
@@ -70,7 +70,7 @@ test('events are kept in memory, the last ten thousand of them, and those that w
   ]);
 });
 
-test('the end of one hold is not the end of another on the same thing', async () => {
+test('releasing one hold does not release another on the same resource', async () => {
   const clock = manualClock();
   const faults = faultsOf(1, clock);
   faults.add({ kind: 'stuck-attach', name: 'stuck' });

@@ -9,29 +9,29 @@ import { FaultNames } from './fault-names.js';
 import { Holds, letGo, type Hold } from './holds.js';
 import { parseFault } from './parse-fault.js';
 
-/** A fault that was added, and what it has done so far. */
+/** An active API fault and its counters. */
 export interface FaultStatus {
   readonly name: string;
   readonly fault: Fault;
-  /** Calls, launches, attachments, … that matched. */
+  /** The number of calls, launches, attachments and so on that matched. */
   readonly matched: number;
-  /** Those that were hit. */
+  /** The number of matches that the fault affected. */
   readonly hits: number;
-  /** What it keeps stuck at this moment. */
+  /** The operations that the fault is currently blocking. */
   readonly holding: readonly string[];
 }
 
-/** A fault that hit something. */
+/** A fault that has just hit a call or resource. */
 export interface Struck<K extends FaultKind> {
   readonly name: string;
   readonly fault: FaultOf<K>;
 }
 
-/** What the faults of a cloud are made with. */
+/** The dependencies of {@link Faults}. */
 export interface FaultParts {
   readonly seed: number;
   readonly clock: Clock;
-  /** Aborted when the cloud goes down: what is held is let go. */
+  /** Aborted when the cloud stops, which releases all blocked operations. */
   readonly signal: AbortSignal;
 }
 
@@ -40,16 +40,16 @@ interface Armed extends ArmedFault {
   hits: number;
   readonly random: Random;
   readonly holds: Holds;
-  /** Of a fault that limits requests: how full its buckets are. */
+  /** The token buckets of a throttling fault. */
   buckets: Buckets;
 }
 
-/** More faults at once than anybody can think about are a mistake in a loop. */
+/** The maximum number of active faults. More than this suggests a bug in a loop. */
 const maxFaults = 1000;
 
-/** The faults of one cloud. What they do is decided in `decide.ts` and `buckets.ts`; here they are kept and counted. */
+/** Stores a cloud's API faults and counts their hits. Their effects are decided in `decide.ts` and `buckets.ts`. */
 export class Faults {
-  /** Of faults of machines too, which are kept elsewhere. */
+  /** The names in use, shared with the machine faults. */
   readonly names: FaultNames = new FaultNames();
   readonly #armed = new Map<string, Armed>();
   readonly #log: FaultLog;
@@ -63,13 +63,13 @@ export class Faults {
     });
   }
 
-  /** Adds a fault; throws a TypeError that names the field when it is no fault, or its name is taken. */
+  /** Adds a fault. Throws a TypeError that names the field if the fault is invalid or its name is taken. */
   add(given: Fault): FaultStatus {
     const fault = parseFault(given);
     const { seed, clock, signal } = this.#parts;
     if (this.#armed.size >= maxFaults) throw new TypeError(`There are ${maxFaults} faults already.`);
     const name = this.names.take(fault.name, fault.kind);
-    // A sequence of its own for each name: one fault more or less does not change what the others do.
+    // Seed a separate sequence for each name, so that adding or removing a fault does not affect the others.
     const random = seeded(seed ^ createHash('sha256').update(name).digest().readUInt32LE(0));
     const armed: Armed = {
       name,
@@ -84,7 +84,7 @@ export class Faults {
     return statusOf(armed);
   }
 
-  /** Removes a fault and lets go of what it holds; false when there is none of that name. */
+  /** Removes a fault and releases the operations that it blocks. Returns false if no fault has that name. */
   remove(name: string): boolean {
     const armed = this.#armed.get(name);
     if (armed === undefined) return false;
@@ -99,17 +99,17 @@ export class Faults {
     return [...this.#armed.values()].map(statusOf);
   }
 
-  /** What faults did, oldest first: the last 10 000. */
+  /** Returns the last 10,000 fault events, oldest first. */
   events(): readonly FaultEvent[] {
     return this.#log.list();
   }
 
-  /** How many events there were before those: whoever counts what happened knows that he does not see all of it. */
+  /** The number of older events that were dropped, so that callers can tell that the list is incomplete. */
   get forgottenEvents(): number {
     return this.#log.forgotten;
   }
 
-  /** What becomes of a call, limits of requests apart. */
+  /** Applies all faults except throttling to a call, and records the hits. */
   judge(call: FaultyCall): Verdict {
     const verdict = decide([...this.#armed.values()], call, (name) => this.#armed.get(name)?.random() ?? 0);
     for (const name of verdict.matched) this.#count(name, verdict.hit.includes(name));
@@ -118,8 +118,8 @@ export class Faults {
   }
 
   /**
-   * Whether EC2's limits let a request through: the name of the fault that refuses it. Every such fault has buckets of its
-   * own, and a request must pass all of them: it takes tokens from each, or from none.
+   * Returns the name of the throttling fault that refuses a request, if any. Each such fault has its own buckets, and the request takes
+   * tokens from all of them or from none.
    */
   throttle(call: LimitedCall): string | undefined {
     const limiting = [...this.#armed.values()].flatMap((armed) =>
@@ -138,7 +138,7 @@ export class Faults {
     return armed.name;
   }
 
-  /** The first fault of a kind that hits something; counted and noted when one does. */
+  /** Returns the first fault of a kind that hits, and records the hit. */
   strike<K extends FaultKind>(
     kind: K,
     concerns: (fault: FaultOf<K>) => boolean,
@@ -150,7 +150,7 @@ export class Faults {
     return undefined;
   }
 
-  /** Every fault of a kind that hits something, where several act at once; each is counted and noted. */
+  /** Returns every fault of a kind that hits, and records each hit. */
   strikeAll<K extends FaultKind>(
     kind: K,
     concerns: (fault: FaultOf<K>) => boolean,
@@ -159,17 +159,17 @@ export class Faults {
     return this.#of(kind).filter(({ name, fault }) => concerns(fault) && this.#hits(name, what));
   }
 
-  /** Keeps something stuck until the fault is removed, its seconds are over, or the cloud goes down. */
+  /** Blocks an operation until the fault is removed, `seconds` have passed or the cloud stops. */
   hold(name: string, what: string, seconds: number | undefined): Hold {
     return this.#armed.get(name)?.holds.keep(what, seconds) ?? letGo;
   }
 
-  /** Notes what a fault of machines did: there is one log of all that was made to go wrong. */
+  /** Adds a machine fault's event to the shared log. */
   record(event: Omit<FaultEvent, 'time'>): void {
     this.#log.record(event);
   }
 
-  /** Whether a fault that concerns something hits it this time; counted, and noted when it does. */
+  /** Decides whether a matching fault hits this time, and updates its counters and the log. */
   #hits(name: string, what: string): boolean {
     const armed = this.#armed.get(name);
     if (armed === undefined) return false;

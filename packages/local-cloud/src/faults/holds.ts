@@ -1,6 +1,6 @@
 import type { Clock } from '../model/clock.js';
 
-/** Something stuck; resolves when it is let go. */
+/** An operation blocked by a fault. `released` resolves when it may continue. */
 export interface Hold {
   readonly released: Promise<void>;
 }
@@ -10,9 +10,9 @@ interface Held {
   readonly release: () => void;
 }
 
-/** What one fault keeps stuck, until it is let go, its seconds are over, or the cloud goes down. */
+/** The operations that one fault blocks until they are released, time out or the cloud stops. */
 export class Holds {
-  /** By identity: the same thing may be stuck twice, and the end of the first is not that of the second. */
+  /** Holds are tracked by identity, because one resource can be held twice and the holds end independently. */
   readonly #held = new Set<Held>();
   readonly #clock: Clock;
   readonly #signal: AbortSignal;
@@ -49,5 +49,5 @@ export class Holds {
   }
 }
 
-/** Nothing is stuck. */
+/** A hold that is already released. */
 export const letGo: Hold = { released: Promise.resolve() };

@@ -1,13 +1,13 @@
-/** A bucket: how many tokens it holds, and how many come back each second. */
+/** A token bucket's capacity and refill rate. */
 export interface Limit {
   readonly capacity: number;
   readonly perSecond: number;
 }
 
 /**
- * EC2's request and resource buckets by action, as of https://docs.aws.amazon.com/ec2/latest/devguide/ec2-api-throttling.html
- * ("Request token bucket sizes and refill rates", "Resource token bucket sizes and refill rates"); of the actions that the
- * page lists one by one, those that anybody meets here.
+ * EC2's request buckets for the individually listed actions that are relevant here. Source:
+ * https://docs.aws.amazon.com/ec2/latest/devguide/ec2-api-throttling.html ("Request token bucket sizes and refill rates", "Resource token
+ * bucket sizes and refill rates").
  */
 const listed: Readonly<Record<string, Limit>> = {
   AssignPrivateIpAddresses: { capacity: 100, perSecond: 5 },
@@ -64,7 +64,7 @@ const costlyUnfiltered: ReadonlySet<string> = new Set([
   'DescribeVolumes',
 ]);
 
-/** Instances per action, beside the requests. */
+/** EC2's resource buckets, which count instances in addition to requests. */
 const resources: Readonly<Record<string, Limit>> = {
   RunInstances: { capacity: 1000, perSecond: 2 },
   StartInstances: { capacity: 1000, perSecond: 2 },
@@ -72,14 +72,14 @@ const resources: Readonly<Record<string, Limit>> = {
   TerminateInstances: { capacity: 1000, perSecond: 20 },
 };
 
-/** So many tokens of one bucket; "each API is evaluated individually". */
+/** The number of tokens that a request takes from one bucket. In EC2, "each API is evaluated individually". */
 export interface Toll {
   readonly bucket: string;
   readonly limit: Limit;
   readonly tokens: number;
 }
 
-/** What a request takes from which buckets. */
+/** Returns the tokens that a request takes from each of its buckets. */
 export function tollsOf(action: string, parameters: Readonly<Record<string, string>>): Toll[] {
   const requests = requestToll(action, parameters);
   const perResource = Object.hasOwn(resources, action) ? resources[action] : undefined;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { cgroupOf, limitFiles } from '../machines/speed-limit-files.js';
 import { parseMachineFault } from './machine-fault.js';
 
-test('a fault of every kind is read as it was given', () => {
+test('a fault of every kind is parsed unchanged', () => {
   const faults = [
     { kind: 'kill', instanceId: 'i-0123456789abcdef0' },
     { kind: 'pause', instanceId: ['i-01234567', 'i-89abcdef'], seconds: 3 },
@@ -40,15 +40,15 @@ const v1 = '12:pids:/docker/ab\n4:blkio:/docker/ab\n1:name=systemd:/docker/ab\n0
 const v2 = '0::/system.slice/docker-ab.scope\n';
 const booted = '0::/system.slice/docker-ab.scope/init.scope\n';
 
-test('the cgroup of block devices is found on both versions, and missed where there is none', () => {
+test('the block I/O cgroup is found on cgroup v1 and v2, and reported as absent otherwise', () => {
   expect(cgroupOf(v1, 'v1')).toBe('/docker/ab');
   expect(cgroupOf(v2, 'v2')).toBe('/system.slice/docker-ab.scope');
-  // Once its systemd has booted; the limits are the machine's, not those of its first process alone.
+  // After systemd has booted, the limits must apply to the whole container, not only to its first process.
   expect(cgroupOf(booted, 'v2')).toBe('/system.slice/docker-ab.scope');
   expect(cgroupOf('3:cpu:/docker/ab\n', 'v1')).toBeUndefined();
 });
 
-test('limits are written as each version of the kernel’s interface has them, and lifted', () => {
+test('limits are set and lifted in the format of each cgroup version', () => {
   expect(limitFiles('v1', 256, { bytesPerSecond: 1000 })).toEqual([
     ['blkio.throttle.read_bps_device', '7:256 1000'],
     ['blkio.throttle.read_iops_device', '7:256 0'],

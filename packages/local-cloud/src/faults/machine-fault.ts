@@ -1,25 +1,25 @@
 import { z } from 'zod';
 import type { Party } from '../firewall/partitions.js';
 
-/** One machine by id, or one of several: drawn from the cloud's seed among those that run. */
+/** An instance id, or a list from which one running instance is drawn using the cloud's seed. */
 export type Victim = string | readonly string[];
 
-/** What all but a kill have in common: they last. */
+/** The fields of faults that last until healed, which is every kind except `kill`. */
 interface Lasting {
-  /** By which it is healed and found in the log. Default: its kind and a number. */
+  /** The name that identifies the fault for healing and in the log. Default: its kind and a number. */
   readonly name?: string;
-  /** It heals by itself after so many seconds; without them when it is told to. */
+  /** The time after which the fault heals itself. If omitted, it lasts until healed explicitly. */
   readonly seconds?: number;
 }
 
-/** The machine's processes are gone at once, as when its host fails; the instance follows to the state EC2 gives it. */
+/** Kills all of an instance's processes at once, like a host failure. The instance's state then changes as it would on EC2. */
 interface Kill {
   readonly kind: 'kill';
   readonly name?: string;
   readonly instanceId: Victim;
 }
 
-/** Every process of the machine stands still; its addresses do not answer, its connections stay open. */
+/** Freezes all of an instance's processes. It stops responding, but its connections stay open. */
 interface Pause extends Lasting {
   readonly kind: 'pause';
   readonly instanceId: Victim;
@@ -29,17 +29,17 @@ interface Pause extends Lasting {
 interface Partition extends Lasting {
   readonly kind: 'partition';
   readonly between: readonly Party[];
-  /** `everybody-else`: all other machines, and the operator unless he is on the first side. */
+  /** `everybody-else` means all other instances, and the operator's host unless it is on the first side. */
   readonly and: readonly Party[] | 'everybody-else';
 }
 
-/** The file system on an attached and mounted volume has no room left: writes end with ENOSPC, also root's. */
+/** Fills the file system of an attached and mounted volume, so that writes fail with ENOSPC, even for root. */
 interface VolumeFull extends Lasting {
   readonly kind: 'volume-full';
   readonly volumeId: string;
 }
 
-/** Reads and synced writes of the machine that has the volume are slowed down to these limits, each of both. */
+/** Throttles a volume's reads and synced writes. Each limit applies to reads and writes separately. */
 interface VolumeSlow extends Lasting {
   readonly kind: 'volume-slow';
   readonly volumeId: string;
@@ -47,15 +47,15 @@ interface VolumeSlow extends Lasting {
   readonly operationsPerSecond?: number;
 }
 
-/** Something that goes wrong with machines, networks and disks, rather than with calls. */
+/** An injectable fault of instances, networks or disks, as opposed to API calls. */
 export type MachineFault = Kill | Pause | Partition | VolumeFull | VolumeSlow;
 
-/** The same with the one machine that was drawn. */
+/** A machine fault whose target instance has been chosen. */
 export type DrawnFault<F extends MachineFault = MachineFault> = F extends { readonly instanceId: Victim }
   ? F & { readonly instanceId: string }
   : F;
 
-/** What such a fault does. */
+/** The kind of a machine fault. */
 export type MachineFaultKind = MachineFault['kind'];
 
 const machineFaultKinds = {
@@ -66,7 +66,7 @@ const machineFaultKinds = {
   'volume-slow': true,
 } satisfies Record<MachineFaultKind, true>;
 
-/** Tells such a fault from one of calls. */
+/** Whether a kind is that of a machine fault rather than an API fault. */
 export function isMachineFaultKind(kind: unknown): kind is MachineFaultKind {
   return typeof kind === 'string' && Object.hasOwn(machineFaultKinds, kind);
 }
@@ -114,7 +114,7 @@ const schema: z.ZodType<MachineFault> = z.discriminatedUnion('kind', [
     }),
 ]);
 
-/** Reads a fault from outside; throws a TypeError with a sentence that names the field. */
+/** Validates a machine fault from user input. Throws a TypeError that names the invalid field. */
 export function parseMachineFault(given: unknown): MachineFault {
   const parsed = schema.safeParse(given);
   if (parsed.success) return parsed.data;

@@ -36,19 +36,22 @@ test.each([
   ['CreateVolume', '<volumeId>vol-1</volumeId>', 'vol-1', 'InvalidVolume.NotFound'],
   ['CreateImage', '<imageId>ami-1</imageId>', 'ami-1', 'InvalidAMIID.NotFound'],
   ['RunInstances', '<instanceId>i-1</instanceId>', 'i-1', 'InvalidInstanceID.NotFound'],
-])('what %s made is not known for a while, by its own code', async (action, answer, id, code) => {
-  const { clock, faults, notVisibleYet, codeFor } = unseen();
-  notVisibleYet.note(action, answer);
-  expect(codeFor({ 'Any.1': id })).toBe('known');
-  faults.add({ kind: 'not-visible-yet', seconds: 5 });
-  notVisibleYet.note(action, answer);
-  expect(codeFor({ 'Any.1': id })).toBe(code);
-  expect(codeFor({ 'Any.1': 'vpc-1', 'Filter.1.Value.1': id })).toBe('known');
-  await clock.advance(5000);
-  expect(codeFor({ 'Any.1': id })).toBe('known');
-});
+])(
+  'a resource created by %s is briefly not found, with its own error code',
+  async (action, answer, id, code) => {
+    const { clock, faults, notVisibleYet, codeFor } = unseen();
+    notVisibleYet.note(action, answer);
+    expect(codeFor({ 'Any.1': id })).toBe('known');
+    faults.add({ kind: 'not-visible-yet', seconds: 5 });
+    notVisibleYet.note(action, answer);
+    expect(codeFor({ 'Any.1': id })).toBe(code);
+    expect(codeFor({ 'Any.1': 'vpc-1', 'Filter.1.Value.1': id })).toBe('known');
+    await clock.advance(5000);
+    expect(codeFor({ 'Any.1': id })).toBe('known');
+  },
+);
 
-test('what is known by a name is missed under that name only where a call names one', () => {
+test('a resource identified by name is not found only in parameters that take such a name', () => {
   const { faults, notVisibleYet, codeFor } = unseen();
   faults.add({ kind: 'not-visible-yet', resource: 'key-pair', seconds: 5 });
   notVisibleYet.note('ImportKeyPair', '<keyName>operator</keyName>');
@@ -58,7 +61,7 @@ test('what is known by a name is missed under that name only where a call names 
   expect(codeFor({ VolumeId: 'vol-1' })).toBe('known');
 });
 
-test('a launch misses what its template names', async () => {
+test('a launch does not find a new resource that its template names', async () => {
   const data = { launchTemplateData: { networkInterfaceSet: { item: [{ subnetId: 'subnet-00000001' }] } } };
   const DescribeLaunchTemplateVersions = () => ({ launchTemplateVersionSet: { item: [data] } });
   const { context, launch } = await paperCloud({}, { DescribeLaunchTemplateVersions });

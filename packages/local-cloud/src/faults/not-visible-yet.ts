@@ -2,7 +2,7 @@ import type { Clock } from '../model/clock.js';
 import type { Faults } from './faults.js';
 import { madeIn, names, unknownResource, type Made } from './resource-kinds.js';
 
-/** What was made and is not known everywhere yet, as long as a fault says. */
+/** Tracks newly created resources that a `not-visible-yet` fault hides from other calls. */
 export class NotVisibleYet {
   #hidden: readonly { readonly made: Made; readonly until: number }[] = [];
   readonly #faults: Pick<Faults, 'strike'>;
@@ -13,7 +13,7 @@ export class NotVisibleYet {
     this.#clock = clock;
   }
 
-  /** Notes what an answer says was made. */
+  /** Hides the resources that a response reports as created, if a fault matches. */
   note(action: string, answer: string): void {
     const found = madeIn(action, answer);
     if (found === undefined || found.made.length === 0) return;
@@ -27,7 +27,7 @@ export class NotVisibleYet {
     this.#hidden = [...this.#hidden, ...found.made.map((made) => ({ made, until }))];
   }
 
-  /** Refuses parameters that name something of these, with EC2's code for its kind. */
+  /** Throws EC2's NotFound error if a parameter names a hidden resource. */
   requireVisible(parameters: Readonly<Record<string, string>>): void {
     if (this.#hidden.length === 0) return;
     const now = this.#clock.now();

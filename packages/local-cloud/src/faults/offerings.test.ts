@@ -27,7 +27,7 @@ test('a zone that lacks a type does not offer it, and refuses to launch it', asy
 test('a launch that names no zone goes where the type is', async () => {
   const cloud = await paperCloud();
   cloud.context.faults.add({ kind: 'not-offered', zone: 'us-east-1a' });
-  // The only subnet of this paper cloud is in the other zone; what counts is which one was asked for.
+  // The fixture's only subnet is in the other zone, so the test checks which zone was requested.
   await cloud.launch().catch(() => undefined);
   const asked = cloud.asked.find(({ action }) => action === 'DescribeSubnets')?.params;
   expect(Object.values(asked ?? {})).toContain('us-east-1b');

@@ -9,7 +9,7 @@ interface Offering {
   readonly instanceType: string;
 }
 
-/** Whether a zone has an instance type: every one has each, unless a fault says otherwise. */
+/** Whether a zone offers an instance type, which it does unless a `not-offered` fault matches. */
 export function isOffered(faults: Pick<Faults, 'list'>, offering: Offering): boolean {
   return !faults.list().some(({ fault }) => fault.kind === 'not-offered' && takesAway(fault, offering));
 }
@@ -20,7 +20,7 @@ function takesAway(fault: FaultOf<'not-offered'>, { zone, instanceType }: Offeri
 }
 
 /**
- * Refuses a launch in a zone that lacks the type. `others` are the region's zones. EC2's words:
+ * Refuses a launch in a zone that lacks the type. `others` are the region's zones. The error text is EC2's:
  * https://github.com/ned1313/Getting-Started-Terraform/issues/44
  */
 export function requireOffered(faults: Faults, offering: Offering, others: readonly string[]): void {

@@ -121,7 +121,7 @@ const schema: z.ZodType<Fault> = z.discriminatedUnion('kind', [
   }),
 ]);
 
-/** Reads a fault from outside; throws a TypeError with a sentence that names the field. */
+/** Validates an API fault from user input. Throws a TypeError that names the invalid field. */
 export function parseFault(given: unknown): Fault {
   const parsed = schema.safeParse(given);
   if (parsed.success) return parsed.data;

@@ -1,4 +1,4 @@
-/** Whether an action is meant by a pattern like `AttachVolume`, `Describe*` or `s3:PutObject`. */
+/** Whether a call matches a pattern like `AttachVolume`, `Describe*` or `s3:PutObject`. */
 export function matchesOperation(
   pattern: string,
   call: { readonly service: string; readonly action: string },
@@ -8,7 +8,7 @@ export function matchesOperation(
   return wildcard(pattern.slice(colon + 1)).test(call.action);
 }
 
-/** A pattern in which `*` stands for any characters. */
+/** Compiles a pattern in which `*` matches any characters. */
 export function wildcard(pattern: string): RegExp {
   const source = pattern
     .split('*')

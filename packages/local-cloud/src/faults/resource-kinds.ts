@@ -1,6 +1,6 @@
 import { ApiError } from '../protocol/error.js';
 
-/** What can be made and not be known everywhere yet. */
+/** The kinds of resources that a `not-visible-yet` fault can hide. */
 export const resourceKinds = [
   'instance',
   'volume',
@@ -21,21 +21,21 @@ export const resourceKinds = [
   'replace-root-volume-task',
 ] as const;
 
-/** One of them. */
+/** A kind of resource that a fault can hide. */
 export type ResourceKind = (typeof resourceKinds)[number];
 
-/** One way in which a call names a resource, and what EC2 answers when it does not know the name. */
+/** One way to identify a resource in a call, with EC2's error if it is not found. */
 interface Naming {
-  /** The member of the answer that says which one was made. */
+  /** The response field that identifies the created resource. */
   readonly member: string;
-  /** Which parameters carry it; ids are unique, so any may. */
+  /** The parameters that can carry this name. Omitted for ids, which are unique and so match any parameter. */
   readonly parameters?: RegExp;
   readonly code: string;
   /** `%` stands for the name. */
   readonly message: string;
 }
 
-/** A kind of resource: the actions that make one, and how it is named. */
+/** The actions that create a kind of resource, and the ways to identify it. */
 interface Kind {
   readonly madeBy: readonly string[];
   readonly names: readonly Naming[];
@@ -168,13 +168,13 @@ const kinds: Readonly<Record<ResourceKind, Kind>> = {
   },
 };
 
-/** Something that was made, by one of its names. */
+/** A created resource, identified by one of its names. */
 export interface Made {
   readonly name: string;
   readonly naming: Naming;
 }
 
-/** What an answer says was made, by all names that calls may use for it; undefined when the action makes none of these. */
+/** Extracts all names of the resources that a response reports as created. Undefined if the action creates none of these kinds. */
 export function madeIn(
   action: string,
   answer: string,
@@ -192,12 +192,12 @@ function namesIn(answer: string, member: string): string[] {
   return [...new Set([...found].map(([, name]) => name ?? ''))];
 }
 
-/** Whether a parameter names it: what a filter says is searched for, which is no error. */
+/** Whether a parameter refers to the resource. Filters are excluded, because searching for a missing resource is not an error. */
 export function names({ name, naming }: Made, parameter: string, value: string): boolean {
   return value === name && !parameter.startsWith('Filter.') && (naming.parameters?.test(parameter) ?? true);
 }
 
-/** What EC2 answers to who names something that it does not know. */
+/** Creates EC2's NotFound error for the resource. */
 export function unknownResource({ name, naming }: Made): ApiError {
   return new ApiError(naming.code, naming.message.replace('%', name));
 }

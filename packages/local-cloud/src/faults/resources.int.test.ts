@@ -14,7 +14,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import type { LocalCloud } from '../cloud.js';
 import { codeOf, startFaultyCloud, type FaultyCloud } from './testing/faulty-cloud.js';
 
-// Every effect is seen by clients that know of no faults.
+// Each fault's effect is observed through unmodified AWS clients.
 let faulty: FaultyCloud;
 let cloud: LocalCloud;
 let ec2: EC2Client;
@@ -51,14 +51,14 @@ test('exhausted capacity refuses launches and starts in its zone and of its type
   expect(await codeOf(ec2.send(new StartInstancesCommand({ InstanceIds: [stopped] })))).toBe('done');
 });
 
-test('a stuck attachment stays attaching until it is let go, and can be given up meanwhile', async () => {
+test('a stuck attachment stays attaching until released, and can be cancelled meanwhile', async () => {
   const at = await volumeFor(await faulty.launch());
   cloud.faults.add({ kind: 'stuck-attach', name: 'stuck', count: 1 });
   await ec2.send(new AttachVolumeCommand(at));
   await cloud.idle();
   expect(await attachmentState(at.VolumeId)).toBe('attaching');
   expect(cloud.faults.list()[0]?.holding).toEqual([`${at.VolumeId} at ${at.InstanceId}`]);
-  // Given up, and tried again: letting go of the first try does not complete the second, which sticks for itself.
+  // Cancel and retry. Releasing the first attempt must not complete the second, which has its own hold.
   await ec2.send(new DetachVolumeCommand({ VolumeId: at.VolumeId, InstanceId: at.InstanceId }));
   await cloud.idle();
   expect(await attachmentState(at.VolumeId)).toBeUndefined();

@@ -11,7 +11,7 @@ import { codeOf } from './testing/faulty-cloud.js';
 
 afterEach(endAll);
 
-/** How calls end of which EC2 takes fifty at once; each is about a volume that there is not, so that nothing is changed. */
+/** Exceeds the burst limit of fifty and returns the error codes. The calls name a missing volume, so they change nothing. */
 async function burst(ec2: EC2Client): Promise<ReadonlySet<string>> {
   const attach = () =>
     codeOf(
@@ -34,7 +34,7 @@ test.each<[StartOptions, readonly string[]]>([
   [{ latency: 'ec2' }, [within, beyond]],
   [{ latency: 'ec2', throttling: 'off' }, [within]],
   [{ throttling: 'ec2' }, [within, beyond]],
-])('a client as it comes, with its own retries, in a cloud started with %o: %o', async (options, codes) => {
+])('a default client with retries, in a cloud started with %o: %o', async (options, codes) => {
   const registryDir = await mkdtemp(join(tmpdir(), 'local-cloud-test-'));
   try {
     await using cloud = await LocalCloud.start({
@@ -48,14 +48,14 @@ test.each<[StartOptions, readonly string[]]>([
     const refused = cloud.calls({ fault: 'throttling' });
     expect(refused.length > 0).toBe(codes.includes(beyond));
     for (const { outcome } of refused) expect(outcome).toMatchObject({ code: beyond, status: 503 });
-    // It is a fault as any other: whoever does not want it any more removes it.
+    // The built-in throttling is an ordinary fault and can be removed.
     expect(cloud.faults.remove('throttling')).toBe(codes.includes(beyond));
   } finally {
     await rm(registryDir, { recursive: true });
   }
 });
 
-test('up --throttling ec2 puts the limits in force, whatever the times', async () => {
+test('up --throttling ec2 enables rate limits with any latency profile', async () => {
   const { text } = start('up', '--seed', '1', '--throttling', 'ec2');
   await isUp(text);
   expect(await burst(clientOf(text.out).ec2)).toContain(beyond);

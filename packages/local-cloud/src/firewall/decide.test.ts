@@ -5,7 +5,7 @@ import type { NetworkPartition } from './partitions.js';
 import { decideTraffic, type TrafficRecords } from './decide.js';
 import type { Group, GroupRule, Peer } from './group.js';
 
-/** An instance as far as traffic is concerned. */
+/** Creates an instance record with only the fields that affect traffic. */
 function machine(
   id: string,
   last: number,
@@ -49,7 +49,7 @@ describe('groups', () => {
     expect(peersOf(policies.get('i-a'))).toEqual(['10.1.0.0/16', '10.2.0.0/16']);
   });
 
-  test('an instance whose groups say nothing lets nothing in', () => {
+  test('an instance whose groups have no rules admits no traffic', () => {
     expect(decided([machine('i-a', 4, ['g'])], [group('g')]).get('i-a')).toEqual({
       ingress: [],
       egress: [],
@@ -59,7 +59,7 @@ describe('groups', () => {
     expect(decided([machine('i-a', 4, ['unknown'])], []).get('i-a')?.ingress).toEqual([]);
   });
 
-  test('a group stands for the addresses of its members, secondary ones included, and for nobody else', () => {
+  test("a group reference resolves to exactly its members' addresses, including secondary ones", () => {
     const network = { assigned: ['10.0.0.5', '10.0.0.50'], delivered: ['10.0.0.5', '10.0.0.51'] };
     const instances = [
       machine('i-a', 4, ['g']),
@@ -89,14 +89,14 @@ describe('groups', () => {
     expect(peersOf(policies.get('i-a'))).toEqual(['192.0.2.0/24', '198.51.100.0/24']);
   });
 
-  test('an egress rule that names a group lets out to its members, and to nobody else', () => {
+  test('an egress rule that names a group allows traffic only to its members', () => {
     const speaker: Group = { id: 'g', ingress: [], egress: [ssh(fromGroup('h'))] };
     const towards = (...others: Instance[]) => {
       const policy = decided([machine('i-a', 4, ['g']), ...others], [speaker]).get('i-a');
       return [policy?.egress.map(({ peer }) => peer), peersOf(policy)];
     };
     expect(towards(machine('i-b', 5, ['h']), machine('i-c', 6, ['k']))).toEqual([['10.0.0.5/32'], []]);
-    // Who has left the group is let out to no more.
+    // Egress to an instance that has left the group is no longer allowed.
     expect(towards(machine('i-b', 5, ['k']), machine('i-c', 6, ['h']))).toEqual([['10.0.0.6/32'], []]);
   });
 
@@ -141,7 +141,7 @@ describe('partitions', () => {
     });
   });
 
-  test('a zone from everybody else: its machines keep each other', () => {
+  test('between a zone and everything else: machines within the zone still reach each other', () => {
     expect(seen({ between: [{ kind: 'zone', zone: 'us-east-1a' }], and: 'everybody-else' })).toEqual({
       'i-a': ['10.0.0.6', 'operator'],
       'i-b': ['10.0.0.6', 'operator'],

@@ -3,7 +3,7 @@ import { holdsResources, type Instance } from '../model/instance.js';
 import { separates, separatesOperator, type NetworkPartition } from './partitions.js';
 import type { Group, GroupRule, Peer } from './group.js';
 
-/** All that traffic between machines depends on, as it is at one moment. */
+/** A consistent snapshot of everything that determines traffic between instances. */
 export interface TrafficRecords {
   readonly instances: readonly Instance[];
   readonly groups: ReadonlyMap<string, Group>;
@@ -12,7 +12,7 @@ export interface TrafficRecords {
   readonly cuts: readonly NetworkPartition[];
 }
 
-/** What may pass the interface of each instance that is not terminated, by instance. */
+/** Computes the traffic policy of every instance that is not terminated, by instance id. */
 export function decideTraffic(records: TrafficRecords): ReadonlyMap<string, TrafficPolicy> {
   const present = records.instances.filter(holdsResources);
   return new Map(
@@ -20,7 +20,10 @@ export function decideTraffic(records: TrafficRecords): ReadonlyMap<string, Traf
   );
 }
 
-/** "The rules from each security group are aggregated to form a single set of rules" (VPC user guide). */
+/**
+ * Merges the rules of an instance's groups: "The rules from each security group are aggregated to form a single set of rules" (VPC user
+ * guide).
+ */
 function policyOf(instance: Instance, records: TrafficRecords): TrafficPolicy {
   const own = instance.groups.flatMap(({ id }) => records.groups.get(id) ?? []);
   const resolved = (rules: readonly GroupRule[]): TrafficRule[] =>
@@ -37,7 +40,7 @@ function policyOf(instance: Instance, records: TrafficRecords): TrafficPolicy {
 }
 
 /**
- * A group stands for the private addresses of the interfaces that carry it, in the same VPC:
+ * Resolves a rule's peer to CIDR blocks. A group resolves to the private addresses of its members in the same VPC:
  * https://docs.aws.amazon.com/vpc/latest/userguide/security-group-rules.html#security-group-referencing
  */
 function blocksOf(peer: Peer, instance: Instance, records: TrafficRecords): readonly string[] {
@@ -56,8 +59,8 @@ function blocksOf(peer: Peer, instance: Instance, records: TrafficRecords): read
 }
 
 /**
- * Those assigned, which the network may not deliver yet, and those delivered, which may be on their way out: whoever
- * has an address is a member from before its first packet until after its last.
+ * Returns both assigned and currently routed addresses, so that a moving address is a group member from before its first packet until after
+ * its last.
  */
 function addressesOf({ network }: Instance): string[] {
   return [...new Set([...network.assigned, ...network.delivered])];

@@ -2,8 +2,8 @@ import type { ControlPlane } from '../context.js';
 import { leaf, members } from '../protocol/read-xml.js';
 
 /**
- * The default group of a VPC "allows all inbound traffic from network interfaces that are assigned to the same security
- * group": https://docs.aws.amazon.com/vpc/latest/userguide/default-security-group.html. moto makes the group without it.
+ * Adds the self-referencing rule that moto omits from a default group, which "allows all inbound traffic from network interfaces that are
+ * assigned to the same security group": https://docs.aws.amazon.com/vpc/latest/userguide/default-security-group.html
  */
 export async function admitMembers(plane: ControlPlane, vpcId: string): Promise<void> {
   const answer = await plane.ec2('DescribeSecurityGroups', {
@@ -23,7 +23,7 @@ export async function admitMembers(plane: ControlPlane, vpcId: string): Promise<
   }
 }
 
-/** The same for the VPC that an account has from the beginning. */
+/** Adds the self-referencing rule to the default group of the account's default VPC. */
 export async function admitMembersOfDefaultVpc(plane: ControlPlane): Promise<void> {
   const answer = await plane.ec2('DescribeVpcs', {
     'Filter.1.Name': 'is-default',

@@ -59,7 +59,7 @@ describe('what a rule matches', () => {
     expect(matchOf(fields)).toEqual([match]);
   });
 
-  test('what concerns IPv6 only, or is no protocol, lets nothing pass', () => {
+  test('IPv6-only rules and invalid protocols allow nothing', () => {
     for (const ipProtocol of ['icmpv6', '58', '0', '256', 'sctp', 'constructor', ''])
       expect(matchOf({ ipProtocol })).toEqual([]);
     expect(matchOf({ ipProtocol: 'tcp', ipRanges: '', ipv6Ranges: items({ cidrIpv6: '::/0' }) })).toEqual([]);

@@ -2,7 +2,7 @@ import type { ParsedXml } from '../context.js';
 import type { TrafficMatch } from '../machines/traffic-policy.js';
 import { leaf, members } from '../protocol/read-xml.js';
 
-/** Who may be at the other end of what a rule lets pass. */
+/** The source or destination of a security group rule. */
 export type Peer =
   | { readonly kind: 'cidr'; readonly cidr: string }
   | { readonly kind: 'group'; readonly groupId: string }
@@ -14,7 +14,7 @@ export interface GroupRule {
   readonly peer: Peer;
 }
 
-/** A security group as far as traffic matters. */
+/** A security group's id and rules. */
 export interface Group {
   readonly id: string;
   readonly ingress: readonly GroupRule[];
@@ -64,7 +64,7 @@ const names: ReadonlyMap<string, string> = new Map([
   ['58', 'icmpv6'],
 ]);
 
-/** Undefined for what concerns IPv6 only, which no machine here has. */
+/** Parses a rule's protocol and ports. Returns undefined for ICMPv6, because local instances have no IPv6. */
 function readMatch(permission: ParsedXml): TrafficMatch | undefined {
   const written = leaf(permission, 'ipProtocol');
   const protocol = names.get(written) ?? written;
@@ -88,13 +88,13 @@ function readMatch(permission: ParsedXml): TrafficMatch | undefined {
   }
 }
 
-/** A protocol without a name here. To iptables 0 means all of them. */
+/** Parses a numeric protocol. 0 is excluded, because iptables would treat it as all protocols. */
 function byNumber(protocol: string): TrafficMatch | undefined {
   const number = /^\d{1,3}$/.test(protocol) ? Number(protocol) : 0;
   return number > 0 && number <= 255 ? { kind: 'protocol', number } : undefined;
 }
 
-/** -1 stands for all, as an absent number does. */
+/** Parses a port or ICMP type. Both -1 and an absent value mean all, and give undefined. */
 function numberAt(permission: ParsedXml, name: string): number | undefined {
   const text = leaf(permission, name);
   return text === '' || text === '-1' ? undefined : Number(text);

@@ -23,7 +23,7 @@ const answers: MotoAnswers = {
   ModifyManagedPrefixList: () => ({}),
 };
 
-/** A cloud with one machine that hears of no change of rules any more, while `failing` says so. */
+/** Creates a cloud with one instance whose firewall updates fail while `failing` is set. */
 async function deafCloud(more: MotoAnswers = {}) {
   const cloud = await paperCloud({}, { ...answers, ...more });
   const id = await cloud.launch();
@@ -45,7 +45,7 @@ test.each<[string, (of: { id: string; eni: string }) => string]>([
   ['ModifyManagedPrefixList', () => 'PrefixListId=pl-00000001'],
   ['ModifyInstanceAttribute', ({ id }) => `InstanceId=${id}&GroupId.1=sg-00000001`],
   ['ModifyNetworkInterfaceAttribute', ({ eni }) => `NetworkInterfaceId=${eni}&SecurityGroupId.1=sg-00000001`],
-])('%s does not answer with success while a machine does not follow', async (action, query) => {
+])("%s does not report success while an instance's firewall cannot be updated", async (action, query) => {
   const { refusal, host, instance, context } = await deafCloud();
   const asked = query({ id: instance?.id ?? '', eni: instance?.network.id ?? '' });
   expect(await refusal(action, asked)).toBe('InternalError');
@@ -54,7 +54,7 @@ test.each<[string, (of: { id: string; eni: string }) => string]>([
   expect(await refusal(action, asked)).toBe('');
 });
 
-test('whoever asks again hears that his rule is there only when it is in force', async () => {
+test('a retry reports a duplicate rule only once the rule is enforced', async () => {
   const duplicate = () => {
     throw new ApiError('InvalidPermission.Duplicate', 'it is there already');
   };
@@ -80,7 +80,7 @@ test('an instance does not run before its rules and those of its peers are in fo
   expect(state()).toBe('running');
 });
 
-test('an instance whose own rules cannot be put in force ends with the reason, and its peers stay', async () => {
+test('an instance whose own rules cannot be enforced is terminated with the reason, and its peers keep running', async () => {
   const cloud = await paperCloud({}, answers);
   const first = await cloud.launch();
   await settled();
@@ -99,7 +99,7 @@ test('an instance whose own rules cannot be put in force ends with the reason, a
   expect(instances.get(third)?.state).toBe('running');
 });
 
-test('of a prefix list, a machine gets the blocks of IPv4 and nothing else', async () => {
+test('an instance gets only the IPv4 blocks of a prefix list', async () => {
   const cloud = await paperCloud(
     {},
     {

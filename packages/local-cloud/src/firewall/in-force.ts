@@ -1,12 +1,12 @@
 import type { Context } from '../context.js';
 import { ApiError } from '../protocol/error.js';
 
-/** What keeps machines in line with the records. */
+/** The part of the context that updates the instances' firewalls. */
 type Keeping = Pick<Context, 'traffic'>;
 
 /**
- * Returns when what the records say is in force; throws `InternalError` when a machine could not be told, because an answer
- * of success would promise what is not so. The records stay as they are, as they may after such an error of EC2's.
+ * Waits until the recorded rules are enforced. Throws `InternalError` if an instance could not be updated, because success would be untrue.
+ * The records are not rolled back, which can also happen after such an error on EC2.
  */
 export async function requireInForce({ traffic }: Keeping): Promise<void> {
   const failure = await traffic.follow();
@@ -15,8 +15,8 @@ export async function requireInForce({ traffic }: Keeping): Promise<void> {
 }
 
 /**
- * Makes a change of what may pass and puts it in force. One that is refused is followed as well: a client that asks again after
- * an error must not hear that its rule is there already while no machine knows it.
+ * Applies a rule change and enforces it. Firewalls are updated even if the change is refused, so that a retry cannot report a duplicate
+ * rule that no instance enforces.
  */
 export async function inForce<T>(context: Keeping, change: () => Promise<T>): Promise<T> {
   try {

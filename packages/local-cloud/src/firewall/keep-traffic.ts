@@ -9,17 +9,16 @@ import type { NetworkPartition } from './partitions.js';
 import { decideTraffic } from './decide.js';
 import { prefixListsOf, readGroups, type Group } from './group.js';
 
-/** Keeps what passes between machines in line with the records of groups, instances and addresses. */
+/** Keeps the instances' firewalls in sync with the records of security groups, instances and addresses. */
 export interface TrafficKeeper {
   /**
-   * Returns when everything that is in the records now is in force in every machine. What a host cannot do is among the
-   * cloud's failures, as with everything else that an answer has promised; and it is returned, for whoever has promised
-   * nothing yet.
+   * Resolves when the current records are enforced on every instance. A failure is added to the cloud's background failures and also
+   * returned, for callers that have not responded yet.
    */
   follow(): Promise<Error | undefined>;
 }
 
-/** What traffic is decided from and put in force with. */
+/** The dependencies for computing and enforcing traffic policies. */
 interface Parts {
   readonly plane: ControlPlane;
   readonly host: MachineHost;
@@ -30,7 +29,7 @@ interface Parts {
 
 const queue = 'traffic';
 
-/** Wires it. Calls that come while one is waiting its turn share that one, because it will read the records later. */
+/** Creates a {@link TrafficKeeper}. Calls share an update that is still queued, because it will read the latest records when it runs. */
 export function keepTraffic(parts: Parts): TrafficKeeper {
   const { work } = parts;
   let waiting: Turn | undefined;
@@ -54,7 +53,7 @@ export function keepTraffic(parts: Parts): TrafficKeeper {
   };
 }
 
-/** One time that everything is put in force, and what became of it. */
+/** One firewall update of all instances, and its result. */
 interface Turn {
   failure?: Error;
 }
@@ -63,7 +62,7 @@ async function putInForce({ plane, host, store, cuts }: Parts): Promise<void> {
   if (!store.instances.all().some(holdsResources)) return;
   const groups = readGroups(await plane.ec2('DescribeSecurityGroups', {}));
   const prefixLists = await readPrefixLists(plane, groups);
-  // From here to the decision nothing waits: the policies are those of one moment.
+  // The code from here to decideTraffic is synchronous, so the policies reflect a consistent state.
   const policies = decideTraffic({ instances: store.instances.all(), groups, prefixLists, cuts: cuts() });
   const failed: Failed[] = [];
   const told = [...policies].map(([instanceId, policy]) =>
@@ -80,7 +79,7 @@ interface Failed {
   readonly reason: unknown;
 }
 
-/** The rules of some machines could not be put in force; those of the others are. */
+/** The firewall update failed for some instances and succeeded for the others. */
 export class NotInForce extends AggregateError {
   override readonly name = 'NotInForce';
   readonly instanceIds: readonly string[];
@@ -103,7 +102,7 @@ async function readPrefixLists(
     prefixListsOf(groups.values()).map(async (id): Promise<[string, string[]]> => {
       const answer = await plane.ec2('GetManagedPrefixListEntries', { PrefixListId: id });
       const blocks = members(answer, 'entrySet').map((entry) => leaf(entry, 'cidr'));
-      // Lists of AWS's own may be of IPv6, which no machine here has.
+      // AWS-managed lists may contain IPv6 blocks, which local instances do not support.
       return [id, blocks.filter((block) => cidrBlock.safeParse(block).success)];
     }),
   );

@@ -1,19 +1,19 @@
 import type { Instance } from '../model/instance.js';
 
-/** Who can be on one side of a partition. The operator is this host, as machines see it. */
+/** A participant on one side of a network partition. The operator is the host that runs the cloud. */
 export type Party =
   | { readonly kind: 'instance'; readonly instanceId: string }
   | { readonly kind: 'zone'; readonly zone: string }
   | { readonly kind: 'operator' };
 
-/** A partition: nothing passes between the two sides. Within a side everything is as before. */
+/** A network partition that blocks all traffic between two sides and none within a side. */
 export interface NetworkPartition {
   readonly between: readonly Party[];
-  /** `everybody-else`: every machine that is not on the first side, and the operator unless he is on it. */
+  /** `everybody-else` means every instance that is not on the first side, and the operator's host unless it is on the first side. */
   readonly and: readonly Party[] | 'everybody-else';
 }
 
-/** A machine by what decides on which side it is. */
+/** The instance fields that determine its side of a partition. */
 type Placed = Pick<Instance, 'id' | 'placement'>;
 
 /** Whether a partition lies between two machines. */

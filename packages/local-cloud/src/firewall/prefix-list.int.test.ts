@@ -13,7 +13,7 @@ import { LocalCloud } from '../cloud.js';
 import { probeSsh } from '../conformance/ssh-probe.js';
 import { eventually } from '../conformance/wait.js';
 
-/** A list with the operator's address, which to a machine is its router's. */
+/** Creates a prefix list with the host's address, which instances see as their router. */
 async function makeList(ec2: EC2Client): Promise<{ PrefixListId: string; CurrentVersion: number }> {
   const { PrefixList: { PrefixListId = '', Version = 0 } = {} } = await ec2.send(
     new CreateManagedPrefixListCommand({
@@ -26,7 +26,7 @@ async function makeList(ec2: EC2Client): Promise<{ PrefixListId: string; Current
   return { PrefixListId, CurrentVersion: Version };
 }
 
-/** The address of a machine whose sshd is open to whom a prefix list names. */
+/** Launches an instance whose sshd is open to the prefix list, and returns its address. */
 async function machineBehind(cloud: LocalCloud, ec2: EC2Client, PrefixListId: string): Promise<string> {
   const CidrBlock = '10.90.0.0/24';
   const { Vpc: { VpcId } = {} } = await ec2.send(new CreateVpcCommand({ CidrBlock }));
@@ -54,7 +54,7 @@ async function greets(address: string): Promise<boolean> {
   return door.banner === 'SSH-';
 }
 
-test('a rule that names a prefix list admits whom the list names, and no longer than it does', async () => {
+test('a rule that names a prefix list admits an address only while the list contains it', async () => {
   await using cloud = await LocalCloud.start({ seed: 1 });
   const { endpoint, region, credentials } = cloud;
   const ec2 = new EC2Client({ endpoint, region, credentials });

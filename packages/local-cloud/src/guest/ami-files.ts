@@ -1,24 +1,24 @@
 import { finishWith, guestFiles, type GuestFile } from './guest-files.js';
 
 /**
- * What Debian's AMIs have beside a machine that boots: the packages whose services and users an image meets there.
- * https://salsa.debian.org/cloud-team/debian-cloud-images, `config_space/11` and `12`, `package_config/{SYSTEM_BOOT,CLOUD,EC2}`,
- * without kernel, boot loader and the AWS CLI. Both releases get the services of either: an image must cope with all of them.
+ * The extra packages of Debian's AMIs, whose services and users an image build encounters on EC2. It is the union for Debian 11 and 12,
+ * without kernel, boot loader and AWS CLI. Source: https://salsa.debian.org/cloud-team/debian-cloud-images, `config_space/11` and `12`,
+ * `package_config/{SYSTEM_BOOT,CLOUD,EC2}`.
  */
 export const amiPackages: readonly string[] = [
   ...['rsyslog', 'logrotate', 'unattended-upgrades', 'chrony', 'cloud-init', 'cloud-guest-utils'],
   ...['libpam-systemd', 'apt-utils', 'iptables', 'less', 'nano', 'vim-tiny', 'whiptail'],
 ];
 
-/** Where our `cloud-init` command waits until the package's own has been moved aside. */
+/** The staging path of the replacement `cloud-init` command, until the package's own has been diverted. */
 const cloudInitCommandPath = '/usr/lib/local-cloud/cloud-init';
 
-/** A condition that is given empty is none. In a container these would leave services out that run on EC2. */
+/** A drop-in that clears a unit's condition, which would otherwise skip in a container a service that runs on EC2. */
 const inContainersToo = (condition: string): string => `[Unit]\n${condition}=\n`;
 
 /**
- * Tells systemd-networkd of the address that the network gives this machine, as DHCP does on EC2, so that it manages the interface
- * and takes others' addresses off it when it configures it anew. The file is named as netplan names it there.
+ * Configures systemd-networkd with the instance's address, as DHCP does on EC2, so that it manages the interface and removes unknown
+ * addresses when reconfigured. The file has netplan's name for it.
  */
 const networkScript = String.raw`#!/bin/sh
 set -eu
@@ -45,7 +45,7 @@ ExecStart=/usr/lib/local-cloud/network
 WantedBy=systemd-networkd.service
 `;
 
-/** Everything of ours in a base that is like Debian's AMIs. */
+/** Returns the files that the local cloud adds to an AMI-like base image. */
 export function amiFiles(): GuestFile[] {
   const dropIn = (unit: string) => `/etc/systemd/system/${unit}.service.d/local-cloud.conf`;
   return [
@@ -65,8 +65,8 @@ export function amiFiles(): GuestFile[] {
 }
 
 /**
- * Finishes such a base. The clock is the host's: chronyd runs, asks no time server and sets nothing. Debian 12 has a package of its
- * own for systemd-resolved, whose service would take the place of the host's resolver; its user is there.
+ * The final setup script of an AMI-like base image. chronyd runs without time servers and never sets the host's clock. systemd-resolved is
+ * not used, because it would replace the host's resolver, but its user is created.
  */
 export const amiFinishScript: string = finishWith({
   masked: 'systemd-resolved.service systemd-networkd-wait-online.service',

@@ -8,7 +8,7 @@ export interface GuestFile {
   readonly mode: number;
 }
 
-/** Everything of ours that the base image holds. */
+/** Returns the files that the local cloud adds to the plain base image. */
 export function guestFiles(): GuestFile[] {
   return [
     { path: '/usr/lib/local-cloud/init', content: initScript, mode: 0o755 },
@@ -25,21 +25,21 @@ export function bootStageFiles(): GuestFile[] {
   return guestFiles().filter(({ path }) => path.startsWith('/usr/lib/local-cloud/') || path in units);
 }
 
-/** Where the guest leaves word that its next exit is a reboot. */
+/** The marker file by which a guest signals that its next exit is a reboot. */
 export const rebootMark = '/var/lib/local-cloud/reboot';
 
-/** What differs between the bases in how they are finished. */
+/** The parts of the final setup script that differ between base images. */
 interface Finish {
   /** Runs before everything else. */
   readonly before: string;
-  /** Services and timers that no machine is to start, beside those that make no sense in any of them. */
+  /** Services and timers to mask, in addition to those masked in every base image. */
   readonly masked: string;
   readonly adminGroups: string;
 }
 
 /**
- * Turns a Debian root file system with our files in it into a base image: units on, console login off, and
- * nothing in it that belongs to one machine only.
+ * Returns the script that turns a Debian root file system into a base image. It enables the boot units, disables console login and removes
+ * machine-specific state.
  */
 export function finishWith({ before, masked, adminGroups }: Finish): string {
   return String.raw`set -eu
@@ -54,7 +54,7 @@ rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin /var/log/apt /var/log/dpkg.log 
 `;
 }
 
-/** Finishes the plain base, which has nothing that a test does not need. */
+/** The final setup script of the plain base image, which runs only the services that tests need. */
 export const finishScript: string = finishWith({
   before: '',
   masked: String.raw`systemd-networkd.service systemd-resolved.service \

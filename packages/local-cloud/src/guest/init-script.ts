@@ -1,10 +1,10 @@
-/** The kinds of host keys a machine makes at its first boot; no RSA key, whose making takes long. */
+/** The host key types generated at first boot. RSA is omitted because it is slow to generate. */
 export const hostKeyTypes: readonly string[] = ['ecdsa', 'ed25519'];
 
 /**
- * First boot of an instance, in POSIX sh with curl and jq: what cloud-init does for EC2, as far as a machine needs it
- * (`docs/design.md`, "First boot"). It keeps its state where cloud-init keeps it, so that cleaning an image is the same act on
- * both: without `/var/lib/cloud`, or under another instance id, everything below happens again.
+ * The first-boot script, a minimal cloud-init replacement in POSIX sh with curl and jq (see `docs/design.md`, "First boot"). It keeps its
+ * state where cloud-init does, so images are cleaned the same way: it runs again if `/var/lib/cloud` is missing or the instance id has
+ * changed.
  */
 export const initScript: string = String.raw`#!/bin/sh
 set -u
@@ -104,12 +104,11 @@ find scripts boothooks -type f -exec chmod 700 {} +
 `;
 
 /**
- * What cloud-init's final stage does, after `multi-user.target` and once in the life of an instance: runs the user data
- * as root with its output on the console, then prints the host keys. Only scripts (`#!`) are executed; any other form is
- * refused loudly rather than half understood. The marker is written before the script starts: a script that reboots its
- * machine is not run a second time.
+ * The equivalent of cloud-init's final stage. Once per instance, after `multi-user.target`, it runs the user data as root with output on
+ * the console and then prints the host keys. Only `#!` scripts are run; other formats are reported as unsupported. The marker is written
+ * first, so that a script that reboots does not run again.
  *
- * Host keys are printed in cloud-init's own format (cloud-init 22.4, tools/write-ssh-key-fingerprints).
+ * Host keys are printed in cloud-init's format (cloud-init 22.4, tools/write-ssh-key-fingerprints).
  */
 export const userDataScript: string = String.raw`#!/bin/sh
 set -u

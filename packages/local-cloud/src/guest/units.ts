@@ -1,4 +1,4 @@
-/** Runs before sshd, which must not start without host keys. */
+/** The first-boot unit. It runs before sshd, which must not start without host keys. */
 const initUnit = `[Unit]
 Description=First boot of this instance (identity, keys)
 Wants=network.target
@@ -15,7 +15,10 @@ ExecStart=/usr/lib/local-cloud/init
 WantedBy=multi-user.target
 `;
 
-/** As cloud-init's final stage: after `multi-user.target`, so a unit that never becomes ready holds back user data and host keys. */
+/**
+ * The user data unit. Like cloud-init's final stage it runs after `multi-user.target`, so a unit that never becomes ready delays user data
+ * and host keys.
+ */
 const userDataUnit = `[Unit]
 Description=User data of this instance, then its host keys on the console
 After=local-cloud-init.service ssh.service multi-user.target
@@ -32,7 +35,7 @@ ExecStart=/usr/lib/local-cloud/user-data
 WantedBy=multi-user.target
 `;
 
-/** Leaves word that the guest asked for a reboot: a container's exit alone does not tell it from a shutdown. */
+/** Writes the reboot marker, because a container's exit alone does not distinguish a reboot from a shutdown. */
 const rebootUnit = `[Unit]
 Description=Tell the host that this is a reboot
 DefaultDependencies=no

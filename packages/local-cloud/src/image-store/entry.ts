@@ -3,10 +3,10 @@ import type { Image, ImageDevice } from '../model/image.js';
 import type { Tags } from '../model/store.js';
 import type { Snapshot } from '../model/volume.js';
 
-/** An image of a store as far as its record goes: it is available, and it is the account's own. */
+/** The stored fields of an image. Stored images are always available and owned by the account. */
 type KeptImage = Omit<Image, 'state' | 'stateReason' | 'owner' | 'sharedWith'>;
 
-/** A snapshot that a kept image's devices name. */
+/** The stored fields of a snapshot that belongs to a stored image. */
 type KeptSnapshot = Omit<Snapshot, 'state' | 'sharedWith'>;
 
 /** One image of a store, with everything that a later cloud needs to offer it again. */
@@ -16,7 +16,7 @@ export interface Entry {
   /** Digest of the root file system, so that other files under the same name are noticed. */
   readonly content: string;
   readonly snapshots: readonly KeptSnapshot[];
-  /** Of the image and of its snapshots, by id. */
+  /** The tags of the image and its snapshots, by resource id. */
   readonly tags: Readonly<Record<string, Tags>>;
 }
 
@@ -43,7 +43,7 @@ const image: z.ZodType<KeptImage> = z.object({
   rootDeviceName: z.string().min(1),
   devices: z.array(device).min(1),
   imdsSupport: z.literal('v2.0').exactOptional(),
-  // Entries from before this was recorded come from the base images, which have it.
+  // Older entries lack this field. They derive from the base images, which support ENA.
   enaSupport: z.boolean().default(true),
   sriovNetSupport: z.literal('simple').exactOptional(),
   bootMode: z.string(),
@@ -73,7 +73,7 @@ const entry: z.ZodType<Entry> = z.object({
   tags: z.record(z.string(), z.record(z.string(), z.string())),
 });
 
-/** Reads an entry's file; throws a sentence that names the field which is wrong. */
+/** Parses an `entry.json` file. Throws an error that names the invalid field. */
 export function parseEntry(text: string): Entry {
   const parsed = entry.safeParse(json(text));
   if (parsed.success) return parsed.data;

@@ -4,15 +4,15 @@ import { errorMessage } from '../error-message.js';
 import { processLives } from '../process-lives.js';
 import { parseEntry, type Entry } from './entry.js';
 
-/** An entry that cannot be used, and why, in a sentence. */
+/** An image store entry that cannot be used, with the reason. */
 export interface DamagedImage {
   readonly imageId: string;
   readonly reason: string;
 }
 
-/** What a store's folder holds. */
+/** The contents of an image store's folder. */
 export interface FolderContent {
-  /** Oldest first. */
+  /** The valid entries, oldest first. */
   readonly entries: readonly Entry[];
   readonly damaged: readonly DamagedImage[];
 }
@@ -21,7 +21,7 @@ const entryFile = 'entry.json';
 const finished = /^ami-[0-9a-f]{17}$/;
 const unfinished = /^\.(ami-[0-9a-f]{17})\.(\d+)$/;
 
-/** Where an entry is put together; the process id says whether somebody still works on it. */
+/** Returns the temporary directory of an entry. Its process id shows whether the writer is still alive. */
 function workDirectory(folder: string, imageId: string): string {
   return join(folder, `.${imageId}.${process.pid}`);
 }
@@ -36,7 +36,7 @@ export function entryDirectory(folder: string, imageId: string): string {
   return join(folder, imageId);
 }
 
-/** Reads every entry; one that cannot be read is named and does not hide the others. A folder that is not there is empty. */
+/** Reads every entry and reports unreadable ones as damaged. A missing folder counts as empty. */
 export async function readFolder(folder: string): Promise<FolderContent> {
   const names = (await readdir(folder).catch(absent)).filter((name) => finished.test(name));
   const entries: Entry[] = [];
@@ -63,7 +63,7 @@ async function readEntry(folder: string, imageId: string): Promise<Entry> {
   return entry;
 }
 
-/** Makes the working directory of an entry; the folder itself too, for this user alone. */
+/** Creates an entry's temporary directory, and the store's folder if needed, accessible only to this user. */
 export async function beginEntry(folder: string, imageId: string): Promise<string> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const directory = workDirectory(folder, imageId);
@@ -72,7 +72,7 @@ export async function beginEntry(folder: string, imageId: string): Promise<strin
   return directory;
 }
 
-/** Makes an entry appear, whole: readers see all of it or nothing. */
+/** Publishes an entry atomically by renaming its temporary directory. */
 export async function finishEntry(folder: string, entry: Entry): Promise<void> {
   const directory = workDirectory(folder, entry.image.id);
   await writeFile(join(directory, entryFile), text(entry), { mode: 0o600, flush: true });
@@ -93,7 +93,7 @@ export async function rewriteEntry(folder: string, entry: Entry): Promise<boolea
   }
 }
 
-/** Removes an entry's directory; it disappears at once, also for readers in the middle of it. */
+/** Removes an entry atomically by renaming its directory before deleting it. */
 export async function removeEntry(folder: string, imageId: string): Promise<void> {
   const doomed = workDirectory(folder, imageId);
   await rm(doomed, { recursive: true, force: true });
@@ -101,7 +101,7 @@ export async function removeEntry(folder: string, imageId: string): Promise<void
   await rm(doomed, { recursive: true, force: true });
 }
 
-/** The images that a process which has ended left half written. */
+/** Lists the partly written entries of processes that have exited. */
 export async function abandoned(folder: string): Promise<{ imageId: string; directory: string }[]> {
   const names = await readdir(folder).catch(absent);
   return names.flatMap((name) => {

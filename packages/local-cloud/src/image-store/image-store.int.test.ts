@@ -20,7 +20,7 @@ import { createMemoryHost, type MemoryHost } from '../testing/memory-host.js';
 
 let directory: string;
 let imageStore: string;
-/** What the host keeps beyond a cloud. */
+/** The names of the images that the host retains after a cloud stops. */
 let kept: Set<string>;
 let clouds: LocalCloud[];
 beforeEach(async () => {
@@ -74,7 +74,7 @@ async function own(ec2: EC2Client): Promise<Image[]> {
   return (await ec2.send(new DescribeImagesCommand({ Owners: ['self'] }))).Images ?? [];
 }
 
-test('an image is there in the next cloud as it was in the last, with tags written later, and boots', async () => {
+test('an image and its later tags survive into the next cloud, where it boots', async () => {
   const first = await start();
   const ImageId = await bake(first.ec2, first.cloud, 'kept-one');
   await first.ec2.send(
@@ -147,12 +147,12 @@ test('an image registered from the root of another is kept, and outlives it', as
   expect(second.cloud.failures()).toEqual([]);
 });
 
-test('a deregistered image is gone from the store, with its files; one deregistered while it is made never gets there', async () => {
+test('a deregistered image is removed from the store with its files, and one deregistered while pending is never stored', async () => {
   const first = await start();
   const ImageId = await bake(first.ec2, first.cloud, 'short-lived');
   await first.ec2.send(new DeregisterImageCommand({ ImageId }));
   const InstanceId = first.cloud.machines()[0]?.instanceId;
-  // Its files are taken when the machine has stopped, which waits until the image is deregistered.
+  // The capture needs the instance to stop, and the stop is held until the image is deregistered.
   const letStop = first.host.hold('stop');
   const hasty = await first.ec2.send(new CreateImageCommand({ InstanceId, Name: 'never' }));
   await first.ec2.send(new DeregisterImageCommand({ ImageId: hasty.ImageId }));
@@ -191,7 +191,7 @@ test('an image that another cloud removes stays usable where it is known, and it
   expect(await readdir(imageStore)).toEqual([]);
 });
 
-test('a damaged entry is named with what is wrong, and the others are offered', async () => {
+test('a damaged entry is reported with its problem, and the others are offered', async () => {
   const first = await start();
   const sound = await bake(first.ec2, first.cloud, 'sound');
   const gone = await bake(first.ec2, first.cloud, 'files-gone');
@@ -221,7 +221,7 @@ test('a damaged entry is named with what is wrong, and the others are offered', 
   });
 });
 
-test('what a process that was killed in the middle of saving left is cleared by the next cloud', async () => {
+test('the next cloud removes the files of a process that was killed while saving', async () => {
   const half = 'ami-55555555555555555';
   // No process has this id: it is above the kernel's limit.
   await mkdir(join(imageStore, `.${half}.4194305`), { recursive: true });

@@ -4,13 +4,13 @@ import type { Entry } from './entry.js';
 import { abandoned, entryDirectory, readFolder, snapshotFile, type DamagedImage } from './folder.js';
 import type { StoreParts } from './store-images.js';
 
-/** What a store gave to a cloud, and what it could not give. */
+/** The images that were loaded from a store, and those that are damaged. */
 export interface LoadedImages {
   readonly loaded: readonly Entry[];
   readonly damaged: readonly DamagedImage[];
 }
 
-/** Makes the images of a folder known to a cloud that starts; a damaged one is named and left out. */
+/** Registers a folder's images with a starting cloud. Damaged ones are reported and skipped. */
 export async function loadImages(parts: StoreParts): Promise<LoadedImages> {
   await clearAbandoned(parts);
   const { entries, damaged } = await readFolder(parts.folder);
@@ -28,10 +28,10 @@ export async function loadImages(parts: StoreParts): Promise<LoadedImages> {
   return { loaded, damaged: unusable };
 }
 
-/** What a process that was killed while it saved an image left of it. */
+/** Removes the partial entries of processes that were killed while saving an image. */
 async function clearAbandoned({ folder, host }: StoreParts): Promise<void> {
   for (const { imageId, directory } of await abandoned(folder)) {
-    // A removal that was cut off looks the same as a save; in both cases nothing of the image is wanted any more.
+    // An interrupted removal looks like an interrupted save. In both cases the image is discarded.
     await host.images.forget(imageId);
     await rm(directory, { recursive: true, force: true });
   }

@@ -27,7 +27,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   for (const cloud of clouds) await cloud[Symbol.asyncDispose]().catch(() => undefined);
-  // What a failed test did not remove itself; empty otherwise.
+  // Remove the images that a failed test left behind.
   const left = await stored();
   if (left.length > 0) await command('images', 'rm', ...left.map(({ imageId }) => imageId));
   await rm(directory, { recursive: true });
@@ -118,7 +118,7 @@ test('an image and its data volume survive the removal of the cloud by force, an
   const marks = 'cat /root/mark; mount /dev/sdf /mnt; cat /mnt/mark; umount /mnt';
   expect(await inside(second.cloud, again, marks)).toBe('on-the-root\non-the-volume');
 
-  // Removed by the command while a machine runs from it: gone from the store, and the machine starts again.
+  // Remove the image while an instance runs from it. It leaves the store, and the instance can still restart.
   expect(await command('images', 'rm', ImageId)).toMatchObject({ code: 0, err: `${ImageId}: removed.\n` });
   expect(await command('images', 'rm', ImageId)).toMatchObject({ code: 1 });
   expect(await stored()).toEqual([]);
@@ -131,7 +131,7 @@ test('an image and its data volume survive the removal of the cloud by force, an
   expect(left.stdout).not.toMatch(new RegExp(`${first.cloud.cloudId}|${second.cloud.cloudId}|${ImageId}`));
 });
 
-test('images registered from one root are one image on the disk, which goes with the last of them', async () => {
+test('images registered from one root share their files, which are removed with the last of them', async () => {
   const { cloud, ec2 } = await start();
   const source = await launch(ec2, cloud, cloud.baseImageId);
   const first = await bake(ec2, cloud, source, 'one');

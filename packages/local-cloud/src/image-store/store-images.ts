@@ -15,18 +15,18 @@ import {
 } from './folder.js';
 import { loadImages } from './load-images.js';
 
-/** Where images that outlive their cloud are. Every call returns when what it did would survive a power cut of the cloud. */
+/** Persistent storage for images that outlive their cloud. Each call resolves only once its change is durable. */
 export interface ImageStore {
-  /** Offers the images of earlier clouds again, under their ids. Returns what could not be. */
+  /** Registers the images of earlier clouds under their original ids, and returns the damaged ones. */
   load(): Promise<readonly DamagedImage[]>;
-  /** Keeps an image; nothing when it was deregistered meanwhile. */
+  /** Saves an image, unless it has been deregistered in the meantime. */
   save(imageId: string): Promise<void>;
   drop(imageId: string): Promise<void>;
-  /** The tags of these resources have changed; those that are neither images nor their snapshots do not matter. */
+  /** Saves the changed tags of these resources. Ids other than images and their snapshots are ignored. */
   retag(ids: readonly string[]): Promise<void>;
 }
 
-/** A cloud without a store: its images go with it. */
+/** A no-op store for clouds whose images are removed when they stop. */
 export const noImageStore: ImageStore = {
   load: () => Promise.resolve([]),
   save: () => Promise.resolve(),
@@ -34,7 +34,7 @@ export const noImageStore: ImageStore = {
   retag: () => Promise.resolve(),
 };
 
-/** What a store reads from and keeps files with. */
+/** The dependencies of an image store. */
 export interface StoreParts {
   readonly folder: string;
   readonly store: Store;
@@ -44,14 +44,14 @@ export interface StoreParts {
 /** Keeps a cloud's images in a folder. */
 export function createImageStore(parts: StoreParts): ImageStore {
   const { store, host } = parts;
-  // What happens to one image happens in the order in which it was asked for.
+  // Operations on one image are serialized in request order.
   const tails = new Map<string, Promise<unknown>>();
   const inTurn = (imageId: string, job: () => Promise<void>): Promise<void> => {
     const turn = (tails.get(imageId) ?? Promise.resolve()).then(job, job);
     tails.set(imageId, turn);
     return turn;
   };
-  /** Digest of the files by image, of those that are in the folder. */
+  /** The content digest of each image that is saved in the folder. */
   const kept = new Map<string, string>();
   const registered = (imageId: string): Image | undefined => {
     const image = store.images.get(imageId);
@@ -71,7 +71,7 @@ export function createImageStore(parts: StoreParts): ImageStore {
     drop: (imageId) =>
       inTurn(imageId, async () => {
         if (!kept.delete(imageId)) return;
-        // The entry first, so that nobody finds one without files.
+        // Remove the entry first, so that no reader finds an entry without files.
         await removeEntry(parts.folder, imageId);
         await host.images.forget(imageId);
       }),
@@ -80,7 +80,7 @@ export function createImageStore(parts: StoreParts): ImageStore {
         await inTurn(image.id, async () => {
           const content = kept.get(image.id);
           if (content === undefined) return;
-          // Another cloud may have removed it: then there is nothing to write to, and this cloud keeps what it has.
+          // Another cloud may have removed the entry. This cloud then keeps only its in-memory copy.
           const written = await rewriteEntry(parts.folder, entryOf(store, image, content));
           if (!written) kept.delete(image.id);
         });

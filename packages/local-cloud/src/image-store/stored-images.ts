@@ -12,7 +12,7 @@ export type StoredImage =
       readonly imageId: string;
       readonly name: string;
       readonly description: string;
-      /** ISO 8601. */
+      /** The creation time (ISO 8601). */
       readonly created: string;
       /** Size of the root file system. */
       readonly bytes: number;
@@ -22,7 +22,7 @@ export type StoredImage =
     }
   | ({ readonly kind: 'damaged' } & DamagedImage);
 
-/** What a store's folder holds, oldest first, and damaged entries last. */
+/** Lists a store's images, oldest first, with damaged entries last. */
 export async function listStored(folder: string): Promise<readonly StoredImage[]> {
   const { entries, damaged } = await readFolder(resolve(folder));
   const listed = await Promise.all(entries.map(describe));
@@ -53,7 +53,7 @@ async function describe({ image, content, tags }: Entry): Promise<StoredImage> {
   };
 }
 
-/** Removes an image, damaged or not, from a store; throws a sentence when the store has none of that id. */
+/** Removes an image from a store, even if it is damaged. Throws if the store has no such image. */
 export async function dropStored(folder: string, imageId: string): Promise<void> {
   const { entries, damaged } = await readFolder(resolve(folder));
   const known = [...entries.map(({ image }) => image.id), ...damaged.map((one) => one.imageId)];

@@ -10,7 +10,7 @@ const optional: InstanceFacts = {
   metadataOptions: { ...strict.metadataOptions, httpTokens: 'optional' },
 };
 
-/** A service with a clock of its own, in milliseconds. */
+/** Creates a metadata service with a manual clock, in milliseconds. */
 function service(facts: InstanceFacts | undefined = strict) {
   const clock = { now: 0 };
   const tokens = createTokens(() => clock.now);
@@ -42,7 +42,7 @@ test('a wrong token is refused even where none is needed', () => {
   expect(service(optional).ask('GET', '/latest/meta-data/', headers).status).toBe(401);
 });
 
-test('a token lives exactly as long as was asked for, and answers tell what is left', () => {
+test('a token lasts exactly its requested TTL, and responses report the remaining time', () => {
   const { clock, ask, put } = service();
   const made = put('10');
   expect(made.headers['x-aws-ec2-metadata-token-ttl-seconds']).toBe('10');
@@ -54,15 +54,15 @@ test('a token lives exactly as long as was asked for, and answers tell what is l
   expect(ask('GET', '/latest/meta-data/instance-id', headers).status).toBe(401);
 });
 
-test.each(['0', '21601', '-1', '1.5', 'x', ''])('a token life of "%s" seconds is refused', (ttl) => {
+test.each(['0', '21601', '-1', '1.5', 'x', ''])('a token TTL of "%s" seconds is refused', (ttl) => {
   expect(service().put(ttl).status).toBe(400);
 });
 
-test('a token life may be anything from one second to six hours', () => {
+test('a token TTL may be anything from one second to six hours', () => {
   expect([service().put('1').status, service().put('21600').status]).toEqual([200, 200]);
 });
 
-test('a token request without a life, by another path or through a proxy is refused', () => {
+test('a token request without a TTL, on another path or through a proxy is refused', () => {
   const { ask } = service();
   const ttl = { 'x-aws-ec2-metadata-token-ttl-seconds': '60' };
   expect(ask('PUT', '/latest/api/token').status).toBe(400);
@@ -85,14 +85,14 @@ test('an address that belongs to no instance gets nothing', () => {
   expect(asked.status).toBe(404);
 });
 
-test('directories are listed with a slash behind each directory', () => {
+test('subdirectories are listed with a trailing slash', () => {
   expect(text('/')).toBe('1.0\nlatest');
   expect(text('/latest')).toBe('dynamic/\nmeta-data/');
   expect(text('/latest/meta-data/placement/')).toBe('availability-zone\nregion');
   expect(text('/latest/meta-data/network')).toBe('interfaces/');
 });
 
-test('what does not exist is an XHTML page with status 404', () => {
+test('a missing path returns an XHTML page with status 404', () => {
   for (const path of [
     '/latest/meta-data/none',
     '/latest/meta-data/instance-id/',
@@ -105,7 +105,7 @@ test('what does not exist is an XHTML page with status 404', () => {
   }
 });
 
-test('names of the language are no paths', () => {
+test('properties of Object.prototype are not paths', () => {
   for (const name of ['constructor', '__proto__', 'toString']) {
     expect(service().get(`/latest/meta-data/${name}`).status).toBe(404);
   }
@@ -151,7 +151,7 @@ test('the role of the instance profile has credentials in the form of the SDKs',
   expect(service().get('/latest/meta-data/iam/').status).toBe(404);
 });
 
-test('tokens are kept in bounded number: the oldest is forgotten', () => {
+test('the number of tokens is limited, and the oldest is evicted', () => {
   const tokens = createTokens(() => 0);
   const first = tokens.issue('i-1', 60);
   for (let count = 0; count < 10_000; count += 1) tokens.issue('i-1', 60);

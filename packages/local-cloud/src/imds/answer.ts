@@ -3,21 +3,21 @@ import { lookup } from './lookup.js';
 import { maxTtlSeconds, type Tokens } from './tokens.js';
 import { instanceTree, type RoleCredentialsOf } from './tree.js';
 
-/** A request as the service sees it; header names are lower case. */
+/** A request to the instance metadata service. Header names are lower case. */
 export interface ImdsRequest {
   readonly method: string;
   readonly path: string;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
 }
 
-/** An answer of the service. */
+/** A response of the instance metadata service. */
 export interface ImdsAnswer {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | Uint8Array;
 }
 
-/** What one request is answered from. */
+/** The data needed to answer one metadata request. */
 export interface ImdsSource {
   readonly facts: InstanceFacts | undefined;
   readonly credentials: RoleCredentialsOf;
@@ -27,7 +27,7 @@ export interface ImdsSource {
 const tokenHeader = 'x-aws-ec2-metadata-token';
 const ttlHeader = 'x-aws-ec2-metadata-token-ttl-seconds';
 
-/** Decides an answer. The rules are those of the EC2 user guide, "Use the Instance Metadata Service". */
+/** Computes the response to a metadata request, following the EC2 user guide, "Use the Instance Metadata Service". */
 export function answer(request: ImdsRequest, source: ImdsSource): ImdsAnswer {
   const { facts } = source;
   if (facts === undefined) return refused(404, 'Not Found');
@@ -56,7 +56,7 @@ function sessionOf(token: string | undefined, facts: InstanceFacts, tokens: Toke
 
 function putToken(request: ImdsRequest, facts: InstanceFacts, tokens: Tokens): ImdsAnswer {
   if (request.path !== '/latest/api/token') return refused(404, 'Not Found');
-  // A request that came through a proxy is not the instance's own: this is what stops open reverse proxies.
+  // IMDSv2 refuses token requests with X-Forwarded-For, which protects against open reverse proxies.
   if (request.headers['x-forwarded-for'] !== undefined) return refused(403, 'Forbidden');
   const ttl = single(request.headers[ttlHeader]) ?? '';
   const seconds = /^\d{1,5}$/.test(ttl) ? Number(ttl) : 0;

@@ -21,7 +21,7 @@ export function identityDocument(facts: InstanceFacts): string {
   });
 }
 
-/** `iam/info`. */
+/** Returns the metadata document `iam/info`. */
 export function profileInfo(
   profile: NonNullable<InstanceFacts['instanceProfile']>,
   lastUpdated: string,

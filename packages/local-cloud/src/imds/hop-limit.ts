@@ -1,16 +1,16 @@
 import { addRule, removeRules } from '../machines/firewall.js';
 
 /**
- * The hop limit of token answers: EC2 sends them with the instance's `httpPutResponseHopLimit` as TTL, so that they
- * die before a container behind one more hop. A socket's TTL cannot be set from Node; a mangle rule per caller does it.
- * It holds for all answers to that caller once it has asked for a token, which for a token holder is no difference.
+ * Enforces `httpPutResponseHopLimit`, which EC2 sets as the IP TTL of token responses so that they do not reach a container one hop
+ * further. Node cannot set a socket's TTL, so a mangle rule per caller does. The rule then covers all responses to that caller, which makes
+ * no difference to a token holder.
  */
 export interface HopLimits {
-  /** Returns when answers to this address carry this TTL. */
+  /** Resolves once responses to this address have this TTL. */
   enforce(address: string, hops: number): Promise<void>;
 }
 
-/** `port` is the service's own, on this bridge; `comment` marks the rules for removal with the bridge. */
+/** Creates the hop limits for the metadata service at `port` on a bridge. `comment` marks the rules for removal with the bridge. */
 export function createHopLimits(bridge: string, port: number, comment: string): HopLimits {
   const inForce = new Map<string, { readonly hops: number; readonly done: Promise<void> }>();
 
@@ -18,7 +18,7 @@ export function createHopLimits(bridge: string, port: number, comment: string): 
     await before?.catch(() => undefined);
     if (before) await removeRules(comment, ['TTL', `${address}/32`]);
     const to = ['-o', bridge, '-p', 'tcp', '--sport', String(port), '-d', address];
-    // Not the handshake: a caller must be able to ask again after the limit was raised.
+    // Exclude the TCP handshake, so that a caller can still connect after the limit is raised.
     const data = ['!', '--tcp-flags', 'SYN', 'SYN'];
     const match = [...to, ...data, '-j', 'TTL', '--ttl-set', String(hops)];
     await addRule({ table: 'mangle', chain: 'POSTROUTING', match, place: 'last' }, comment);

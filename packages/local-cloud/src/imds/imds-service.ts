@@ -8,7 +8,7 @@ import { answer, type ImdsAnswer } from './answer.js';
 import { createHopLimits, type HopLimits } from './hop-limit.js';
 import { createTokens, type Tokens } from './tokens.js';
 
-/** What the metadata service of a cloud answers from. */
+/** The data sources of a cloud's metadata service. */
 export interface ImdsOptions {
   readonly cloudId: string;
   readonly facts: FactsBySource;
@@ -21,13 +21,12 @@ interface Service extends ImdsOptions {
   readonly hopLimits: HopLimits;
 }
 
-/** A request header block larger than this is no metadata client's. */
+/** The header size limit in bytes, far above what metadata clients send. */
 const maxHeaderSize = 8 * 1024;
 
 /**
- * The metadata service on a VPC's bridge. It listens on the bridge's own address under a random port; one rule per bridge
- * redirects 169.254.169.254:80 there, which keeps the caller's address and leaves the metadata service of a host that
- * is itself a cloud machine alone.
+ * Runs the metadata service on a VPC's bridge address, on a random port. A per-bridge rule redirects 169.254.169.254:80 to it, which
+ * preserves the caller's address and does not affect the host's own metadata service if it is a cloud instance.
  */
 export function imdsOnBridge(options: ImdsOptions): BridgeService {
   return async (network) => {

@@ -26,7 +26,7 @@ test('without a token the answer is 401, with one it is the metadata of the mach
   expect((await cloud.run('i-b', withToken('meta-data/instance-id'))).output).toBe('i-b');
 });
 
-test('a token is no good on another machine', async () => {
+test('a token is invalid on another machine', async () => {
   const put = `curl -s -X PUT -H "X-aws-ec2-metadata-token-ttl-seconds: 60" ${base}/api/token`;
   const token = (await cloud.run('i-a', put)).output;
   const use = `-H "X-aws-ec2-metadata-token: ${token}" ${base}/meta-data/instance-id`;
@@ -54,8 +54,8 @@ test('user data arrives byte for byte, role credentials and the identity documen
   expect(JSON.parse(document.output)).toMatchObject({ instanceId: 'i-a', privateIp: '10.251.0.10' });
 });
 
-test('a token answer dies one hop behind the machine when the limit is 1, and arrives when it is 2', async () => {
-  // A container in the machine, as far as packets are concerned: one more hop, an address of its own.
+test('a token response does not pass one more hop when the limit is 1, but does when it is 2', async () => {
+  // Simulate a container on the instance: one more routing hop, with its own address.
   const inner = '10.251.0.41';
   await cloud.host.machines.setAddresses('i-a', ['10.251.0.10', inner]);
   const made = await cloud.run(

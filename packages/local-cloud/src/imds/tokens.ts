@@ -3,17 +3,17 @@ import { randomBytes } from 'node:crypto';
 /** The longest life of a session token in seconds: six hours (EC2 user guide, "Use IMDSv2"). */
 export const maxTtlSeconds = 21_600;
 
-/** Session tokens of one metadata service. A token is good on the instance that asked for it, and nowhere else. */
+/** The session tokens of one metadata service. A token is valid only on the instance that requested it. */
 export interface Tokens {
   issue(instanceId: string, ttlSeconds: number): string;
-  /** Whole seconds the token is still good for on this instance; undefined when it is not. */
+  /** Returns the token's remaining lifetime in whole seconds; undefined if it is invalid for this instance. */
   remaining(instanceId: string, token: string): number | undefined;
 }
 
-/** Tokens kept at most; a guest that asks for more makes the oldest ones forgotten, not the cloud grow. */
+/** The maximum number of stored tokens. The oldest are evicted, so that a guest cannot exhaust memory. */
 const capacity = 10_000;
 
-/** `now` in milliseconds since the epoch. */
+/** Creates a token store. `now` returns milliseconds since the epoch. */
 export function createTokens(now: () => number): Tokens {
   const issued = new Map<string, { readonly instanceId: string; readonly expires: number }>();
   return {

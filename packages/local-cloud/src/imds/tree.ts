@@ -5,13 +5,13 @@ import { identityDocument, profileInfo, roleDocument } from './documents.js';
 /** A path of the metadata service: a value, a value made on demand, or a directory. */
 export type Node = string | Uint8Array | (() => string) | Directory;
 
-/** Names to nodes; `listing` where EC2 lists something else than the names. */
+/** A metadata directory. `listing` overrides the default listing of entry names. */
 export interface Directory {
   readonly entries: Readonly<Record<string, Node | undefined>>;
   readonly listing?: string;
 }
 
-/** Gives the temporary credentials of a role; asked only when a guest asks. */
+/** Returns a role's temporary credentials. It is called only when a guest requests them. */
 export type RoleCredentialsOf = (roleName: string) => RoleCredentials;
 
 /** Everything one instance can ask for (EC2 user guide, "Instance metadata categories"). */

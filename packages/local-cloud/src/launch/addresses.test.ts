@@ -8,7 +8,7 @@ const named = (...addresses: readonly string[]): string =>
     .join('&');
 const primary = (index: number): string => `${eni}PrivateIpAddresses.${index}.Primary=true`;
 
-/** The code a launch is refused with, of a t3.medium: six addresses an interface. */
+/** Launches a t3.medium, which allows six addresses per interface, and returns the error code. */
 async function refused(query: string, cloud?: PaperCloud): Promise<string> {
   const { refusal, context } = cloud ?? (await paperCloud());
   const [image] = context.store.images.all();
@@ -52,7 +52,7 @@ test.each([
   expect(await refused(query)).toBe(code);
 });
 
-test('the named ones, and as many more as are counted, are the instance’s', async () => {
+test('an instance gets the named addresses plus the requested count of others', async () => {
   const cloud = await paperCloud();
   const addresses = async (query: string): Promise<readonly string[] | undefined> =>
     cloud.context.store.instances.get(await cloud.launch(query))?.network.assigned;

@@ -3,7 +3,10 @@ import type { Store } from '../model/store.js';
 import { ApiError, invalidValue } from '../protocol/error.js';
 import type { LaunchFacts } from './facts.js';
 
-/** The addresses of each new instance, primary first; as many instances as there are addresses for, within the bounds. */
+/**
+ * Chooses the addresses of each new instance, primary first. The instance count is as high as free addresses allow, between MinCount and
+ * MaxCount.
+ */
 export function chooseAddresses(store: Store, facts: LaunchFacts): string[][] {
   const { network, request, space } = facts;
   const held = heldAddresses(store.instances.all(), facts.subnet.placement.vpcId);
@@ -12,7 +15,7 @@ export function chooseAddresses(store: Store, facts: LaunchFacts): string[][] {
   const named = [...(primaryIp === undefined ? [] : [primaryIp]), ...secondaryIps];
   checkNamed(named, facts, isHeld);
   checkRoom(facts);
-  // What is left to choose for each instance: the addresses that the request does not name.
+  // The number of addresses to choose per instance, in addition to those that the request names.
   const each = secondaryCount + (primaryIp === undefined ? 1 : 0);
   if (each === 0) return [named];
   const isTaken = (address: string) => isHeld(address) || named.includes(address);
@@ -41,7 +44,7 @@ function checkNamed(named: readonly string[], facts: LaunchFacts, isHeld: (ip: s
   }
 }
 
-/** The same limit as AssignPrivateIpAddresses has. */
+/** Enforces the instance type's address limit, as AssignPrivateIpAddresses does. */
 function checkRoom({ network, type }: LaunchFacts): void {
   const total = 1 + network.secondaryIps.length + network.secondaryCount;
   if (total <= type.addressesPerInterface) return;

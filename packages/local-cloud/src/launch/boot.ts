@@ -20,11 +20,11 @@ export async function boot(context: Context, instance: Instance, hostImageId: st
       await releaseInstance(context, instance.id);
       return;
     }
-    // The metadata service must have the role's keys by the time the guest can ask.
+    // The role's credentials must be ready before the guest can query the metadata service.
     if (instance.profile !== undefined) {
       await context.roleKeys.prepare(instance.profile.roleName, instance.id);
     }
-    // A machine is closed until its rules are known, and before it counts as running its peers know it as a member.
+    // An instance blocks all traffic until its rules are set, and its peers must allow it before it is reported as running.
     const [failure] = await Promise.all([
       context.traffic.follow(),
       bootMachine(context, instance, hostImageId),
@@ -39,7 +39,7 @@ export async function boot(context: Context, instance: Instance, hostImageId: st
   }
 }
 
-/** What only other machines do not follow is no reason to end this one. */
+/** Whether a firewall failure affects this instance. Failures on other instances do not fail its launch. */
 function concerns(failure: Error, instanceId: string): boolean {
   return !(failure instanceof NotInForce) || failure.instanceIds.includes(instanceId);
 }
@@ -52,10 +52,10 @@ async function bootMachine(context: Context, instance: Instance, hostImageId: st
   await context.host.machines.start(instance.id);
 }
 
-/** How often an instance that waits for its base is looked at (ms). */
+/** How often to check whether an instance that is waiting for its base image has been terminated (ms). */
 const lookMs = 200;
 
-/** Waits for the base that an instance boots from, unless it is terminated meanwhile: that may be minutes before the base is there. */
+/** Waits for the instance's base image, which may take minutes to build. Returns early if the instance is terminated. */
 async function baseFor(
   context: Context,
   instanceId: string,
@@ -76,7 +76,7 @@ async function baseFor(
   }
 }
 
-/** An instance may be pending for minutes while its base image is made: whoever describes it reads why. */
+/** Shows the base image's build progress as the pending instance's state reason. */
 function pendingBecause({ store }: Context, instanceId: string, phase: string | undefined): void {
   const current = store.instances.get(instanceId);
   if (current?.state !== 'pending' || current.stateReason?.message === phase) return;
@@ -87,7 +87,7 @@ function pendingBecause({ store }: Context, instanceId: string, phase: string | 
   );
 }
 
-/** The machine that embodies an instance when its root file system comes from an image of the host. */
+/** Returns the container specification for an instance that boots from the given host image. */
 export function machineSpec(instance: Instance, hostImageId: string): MachineSpec {
   const type = instanceTypes.get(instance.instanceType);
   if (type === undefined) throw new ApiError('InternalError', `no such type ${instance.instanceType}`, 500);
@@ -120,8 +120,8 @@ async function bringVolume(context: Context, instance: Instance, volume: Volume)
 }
 
 /**
- * Only a pending instance starts running, and only while its machine does: one that was terminated meanwhile stays on its
- * way out, and one whose guest shut down while EC2's time for a boot passed is on its way there, by its own doing.
+ * Moves a pending instance to `running`. An instance that was terminated meanwhile is unchanged, and one whose guest shut down during the
+ * simulated boot delay is stopped or terminated.
  */
 export async function arrive(context: Context, instanceId: string): Promise<void> {
   const { instances } = context.store;
@@ -136,7 +136,7 @@ export async function arrive(context: Context, instanceId: string): Promise<void
   perhapsDies(context, instanceId);
 }
 
-/** A machine that cannot be made ends as EC2's do: terminated, with the reason. */
+/** Terminates an instance whose launch failed, with the reason, as EC2 does. */
 async function fail(context: Context, instanceId: string, cause: unknown): Promise<void> {
   const message = errorMessage(cause);
   context.store.instances.change(instanceId, (current) => ({

@@ -8,13 +8,13 @@ import { chooseAddresses } from './addresses.js';
 import { launchVolume, planDevices } from './devices.js';
 import type { LaunchFacts } from './facts.js';
 
-/** What a launch will make, decided but not yet made. */
+/** The instances and volumes that a launch will create. */
 export interface LaunchPlan {
   readonly reservationId: string;
   readonly machines: readonly { readonly instance: Instance; readonly volumes: readonly Volume[] }[];
 }
 
-/** Decides a launch from its facts: pure but for new ids; taking addresses happens when the plan is committed. */
+/** Plans a launch. It is pure except for generating ids; addresses are reserved only when the plan is committed. */
 export function planLaunch(context: Context, facts: LaunchFacts): LaunchPlan {
   const { MinCount, MaxCount } = facts.request;
   if (MinCount > MaxCount) {

@@ -11,7 +11,7 @@ import {
 import { ApiError } from '../protocol/error.js';
 import type { DeviceRequest } from './request.js';
 
-/** What the volumes of one launch have in common. */
+/** The properties shared by the volumes of one launched instance. */
 interface VolumeHome {
   readonly instanceId: string;
   readonly zone: string;
@@ -19,7 +19,7 @@ interface VolumeHome {
   readonly now: number;
 }
 
-/** One device that a launch ends up with. */
+/** A block device of a launch, after merging the image's mapping with the request's. */
 export interface DevicePlan {
   readonly device: string;
   readonly snapshotId: string;
@@ -27,7 +27,7 @@ export interface DevicePlan {
   readonly settings: VolumeSettings;
 }
 
-/** The image's devices with the request's laid over them, device by device. */
+/** Merges the image's block devices with the request's overrides, device by device. */
 export function planDevices(store: Store, image: Image, requested: readonly DeviceRequest[]): DevicePlan[] {
   const names = requested.map((device) => device.DeviceName);
   const twice = names.find((name, index) => names.indexOf(name) !== index);
@@ -56,7 +56,7 @@ function planDevice(store: Store, base: ImageDevice | undefined, request: Device
   const snapshotId = ebs.SnapshotId ?? base?.snapshotId ?? '';
   const snapshot =
     ebs.SnapshotId === undefined ? store.snapshots.get(snapshotId) : namedSnapshot(store, ebs.SnapshotId);
-  // The size of the image's device is that of its own snapshot, not of another one.
+  // The image's device size does not apply if the request names another snapshot.
   const baseSize = ebs.SnapshotId === undefined ? base?.sizeGiB : undefined;
   const sizes = { asked: ebs.VolumeSize, snapshot: snapshot?.sizeGiB, base: baseSize };
   const asked = {
@@ -83,7 +83,7 @@ function sourceOf(base: ImageDevice | undefined, snapshot: Snapshot | undefined)
   return { ...snapshot, encrypted: [base?.encrypted, snapshot?.encrypted].includes(true) };
 }
 
-/** Sizes in GiB, where there are any: the request's, the snapshot's, and that of the image's device. */
+/** The candidate sizes of a device in GiB: from the request, the snapshot and the image. */
 interface Sizes {
   readonly asked: number | undefined;
   readonly snapshot: number | undefined;
@@ -108,7 +108,7 @@ function sizeOf(device: string, snapshotId: string, { asked, snapshot, base }: S
   return sizeGiB;
 }
 
-/** Of another type than the image's, a device has nothing of the image's performance. */
+/** Resolves the volume type, IOPS and throughput. The image's values apply only if the type is unchanged. */
 function performance(
   ebs: Ebs,
   base: ImageDevice | undefined,
@@ -118,7 +118,7 @@ function performance(
   return { type, iops: ebs.Iops ?? same?.iops, throughput: ebs.Throughput ?? same?.throughput };
 }
 
-/** The volume that a planned device becomes: attached from the start, as launch volumes are. */
+/** Creates the volume record for a planned device, already attaching to its instance. */
 export function launchVolume(plan: DevicePlan, rootDevice: string, home: VolumeHome): Volume {
   return {
     id: newId('vol'),

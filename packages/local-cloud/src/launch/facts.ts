@@ -24,10 +24,10 @@ export interface LaunchFacts {
   readonly profile: ProfileRef | undefined;
 }
 
-/** At most so many bytes of user data before base64: https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/user-data.html */
+/** The size limit of user data in bytes, before base64 encoding: https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/user-data.html */
 const maxUserData = 16 * 1024;
 
-/** Looks up what the launch names; unknown names and impossible wishes are refused here. */
+/** Looks up the resources that a launch names, and refuses unknown names and invalid combinations. */
 export async function gatherLaunch(context: Context, request: LaunchRequest): Promise<LaunchFacts> {
   checkUserData(request.UserData ?? '');
   const image = usableImage(context, request.ImageId);
@@ -65,7 +65,7 @@ export async function gatherLaunch(context: Context, request: LaunchRequest): Pr
   };
 }
 
-/** A VPC gets its bridge when it is made; the default VPC, which nobody made, gets it with its first instance. */
+/** Creates a VPC's bridge. This happens in CreateVpc, or at the first launch for the default VPC. */
 export async function bringUpNetwork(context: Context, vpcId: string, cidr: string): Promise<void> {
   try {
     await context.host.networks.create(vpcId, cidr);
@@ -102,7 +102,7 @@ async function bringUpBlock(context: Context, placement: Subnet['placement']): P
   });
 }
 
-/** What instances are told: base64, 16 KiB of it at most when decoded. */
+/** Validates user data: it must be base64 and at most 16 KiB when decoded. */
 export function checkUserData(encoded: string): void {
   if (encoded === '') return;
   if (!/^[A-Za-z0-9+/\s]+={0,2}\s*$/.test(encoded)) {
@@ -136,7 +136,7 @@ function knownType(name: string | undefined): InstanceType {
   return type;
 }
 
-/** Where nothing says which zone, EC2 takes one that has the type; undefined where every one has it. */
+/** Returns the requested zone or, like EC2, one that offers the instance type. Undefined means that any zone will do. */
 async function zoneFor(
   { faults, networks }: Context,
   request: LaunchRequest,
@@ -147,7 +147,7 @@ async function zoneFor(
   return (await networks.zones()).find((zone) => isOffered(faults, { zone, instanceType: name }));
 }
 
-/** EC2's words: https://github.com/skypilot-org/skypilot/issues/6315 */
+/** The error text is EC2's: https://github.com/skypilot-org/skypilot/issues/6315 */
 function checkArchitecture(type: InstanceType, image: Image): void {
   if (type.architecture === image.architecture) return;
   throw new ApiError(

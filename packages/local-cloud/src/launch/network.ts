@@ -1,16 +1,16 @@
 import { ApiError, unsupported } from '../protocol/error.js';
 import type { InterfaceRequest, LaunchRequest } from './request.js';
 
-/** What a launch says about its one network interface, wherever in the request it says it. */
+/** The network interface settings of a launch, from either the instance-level or the interface parameters. */
 export interface NetworkRequest {
   readonly subnetId: string | undefined;
   readonly groupIds: readonly string[];
   readonly groupNames: readonly string[];
   readonly primaryIp: string | undefined;
   readonly secondaryIps: readonly string[];
-  /** So many more, of the cloud's choosing. */
+  /** The number of additional addresses for the cloud to choose. */
   readonly secondaryCount: number;
-  /** Undefined: as the subnet does it. */
+  /** Whether to assign a public address. Undefined uses the subnet's setting. */
   readonly publicIp: boolean | undefined;
   readonly description: string;
 }
@@ -30,7 +30,7 @@ export function networkRequest(request: LaunchRequest): NetworkRequest {
   return fromInterface(eni);
 }
 
-/** An interface here is its instance's, and goes with it. */
+/** Creates the error for an interface that should outlive its instance, which the local cloud does not support. */
 export function outlives(): ApiError {
   return unsupported('a network interface that outlives its instance (DeleteOnTermination=false)');
 }
@@ -56,7 +56,7 @@ function fromInterface(eni: InterfaceRequest): NetworkRequest {
   };
 }
 
-/** One address at most is the primary one, wherever it is said; the others that are named are secondary. */
+/** Splits the named addresses into at most one primary address and the secondary ones. */
 function namedAddresses(eni: InterfaceRequest): Pick<NetworkRequest, 'primaryIp' | 'secondaryIps'> {
   const listed = eni.PrivateIpAddresses ?? [];
   const primaries = listed.filter((item) => item.Primary === true).map((item) => item.PrivateIpAddress);

@@ -3,7 +3,7 @@ import { olderBaseImageId } from '../base-image.js';
 import type { Instance } from '../model/instance.js';
 import { paperCloud } from '../testing/paper-cloud.js';
 
-test('an instance whose base image is being made is pending and says so, and runs without a reason afterwards', async () => {
+test('an instance is pending with a reason while its base image is built, and then runs without one', async () => {
   const { context, host, call } = await paperCloud({ staleReads: 'off' });
   let finish = (): void => undefined;
   const made = new Promise<{ description: string }>((resolve) => {
@@ -24,7 +24,7 @@ test('an instance whose base image is being made is pending and says so, and run
   expect(seen()?.stateReason).toBeUndefined();
 });
 
-test('one that is terminated meanwhile ends at once and not when its base is there', async () => {
+test('an instance terminated while its base image is built terminates immediately', async () => {
   const { context, host, call } = await paperCloud({ staleReads: 'off' });
   host.images.provideBase = () => new Promise(() => undefined);
   await call('RunInstances', `ImageId=${olderBaseImageId}&InstanceType=t3.medium&MinCount=1&MaxCount=1`);

@@ -6,7 +6,7 @@ import { paperCloud, type PaperCloud } from '../testing/paper-cloud.js';
 
 const text = (value: unknown): string => (typeof value === 'string' ? value : '');
 
-/** A cloud with one instance that runs, and what tests ask about its root. */
+/** Creates a cloud with one running instance, and helpers to inspect its root volume. */
 async function withInstance() {
   const cloud = await paperCloud();
   const id = await cloud.launch();
@@ -21,7 +21,7 @@ async function withInstance() {
   };
 }
 
-/** Replaces the root of an instance and gives the state in which the task is then. */
+/** Replaces an instance's root volume and returns the task's resulting state. */
 async function replaced(cloud: PaperCloud, id: string, query: string): Promise<string | undefined> {
   await cloud.call('CreateReplaceRootVolumeTask', `InstanceId=${id}&${query}`);
   await cloud.clock.advance(1000);
@@ -56,7 +56,7 @@ test('a root comes back from its snapshot, and the instance shows the image that
   expect(instance()).toMatchObject({ imageId: baseImageId, state: 'running' });
 });
 
-test('without an image the root is made of the snapshot that the present one was made of', async () => {
+test("without an image, the new root comes from the current root's source snapshot", async () => {
   const { cloud, id, root, replace } = await withInstance();
   const snapshot = await snapshotOf(cloud, root());
   await replace(`SnapshotId=${snapshot}`);
@@ -79,7 +79,7 @@ test('only snapshots of an instance’s own roots become its root', async () => 
   expect(await replace(`SnapshotId=${own}`)).toBe('');
 });
 
-test('an image for another processor gives no instance its root', async () => {
+test('an image of another architecture is refused as a root', async () => {
   const { cloud, id, root } = await withInstance();
   const own = await snapshotOf(cloud, root());
   const mapped = `BlockDeviceMapping.1.DeviceName=/dev/xvda&BlockDeviceMapping.1.Ebs.SnapshotId=${own}`;
@@ -175,7 +175,7 @@ test('an instance that lost its root gets one back while it is stopped, and star
   expect([instance()?.state, await statusOf(cloud, id)]).toEqual(['running', 'ok']);
 });
 
-test('a new system that does not boot is a success of the task, until there is another root', async () => {
+test('the task succeeds even if the new system does not boot, and another replacement repairs the instance', async () => {
   const { cloud, id, root, instance, replace } = await withInstance();
   cloud.context.faults.add({ kind: 'root-replacement', outcome: 'not-booting', count: 1 });
   const old = root();
@@ -203,7 +203,7 @@ test('a task may stay pending, and the instance can be stopped meanwhile', async
   expect(cloud.context.store.rootTasks.all().at(-1)?.state).toBe('failed');
 });
 
-test('a stopped instance gives up its root, and a running one does not', async () => {
+test('the root of a stopped instance can be detached, but not that of a running one', async () => {
   const { cloud, id, root } = await withInstance();
   const volume = `VolumeId=${root()?.id ?? ''}`;
   expect(await cloud.refusal('DetachVolume', volume)).toBe('OperationNotPermitted');

@@ -13,20 +13,20 @@ import type { Attachment, Volume } from '../model/volume.js';
 import { ApiError } from '../protocol/error.js';
 import { becomeRoot, detachRoot, letGo } from './root-volume.js';
 
-/** What the new root comes from. */
+/** The source of a replacement root volume. */
 export interface RootSource {
   readonly hostImageId: string;
-  /** The image that the instance has afterwards; undefined leaves it as it is. */
+  /** The instance's image after the replacement; undefined leaves it unchanged. */
   readonly image?: Image;
-  /** The volume that becomes the root; undefined makes one. */
+  /** An existing volume to use as the root; if undefined, a new one is created. */
   readonly volumeId?: string;
   readonly snapshotId: string;
   readonly sizeGiB: number;
-  /** Whether the files are a machine's own from before, and not an image's. */
+  /** Whether the files come from an instance's earlier root volume rather than from an image. */
   readonly isOwnRoot: boolean;
 }
 
-/** What is replaced by what, and what a fault makes of it. */
+/** The source of a replacement and the outcome that faults impose on it. */
 interface Replacement {
   readonly source: RootSource;
   readonly fate: ReplacementFate['outcome'];
@@ -35,19 +35,19 @@ interface Replacement {
 /** How a replacement ended. */
 type Ended = Extract<RootTaskState, 'succeeded' | 'failed' | 'failed-detached'>;
 
-/** Queues a replacement. The instance stays `running` throughout, whatever becomes of it. */
+/** Queues a root volume replacement. The instance stays `running` regardless of the outcome. */
 export function beginReplaceRoot(context: Context, task: RootTask, source: RootSource): void {
   const { outcome: fate, held } = fateOfReplacement(context.faults, task.instanceId);
   const carryOut = () =>
     context.work.queue(task.instanceId, `replace the root of ${task.instanceId}`, () =>
       follow(context, task, { source, fate }),
     );
-  // Off the machine's queue while it is stuck, so that a stop or a terminate gets its turn.
+  // Wait outside the instance's queue while the task is stuck, so that a stop or terminate can run.
   if (held === undefined) carryOut();
   else void held.released.then(carryOut);
 }
 
-/** Lets the task say what is done, and how it ended. */
+/** Performs the replacement and updates the task's state. */
 async function follow(context: Context, task: RootTask, replacement: Replacement): Promise<void> {
   const { rootTasks } = context.store;
   const become = (state: RootTaskState) => rootTasks.change(task.id, (current) => ({ ...current, state }));
@@ -55,7 +55,7 @@ async function follow(context: Context, task: RootTask, replacement: Replacement
     rootTasks.change(task.id, (current) => ({ ...current, state, completeTime: context.clock.now() }));
   try {
     const instance = context.store.instances.get(task.instanceId);
-    // Stopped or terminated before its turn came.
+    // The instance was stopped or terminated before this queued job ran.
     if (instance?.state !== 'running') {
       throw new ApiError(
         'IncorrectInstanceState',
@@ -77,8 +77,8 @@ async function follow(context: Context, task: RootTask, replacement: Replacement
 }
 
 /**
- * "If the root volume replacement task fails, the instance is rebooted and the original root volume remains attached": that is
- * `failed`. After `failed-detached` "the instance doesn't have a root volume attached", and no system can run.
+ * Simulates a failed replacement. AWS on `failed`: "If the root volume replacement task fails, the instance is rebooted and the original
+ * root volume remains attached". After `failed-detached`, "the instance doesn't have a root volume attached" and cannot boot.
  */
 async function fail(
   context: Context,
@@ -132,8 +132,8 @@ async function replace(
 }
 
 /**
- * Gives the machine its new root and boots it; false when the new system does not come up. EC2 says `succeeded` of a volume that
- * is attached, and nowhere that its system must boot: the instance stays `running`, and its status check says the rest.
+ * Swaps the root file system and boots; returns false if the new system does not boot. As on EC2, the task still succeeds and the instance
+ * stays `running`, and only its status check fails.
  */
 async function exchange(context: Context, keepAs: string | undefined, spec: MachineSpec): Promise<boolean> {
   const { machines } = context.host;
@@ -150,7 +150,7 @@ async function exchange(context: Context, keepAs: string | undefined, spec: Mach
   return machines.start(spec.instanceId).then(
     () => true,
     () => {
-      // Before its machine's end is heard of, which is no shutdown of the guest.
+      // Set this before the container's exit event arrives, so that it is not mistaken for a guest shutdown.
       context.store.instances.change(spec.instanceId, (current) => ({ ...current, systemDown: true }));
       return false;
     },
@@ -158,8 +158,8 @@ async function exchange(context: Context, keepAs: string | undefined, spec: Mach
 }
 
 /**
- * "The replacement root volume gets the same volume type and delete on termination attribute as the original"; one that was there
- * before keeps its own settings. A new one has no tags.
+ * Records the new root volume. AWS: "The replacement root volume gets the same volume type and delete on termination attribute as the
+ * original". An existing volume keeps its own settings, and a new one has no tags.
  */
 async function attachNew(
   context: Context,

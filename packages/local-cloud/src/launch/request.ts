@@ -57,7 +57,7 @@ const networkInterface = z.strictObject({
   Description: text(255).optional(),
 });
 
-/** The parameters of a launch but for its template. */
+/** The schema of the RunInstances parameters, excluding `LaunchTemplate`. */
 export const launchParams: z.ZodType<LaunchRequest> = z.strictObject({
   DryRun: flag,
   ImageId: ids.image,
@@ -113,7 +113,7 @@ export interface InterfaceRequest {
   readonly Description?: string | undefined;
 }
 
-/** A launch as asked for, the template's values underneath. */
+/** A launch request, merged with its template's values. */
 export interface LaunchRequest {
   readonly DryRun?: boolean | undefined;
   readonly ImageId: string;
@@ -155,7 +155,7 @@ export function parseLaunch(given: ParamNode): LaunchRequest {
   return parseParams(launchParams, whatIsAsked('RunInstances', given));
 }
 
-/** What `LaunchTemplate.*` names. */
+/** The schema of the `LaunchTemplate.*` parameters. */
 export const templateReference: z.ZodType<{
   LaunchTemplateId?: string | undefined;
   LaunchTemplateName?: string | undefined;

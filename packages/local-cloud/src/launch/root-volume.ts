@@ -7,8 +7,8 @@ import { dropHostImage } from '../lifecycle/host-images.js';
 import { detached } from '../lifecycle/release.js';
 
 /**
- * Takes the root volume off an instance whose machine is down. The host keeps its files: they are the machine's again when the
- * volume is a root again, its own or another instance's.
+ * Detaches the root volume of a stopped instance. The host saves its files, so that it can become the root of this or another instance
+ * later.
  */
 export async function detachRoot({ store, host }: Context, volume: Volume): Promise<void> {
   const hostImageId = newId('ami');
@@ -16,7 +16,7 @@ export async function detachRoot({ store, host }: Context, volume: Volume): Prom
   letGo(store, volume, host.images.freeze === undefined ? undefined : hostImageId);
 }
 
-/** The records of a root volume that is none any more; `hostImageId` is where its files are. */
+/** Records a root volume as detached. `hostImageId` identifies its saved files. */
 export function letGo(
   { volumes, instances }: Context['store'],
   { id, attachment }: Volume,
@@ -32,7 +32,7 @@ export function letGo(
   }));
 }
 
-/** Makes a volume the root of a stopped instance that has none: its machine has the volume's files from now on. */
+/** Attaches a volume as the root of a stopped instance that has none, and gives the container the volume's files. */
 export async function attachRoot(context: Context, volumeId: string, attachment: Attachment): Promise<void> {
   const { store, host } = context;
   const [volume, instance] = [store.volumes.get(volumeId), store.instances.get(attachment.instanceId)];
@@ -44,7 +44,7 @@ export async function attachRoot(context: Context, volumeId: string, attachment:
   store.instances.change(instance.id, (current) => omit(current, 'systemDown'));
 }
 
-/** The records of a kept volume that is a root now; the host keeps its files no more than once. */
+/** Records a saved volume as an attached root, and removes the host's now redundant copy of its files. */
 export async function becomeRoot(context: Context, volume: Volume, attachment: Attachment): Promise<void> {
   context.store.volumes.put(volume.id, {
     ...omit(volume, 'hostImageId'),

@@ -1,15 +1,15 @@
 import type { Context } from '../context.js';
 
 /**
- * Brings the network up to what is assigned, machine by machine in the order given: a loser first, so that an address
- * is never delivered to two machines. Asynchronous as on EC2: the move has happened when the metadata service says so.
+ * Updates the network to match the assigned addresses. List the previous holder first, so that an address is never routed to two instances.
+ * As on EC2 this is asynchronous; the metadata service shows when it is done.
  */
 export function moveAddresses(context: Context, instanceIds: readonly string[]): void {
   const what = `move addresses of ${instanceIds.join(', ')}`;
   context.work.queue(`delay ${what}`, what, async () => {
     await context.pause(context.latency.addressMove);
     context.work.queue('addresses', what, async () => {
-      // Whoever gets an address is a member with it before its first packet, and the one before until its last.
+      // Update firewalls before and after, so that both the new and the old holder are group members while they have traffic.
       await context.traffic.follow();
       for (const id of instanceIds) await deliver(context, id);
       await context.traffic.follow();
@@ -19,7 +19,7 @@ export function moveAddresses(context: Context, instanceIds: readonly string[]):
 
 async function deliver(context: Context, instanceId: string): Promise<void> {
   const { instances } = context.store;
-  // A machine still being made cannot take addresses yet; its boot comes first.
+  // Wait for a pending instance to boot, because its container cannot take addresses yet.
   if (instances.get(instanceId)?.state === 'pending') await context.work.caughtUp(instanceId);
   const instance = instances.get(instanceId);
   if (instance === undefined || ['terminated', 'shutting-down'].includes(instance.state)) return;

@@ -2,7 +2,7 @@ import type { Context } from '../context.js';
 import { errorMessage } from '../error-message.js';
 import type { Instance } from '../model/instance.js';
 
-/** What is captured into which image. */
+/** A request to capture an instance's root file system as an image. */
 export interface Capture {
   readonly imageId: string;
   readonly instance: Instance;
@@ -10,7 +10,7 @@ export interface Capture {
   readonly reboot: boolean;
 }
 
-/** Seconds a guest gets to shut down for its image. */
+/** The guest's shutdown grace period before the capture, in seconds. */
 const shutdownSeconds = 120;
 
 /** Queues the capture of a machine's root file system; the image becomes available, or failed with the reason. */
@@ -21,7 +21,7 @@ export function captureMachine(context: Context, { imageId, instance, reboot }: 
   context.work.queue(instance.id, `create ${imageId}`, async () => {
     try {
       await capture(context, imageId, { id: instance.id, reboot });
-      // Before anybody sees it as available: what was seen survives the cloud.
+      // Save the image before it becomes available, so that any image reported as available survives the cloud.
       await context.imageStore.save(imageId);
     } catch (cause) {
       const stateReason = errorMessage(cause);
@@ -54,7 +54,7 @@ async function capture(
   try {
     await images.capture(imageId, machine.id);
   } finally {
-    // The instance was running before and is again, whatever became of the image.
+    // Restart the instance even if the capture failed.
     await machines.start(machine.id);
   }
 }

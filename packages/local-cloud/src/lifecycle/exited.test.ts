@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { paperCloud, type PaperCloud } from '../testing/paper-cloud.js';
 
-/** A launch under EC2's times whose machine has booted while the instance is still pending. */
+/** Launches with EC2's delays, so that the container has booted while the instance is still pending. */
 async function pending(
   query = '',
 ): Promise<{ cloud: PaperCloud; id: string; state: () => string | undefined }> {

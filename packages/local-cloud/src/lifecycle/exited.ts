@@ -10,12 +10,11 @@ import { beginTerminate } from './terminate.js';
  */
 export function machineExited(context: Context, instanceId: string): void {
   const instance = context.store.instances.get(instanceId);
-  // Whoever boots a pending one asks for its machine before it is called running: see `arrive`. One whose system does not boot
-  // did not shut down: for EC2 it runs.
+  // A pending instance is handled by `arrive`. An instance that failed to boot did not shut down, so it stays running as on EC2.
   if (instance?.state === 'running' && instance.systemDown !== true) leaveByItself(context, instance);
 }
 
-/** Takes an instance whose machine has stopped by itself on its way out. */
+/** Stops or terminates an instance whose guest has shut down or crashed. */
 export function leaveByItself(context: Context, instance: Instance): void {
   const instanceId = instance.id;
   if (instance.shutdownBehavior === 'terminate') {

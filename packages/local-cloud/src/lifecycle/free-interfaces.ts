@@ -1,7 +1,7 @@
 import type { Context } from '../context.js';
 import type { FreeInterface } from '../directory.js';
 
-/** Takes addresses from interfaces without an instance, which are moto's. Nothing is asked where they have none of them. */
+/** Unassigns the addresses from any unattached interfaces in moto that have them. */
 export async function takeFromFree(
   { plane }: Pick<Context, 'plane'>,
   interfaces: readonly FreeInterface[],
@@ -13,7 +13,7 @@ export async function takeFromFree(
   }
 }
 
-/** Gives addresses to such an interface. */
+/** Assigns addresses to an unattached interface in moto. */
 export async function giveToFree(
   { plane }: Pick<Context, 'plane'>,
   id: string,

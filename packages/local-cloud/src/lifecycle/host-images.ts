@@ -1,6 +1,6 @@
 import type { Context } from '../context.js';
 
-/** Removes a root file system from the host once no image, snapshot or volume stands for it any more. */
+/** Removes a root file system from the host once no image, snapshot or volume refers to it. */
 export async function dropHostImage(context: Context, hostImageId: string): Promise<void> {
   const { images, snapshots, volumes } = context.store;
   const imageUses = images.all().some((i) => i.hostImageId === hostImageId && i.state !== 'deregistered');

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { settled } from '../testing/manual-clock.js';
 import { paperCloud } from '../testing/paper-cloud.js';
 
-// The host is held in the middle of what it was told: what may be said meanwhile is what is so.
+// These tests block the host mid-operation and check that the API never reports a state before it is true.
 
 test('an instance is not stopped before its machine is', async () => {
   const { context, host, call, launch } = await paperCloud();
@@ -18,7 +18,7 @@ test('an instance is not stopped before its machine is', async () => {
   expect([state(), await host.machines.state(id)]).toEqual(['stopped', 'stopped']);
 });
 
-test('an instance is not terminated, and its address nobody else’s, before its machine is gone', async () => {
+test('an instance is not terminated, nor its address freed, before its machine is gone', async () => {
   const { context, host, call, refusal, launch } = await paperCloud();
   const id = await launch('PrivateIpAddress=10.0.0.10');
   await settled();

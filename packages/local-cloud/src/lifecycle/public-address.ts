@@ -11,12 +11,15 @@ export async function releasePublicAddress(context: Context, instanceId: string)
   context.store.instances.change(instanceId, (current) => omit(current, 'publicIp'));
 }
 
-/** "Your stopped instance receives a new public IP address when it is started"; to be called before it boots. */
+/**
+ * Assigns a new public address before a stopped instance boots. AWS: "Your stopped instance receives a new public IP address when it is
+ * started".
+ */
 export async function renewPublicAddress(context: Context, instanceId: string): Promise<void> {
   const instance = context.store.instances.get(instanceId);
   if (instance?.mapsPublicIp !== true || instance.publicIp !== undefined) return;
   const publicIp = context.newPublicIp();
-  // In the record first: from here on nobody else draws it, and the metadata service tells it to the booting guest.
+  // Record it first, so that no other instance picks it and the metadata service can serve it during boot.
   context.store.instances.change(instanceId, (current) => ({ ...current, publicIp }));
   await context.host.machines.setPublicAddress(instanceId, publicIp);
 }

@@ -5,7 +5,7 @@ import { omit } from '../model/omit.js';
 import { rootOf, volumesOf } from '../model/store.js';
 import type { Volume } from '../model/volume.js';
 
-/** The end of an instance: machine removed, volumes let go or deleted, addresses free; then `terminated`. */
+/** Completes a termination: removes the container, detaches or deletes volumes, frees addresses and sets the state to `terminated`. */
 export async function releaseInstance(context: Context, instanceId: string): Promise<void> {
   const { store, host } = context;
   await keepRoot(context, instanceId);
@@ -20,11 +20,11 @@ export async function releaseInstance(context: Context, instanceId: string): Pro
   void held?.released.then(() =>
     store.instances.change(instanceId, (instance) => omit(instance, 'addressesLinger')),
   );
-  // Its addresses may be somebody else's from now on, who is not a member of its groups.
+  // Update firewalls, because the freed addresses may be reused by an instance outside these groups.
   await context.traffic.follow();
 }
 
-/** A root volume that outlives its instance has its files still. */
+/** Saves the files of a root volume that outlives its instance. */
 async function keepRoot({ store, host }: Context, instanceId: string): Promise<void> {
   const root = rootOf(store, instanceId);
   if (root?.attachment?.deleteOnTermination !== false || host.images.freeze === undefined) return;
@@ -37,7 +37,7 @@ async function keepRoot({ store, host }: Context, instanceId: string): Promise<v
 async function releaseVolume(context: Context, volume: Volume): Promise<void> {
   const { store, host } = context;
   if (volume.kind === 'data') {
-    // The machine is gone, so nothing can hold the device open: this is a clean detach of a stopped disk.
+    // The container is gone, so nothing holds the device open and the forced detach is clean.
     await host.volumes.detach(volume.id, volume.attachment?.instanceId ?? '', { force: true });
   }
   if (volume.attachment?.deleteOnTermination === true) {

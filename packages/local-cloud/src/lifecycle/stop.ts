@@ -2,22 +2,22 @@ import type { Context } from '../context.js';
 import type { Instance, StateReason } from '../model/instance.js';
 import { releasePublicAddress } from './public-address.js';
 
-/** Seconds a guest gets for a clean shutdown before the plug is pulled; EC2 waits "a few minutes". */
+/** The guest's grace period before a forced power-off, in seconds. EC2 waits "a few minutes". */
 const cleanShutdownSeconds = 120;
 
-/** EC2's words for who stopped an instance. */
+/** EC2's state reason for a stop or termination requested through the API. */
 export const userInitiated: StateReason = {
   code: 'Client.UserInitiatedShutdown',
   message: 'Client.UserInitiatedShutdown: User initiated shutdown',
 };
 
-/** EC2's words for an instance that shut itself down. */
+/** EC2's state reason for an instance that shut itself down. */
 export const instanceInitiated: StateReason = {
   code: 'Client.InstanceInitiatedShutdown',
   message: 'Client.InstanceInitiatedShutdown: Instance initiated shutdown',
 };
 
-/** Marks an instance as stopping and queues the stop; `stopped` is said when the machine has stopped. */
+/** Marks an instance as stopping and queues the stop. It becomes `stopped` once its container has stopped. */
 export function beginStop(context: Context, instance: Instance, options: { readonly force: boolean }): void {
   leave(context, instance.id, 'stopping', userInitiated);
   context.work.queue(instance.id, `stop ${instance.id}`, async () => {
@@ -30,7 +30,7 @@ export function beginStop(context: Context, instance: Instance, options: { reado
   });
 }
 
-/** Writes the state on the way out together with who asked for it. */
+/** Sets an instance's state to `stopping` or `shutting-down`, with the reason. */
 export function leave(
   context: Context,
   instanceId: string,

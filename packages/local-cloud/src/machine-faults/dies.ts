@@ -2,13 +2,13 @@ import type { Context } from '../context.js';
 import { releaseInstance } from '../lifecycle/release.js';
 import { leave } from '../lifecycle/stop.js';
 
-/** EC2's words for an instance that it could not keep running. */
+/** EC2's state reason for an instance that it could not keep running. */
 const internalError = {
   code: 'Server.InternalError',
   message: 'Server.InternalError: Internal error on launch',
 } as const;
 
-/** An instance that has just come to run may be one that a fault lets die: its machine is lost, the instance terminated. */
+/** Kills and terminates a newly running instance if an `instance-dies` fault matches it. */
 export function perhapsDies(context: Context, instanceId: string): void {
   const { store, faults, work, clock, host } = context;
   const instance = store.instances.get(instanceId);
@@ -22,7 +22,7 @@ export function perhapsDies(context: Context, instanceId: string): void {
     `${instanceId} dies`,
   );
   if (struck === undefined) return;
-  // Beside the work of the machine: what it is told meanwhile is done meanwhile.
+  // Wait outside the instance's queue, so that other operations can run in the meantime.
   void clock.delay((struck.fault.seconds ?? 0) * 1000, work.signal).then(() => {
     if (store.instances.get(instanceId)?.state !== 'running') return;
     leave(context, instanceId, 'shutting-down', internalError);

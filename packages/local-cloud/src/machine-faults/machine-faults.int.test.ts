@@ -41,7 +41,7 @@ afterAll(async () => {
   await target[Symbol.asyncDispose]();
 });
 
-/** Whether an sshd greets this host. */
+/** Whether this host receives an SSH banner from the address. */
 async function greets(address: string): Promise<boolean> {
   using door = await probeSsh(address);
   return door.banner === 'SSH-';
@@ -53,14 +53,14 @@ function run(instance: RunningInstance, command: string): Promise<string> {
   return on(target, place, door, command);
 }
 
-/** What one machine gets from another one's sshd. */
+/** Whether one instance receives an SSH banner from another. */
 async function reaches(from: RunningInstance, to: RunningInstance): Promise<boolean> {
   return (await sshBannerFrom({ target, place }, from, to.PrivateIpAddress)) === 'SSH-';
 }
 
 const party = ({ InstanceId }: RunningInstance) => ({ kind: 'instance', instanceId: InstanceId }) as const;
 
-/** What the log of faults says of one by its name. */
+/** Returns the logged events of the named fault. */
 const eventsOf = (name: string) =>
   cloud.faults
     .events()
@@ -84,7 +84,7 @@ async function attachedVolume(instance: RunningInstance): Promise<string> {
   return VolumeId;
 }
 
-test('a partition between two machines parts them, and nobody else, until it is healed', async () => {
+test('a partition separates only the two named machines, until it is healed', async () => {
   const third = await place.runUp();
   await eventually('sshd', () => greeted(third.PrivateIpAddress));
   const seen = async () => ({
@@ -109,7 +109,7 @@ test('a partition between two machines parts them, and nobody else, until it is 
   ]);
 });
 
-test('a partition from the operator silences an open session, and spares the machines', async () => {
+test('a partition from the operator blocks an open session, but not traffic between machines', async () => {
   using session = await probeSsh(first.PrivateIpAddress);
   await cloud.machineFaults.inject({
     kind: 'partition',
@@ -132,7 +132,7 @@ test('a zone is cut off from everybody else, and heals by itself', async () => {
     between: [{ kind: 'zone', zone: other.Placement?.AvailabilityZone ?? '' }],
     and: 'everybody-else',
   } as const;
-  // Until it is healed by hand: on a busy host the questions take longer than any time that could be given.
+  // Heal manually, because on a busy host the probes could outlast any fixed duration.
   await cloud.machineFaults.inject({ ...zone, name: 'zone' });
   expect(await reaches(first, other)).toBe(false);
   expect(await reaches(first, second)).toBe(true);
@@ -145,14 +145,14 @@ test('a zone is cut off from everybody else, and heals by itself', async () => {
   expect(cloud.machineFaults.list()).not.toContainEqual(fault);
 });
 
-test('a paused machine stands still with its connections open, and goes on', async () => {
+test('a paused machine freezes with its connections open, and resumes', async () => {
   using session = await probeSsh(second.PrivateIpAddress);
   const { fault } = await cloud.machineFaults.inject({
     kind: 'pause',
     name: 'still',
     instanceId: [second.InstanceId],
   });
-  // The one of a list that was drawn is in the answer.
+  // The result names the instance that was drawn from the list.
   expect(fault).toMatchObject({ instanceId: second.InstanceId });
   expect(await session.answers()).toBe(false);
   const { Reservations } = await target.ec2.send(
@@ -164,7 +164,7 @@ test('a paused machine stands still with its connections open, and goes on', asy
   expect(eventsOf('still')).toEqual([`pause ${second.InstanceId}`, `healed: pause ${second.InstanceId}`]);
 });
 
-test('a full volume has no room for anybody, root included, and has it again', async () => {
+test('a full volume refuses writes, even from root, until it is healed', async () => {
   const volumeId = await attachedVolume(first);
   await expect(cloud.machineFaults.inject({ kind: 'volume-full', volumeId })).rejects.toThrow('not mounted');
   await run(first, 'sudo mkfs.ext4 -q /dev/sdf; sudo mkdir -p "/da ta"; sudo mount /dev/sdf "/da ta"');
@@ -175,12 +175,12 @@ test('a full volume has no room for anybody, root included, and has it again', a
   expect(await run(first, write.replace(' | tail -n 1', ''))).toContain('No space left on device');
   await cloud.machineFaults.heal('full');
   expect(await run(first, write)).toContain('copied');
-  // Whatever was taken was not written: the volume is as small on this host as before.
+  // The space was only allocated, not written, so the volume's file on the host has not grown.
   expect(await run(first, 'ls -A "/da ta"')).toBe('file\nlost+found\n');
   expect(eventsOf('full')).toEqual([`volume-full ${volumeId}`, `healed: volume-full ${volumeId}`]);
 });
 
-test('a slow volume takes the time that its limits say, before and after a reboot, and is fast again; or the kernel cannot, and it is refused', async () => {
+test('a slow volume obeys its limits across a reboot until healed, or is refused if the kernel lacks support', async () => {
   const volumeId = await attachedVolume(second);
   const seconds = async (blocks: string) =>
     Number(
@@ -215,7 +215,7 @@ test('a slow volume takes the time that its limits say, before and after a reboo
     `2 MiB written: ${fast[0]} s, at 1 MiB/s ${byBytes} s, rebooted ${rebooted} s, healed ${again[0]} s; ` +
       `20 writes: ${fast[1]} s, at 10 a second ${byOperations} s, healed ${again[1]} s`,
   );
-  // Two seconds each by arithmetic; the kernel may let the first portion through.
+  // Each should take two seconds, but the kernel may allow an initial burst.
   for (const slowed of [byBytes, rebooted, byOperations]) expect(slowed).toBeGreaterThan(1.2);
   expect(again[0]).toBeLessThan(byBytes / 2);
   expect(again[1]).toBeLessThan(byOperations / 2);
@@ -235,14 +235,14 @@ test('a killed machine stops its instance as a crash does', async () => {
   );
 });
 
-test('a paused machine can be stopped: its plug is pulled', async () => {
+test('a paused machine can be stopped by a forced power-off', async () => {
   const { InstanceId } = await place.runUp();
   await cloud.machineFaults.inject({ kind: 'pause', instanceId: InstanceId });
   await target.ec2.send(new StopInstancesCommand({ InstanceIds: [InstanceId] }));
   await inState(target, InstanceId, 'stopped');
 });
 
-test('an instance dies after it came to run, as often as was asked', async () => {
+test('the requested number of instances die after reaching running', async () => {
   cloud.faults.add({ kind: 'instance-dies', name: 'dies', count: 1, seconds: 0.3 });
   const { InstanceId } = await place.runUp();
   expect((await inState(target, InstanceId, 'terminated')).StateReason).toMatchObject({
@@ -254,7 +254,7 @@ test('an instance dies after it came to run, as often as was asked', async () =>
   cloud.faults.remove('dies');
 });
 
-test('role credentials that live for a short time are so as the machine reads them', async () => {
+test('a machine receives short-lived role credentials', async () => {
   const { endpoint, region, credentials } = cloud;
   const iam = new IAMClient({ endpoint, region, credentials });
   const named = { InstanceProfileName: 'brief', RoleName: 'brief' };

@@ -19,7 +19,7 @@ const volumes = new Map([
   ['vol-00000009', { kind: 'root' }],
 ]);
 
-/** A cloud as far as faults of machines are concerned: what is done to it is noted, and fails while a test says so. */
+/** Creates a minimal fake cloud that records host operations and fails them on demand. */
 function cloudOf(seed = 1) {
   const failing = new Set<string>();
   const done: string[] = [];
@@ -72,7 +72,7 @@ const parted: MachineFault = {
   and: 'everybody-else',
 };
 
-/** A kind without a fault and its words here does not compile. */
+/** The type requires an example and its event text for every fault kind. */
 const oneOfEach: { readonly [K in MachineFaultKind]: readonly [Extract<MachineFault, { kind: K }>, string] } =
   {
     kill: [{ kind: 'kill', instanceId: ids[0] }, `kill ${ids[0]}`],
@@ -89,7 +89,7 @@ test.each(Object.values(oneOfEach))(
     const { name } = await machines.inject(fault);
     const common = { time: '1970-01-01T00:00:00.000Z', fault: name, kind: fault.kind };
     expect(calls.events()).toEqual([{ ...common, what }]);
-    // A kill is over when it has happened.
+    // A kill is instantaneous, so there is nothing to heal.
     if (!(await machines.heal(name))) return;
     expect(calls.events().at(-1)).toEqual({ ...common, what: `healed: ${what}` });
   },
@@ -114,14 +114,14 @@ test.each<[MachineFault, string]>([
     { kind: 'volume-slow', volumeId: 'vol-0badbad0', bytesPerSecond: 1 },
     'field volumeId: there is no volume vol-0badbad0',
   ],
-])('%o hits nothing, and is refused in a sentence that says what there is none of', async (fault, says) => {
+])('%o has no target, and is refused with a message that names the missing resource', async (fault, says) => {
   const { machines, names, done, calls } = cloudOf();
   await expect(machines.inject(fault)).rejects.toThrow(new RegExp(`^Fault of machines, ${says}`));
   await expect(machines.inject(fault)).rejects.toThrow(TypeError);
   expect([names(), done, calls.events()]).toEqual([[], [], []]);
 });
 
-test('a terminated machine is parted from nobody; a zone without machines may be', async () => {
+test('a terminated machine cannot be partitioned, but an empty zone can', async () => {
   const { machines, names } = cloudOf();
   const gone = [{ kind: 'instance', instanceId: 'i-00000009' }] as const;
   await expect(machines.inject({ ...parted, and: gone })).rejects.toThrow(
@@ -142,7 +142,7 @@ test('a fault that cannot be healed now stays, and can be healed again', async (
   expect(names()).toEqual([]);
 });
 
-test('a fault that cannot heal by itself stays as well, and the failure is the cloud’s', async () => {
+test('a fault that fails to heal itself stays active, and is reported as a background failure', async () => {
   const { machines, failing, names, delays, work } = cloudOf();
   await machines.inject({ ...full, seconds: 1 });
   failing.add('unfill');
@@ -151,14 +151,14 @@ test('a fault that cannot heal by itself stays as well, and the failure is the c
   expect(names()).toEqual(['full']);
 });
 
-test('two who heal one fault heal it once', async () => {
+test('two concurrent heals of one fault heal it once', async () => {
   const { machines, done } = cloudOf();
   await machines.inject(full);
   expect(await Promise.all([machines.heal('full'), machines.heal('full')])).toEqual([true, false]);
   expect(done).toEqual([`fill ${volumeId}`, `unfill ${volumeId}`]);
 });
 
-test('the time of a fault that was healed does not end the next one of its name', async () => {
+test('the timer of a healed fault does not heal a later fault with the same name', async () => {
   const { machines, names, delays, work } = cloudOf();
   await machines.inject({ ...full, seconds: 1 });
   await machines.heal('full');
@@ -169,7 +169,7 @@ test('the time of a fault that was healed does not end the next one of its name'
   expect(names()).toEqual(['full']);
 });
 
-test('a partition of which machines could not be told is refused, and taken back', async () => {
+test('a partition that cannot be enforced is refused and rolled back', async () => {
   const { machines, failing, done, names } = cloudOf();
   failing.add('follow');
   await expect(machines.inject(parted)).rejects.toThrow('could not be told: iptables-restore failed');
@@ -182,7 +182,7 @@ test('a partition of which machines could not be told is refused, and taken back
   expect(names()).toEqual(['parted']);
 });
 
-test('a name means one fault, whether of calls or of machines and whichever came first', async () => {
+test('names are unique across API faults and machine faults', async () => {
   const { every, names } = cloudOf();
   const error = { kind: 'error', name: 'x', operations: ['*'], code: 'X' };
   const pause = { kind: 'pause', name: 'x', instanceId: ids[0] };
@@ -194,7 +194,7 @@ test('a name means one fault, whether of calls or of machines and whichever came
   await expect(every.add(pause)).rejects.toThrow('x is taken');
 });
 
-test('of two at once for one name one is served, and a name whose fault failed is free', async () => {
+test('only one of two concurrent requests gets a name, and a failed fault frees its name', async () => {
   const { machines, failing, done } = cloudOf();
   const both = await Promise.allSettled([machines.inject(full), machines.inject(full)]);
   expect(both.map(({ status }) => status)).toEqual(['fulfilled', 'rejected']);

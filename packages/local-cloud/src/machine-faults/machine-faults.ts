@@ -9,20 +9,23 @@ import {
 } from '../faults/machine-fault.js';
 import { requireTargets } from './targets.js';
 
-/** A fault of machines that was injected. */
+/** An injected machine fault. */
 export interface MachineFaultStatus {
   readonly name: string;
-  /** As given, with the machine that was drawn. */
+  /** The fault as given, with its target instance chosen. */
   readonly fault: DrawnFault;
 }
 
 interface Active extends MachineFaultStatus {
   readonly heal: () => Promise<void>;
-  /** While it is being healed, for whoever else wants that. */
+  /** The heal in progress, which concurrent callers wait for. */
   healing?: Promise<void>;
 }
 
-/** Faults of machines, networks and disks: done when the promise resolves, healed by name, noted in the cloud's events. */
+/**
+ * Manages faults of instances, networks and disks. A fault is active once `inject` resolves, is healed by name, and is logged in the
+ * cloud's events.
+ */
 export class MachineFaults {
   readonly #context: Context;
   readonly #random: Random;
@@ -30,14 +33,14 @@ export class MachineFaults {
 
   constructor(context: Context, seed: number) {
     this.#context = context;
-    // A stream of its own: a victim drawn here does not shift which calls are hit.
+    // A separate random stream, so that choosing a target does not change which API calls are hit.
     this.#random = seeded(seed ^ 0x2545f491);
     context.host.machines.onStopped((instanceId) => this.#endPauses(instanceId));
   }
 
   /**
-   * Makes something go wrong. Throws a TypeError that names the field when it is no fault, or names what this cloud does
-   * not have, and an Error in a sentence when it cannot be done here: nothing has changed then.
+   * Injects a fault. Throws a TypeError that names the field if the fault is invalid or its target does not exist, and an Error if the host
+   * cannot apply it. Nothing is changed on failure.
    */
   async inject(given: MachineFault): Promise<MachineFaultStatus> {
     const parsed = parseMachineFault(given);
@@ -62,8 +65,8 @@ export class MachineFaults {
   }
 
   /**
-   * Ends a fault; false when there is none of that name (any more). Throws an Error in a sentence when it cannot be ended
-   * now: it is still listed then, and can be healed again.
+   * Heals a fault. Returns false if no active fault has that name. If healing fails, it throws and the fault stays active, so it can be
+   * retried.
    */
   async heal(name: string): Promise<boolean> {
     const active = this.#active.get(name);
@@ -81,7 +84,7 @@ export class MachineFaults {
     return this.#over(active, 'healed');
   }
 
-  /** What is wrong at this moment, in the order in which it was injected. */
+  /** Lists the active faults in injection order. */
   list(): readonly MachineFaultStatus[] {
     return [...this.#active.values()].map(({ name, fault }) => ({ name, fault }));
   }
@@ -127,14 +130,14 @@ export class MachineFaults {
     try {
       await inForce();
     } catch (cause) {
-      // Some machines may have heard of it. What cannot be taken back either is among the cloud's failures.
+      // Some instances may already enforce the partition. A failed rollback is reported as a background failure.
       await heal().catch(() => undefined);
       throw cause;
     }
     return heal;
   }
 
-  /** A machine that stood still has stopped, by whatever means: when it runs again, it does not stand still. */
+  /** Ends the pause faults of an instance that has stopped, since it will not be paused when it starts again. */
   #endPauses(instanceId: string): void {
     for (const active of [...this.#active.values()]) {
       const { fault } = active;
@@ -142,7 +145,7 @@ export class MachineFaults {
     }
   }
 
-  /** False when it was over already. */
+  /** Removes a fault from the active list and logs it. Returns false if it was already removed. */
   #over(active: Active, how: string): boolean {
     const { name, fault } = active;
     if (this.#active.get(name) !== active) return false;
@@ -158,12 +161,12 @@ export class MachineFaults {
       : fault;
   }
 
-  /** Only a machine that runs can be killed or stand still. */
+  /** Chooses the target among the given instances that are running. */
   #victim(victim: Victim): string {
     const among = typeof victim === 'string' ? [victim] : victim;
     const stateOf = (id: string) => this.#context.store.instances.get(id)?.state ?? 'gone';
     const running = among.filter((id) => stateOf(id) === 'running');
-    // A fault of one machine, or one that finds nobody running, shifts no later draw.
+    // Draw only if there is a choice to make, so that other faults do not shift later draws.
     const draw = typeof victim === 'string' || running.length === 0 ? 0 : this.#random();
     const drawn = running[Math.floor(draw * running.length)];
     if (drawn !== undefined) return drawn;
@@ -176,7 +179,7 @@ export class MachineFaults {
     void clock.delay(seconds * 1000, work.signal).then(() => {
       if (work.signal.aborted) return;
       work.queue(`fault ${name}`, `heal ${name}`, async () => {
-        // Another one may have the name by now.
+        // The name may have been reused by another fault in the meantime.
         if (this.#active.get(name) === active) await this.heal(name);
       });
     });

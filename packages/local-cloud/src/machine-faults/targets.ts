@@ -4,12 +4,12 @@ import { holdsResources, type Instance } from '../model/instance.js';
 import { hasZone } from '../model/zone.js';
 import type { MachineFault } from '../faults/machine-fault.js';
 
-/** What a cloud has, as far as faults may name it. */
+/** The part of the context needed to validate a fault's targets. */
 type Ground = Pick<Context, 'region' | 'store'>;
 
 /**
- * Throws a sentence when a fault names what this cloud does not have: it would be listed as in force, and hit nothing. A
- * TypeError for what there never was; an Error for a machine that is gone.
+ * Refuses a fault whose target does not exist, since it would be listed as active without any effect. Throws a TypeError for an unknown
+ * target, and an Error for a terminated instance.
  */
 export function requireTargets(ground: Ground, fault: MachineFault): void {
   switch (fault.kind) {
@@ -33,7 +33,7 @@ function requireParties(ground: Ground, side: 'between' | 'and', parties: readon
   for (const [index, party] of parties.entries()) {
     if (party.kind === 'instance') {
       const instance = requireInstance(ground, `${side}.${index}.instanceId`, party.instanceId);
-      // A stopped one is parted when it starts; this one never does.
+      // A stopped instance is accepted, because the partition applies when it starts.
       if (!holdsResources(instance)) throw new Error(`${instance.id} cannot be parted: ${instance.state}.`);
     }
     if (party.kind === 'zone' && !hasZone(ground.region, party.zone)) {
@@ -48,7 +48,7 @@ function requireInstance({ store }: Ground, field: string, id: string): Instance
   return instance;
 }
 
-/** A root volume is the machine's file system among the engine's own: no device stands for it that could be disturbed. */
+/** Requires a data volume. A root volume is the container's file system and has no block device to fill or throttle. */
 function requireVolume({ store }: Ground, id: string): void {
   const volume = store.volumes.get(id);
   if (volume === undefined) throw none('volumeId', `volume ${id}`);

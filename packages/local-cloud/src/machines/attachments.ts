@@ -10,7 +10,7 @@ import type { HostContext } from './host-context.js';
 import { bindLoop, loopDevice, unbindLoop } from './loop.js';
 import { cutOff } from './volume-file.js';
 
-/** A volume that is attached: to what, under which name, through which minor. */
+/** An attached volume: its instance, device name and loop device minor. */
 interface Attachment {
   readonly volumeId: string;
   readonly instanceId: string;
@@ -20,7 +20,7 @@ interface Attachment {
   readonly nvme: number;
 }
 
-/** Which volume is behind which machine's device. Not for two callers at once. */
+/** Tracks which volume backs each container's block devices. Not safe for concurrent use. */
 export interface Attachments {
   of(volumeId: string): Attachment | undefined;
   attach(wanted: Omit<Attachment, 'minor' | 'nvme'>, file: string): Promise<void>;
@@ -61,7 +61,7 @@ export function createAttachments(host: HostContext): Attachments {
   };
 }
 
-/** Written in place: the machine sees the directory through a bind mount, and reads the list only at boot. */
+/** Writes the container's device list. It can be written in place, because the container reads it through a bind mount only at boot. */
 async function listDevices(
   host: HostContext,
   instanceId: string,
@@ -78,7 +78,7 @@ async function show(host: HostContext, one: Attachment, verb: 'appear' | 'disapp
   await execInside(host, one.instanceId, ['/bin/sh', script, verb, ...namesOf(one)]);
 }
 
-/** What the device script takes: path, minor, by-id name and NVMe name. */
+/** Returns the device script's arguments: path, minor, by-id name and NVMe name. */
 function namesOf({ device, minor, volumeId, nvme }: Attachment): readonly string[] {
   return [device, String(minor), byIdName(volumeId), `nvme${nvme}n1`];
 }

@@ -8,7 +8,7 @@ import { hostAptFiles } from './host-apt.js';
 import { rootFilesystem, type RootFilesystem } from './root-filesystem.js';
 import type { GuestFile } from '../guest/guest-files.js';
 
-/** Where the base came from is kept in the image, so that a later cloud can say it too. */
+/** The Docker label that records a base image's origin, so that later clouds can report it. */
 const fromLabel = `${label.base}.from`;
 
 /** A base image of this host. */
@@ -17,14 +17,14 @@ export interface MadeBase {
   readonly description: string;
 }
 
-/** Which base is wanted, by which cloud, and who waits for it. */
+/** A request for a base image, with the requesting cloud and its progress callback. */
 export interface WantedBase extends Base {
   readonly cloudId: string;
   readonly tell: (phase: string) => void;
   readonly signal: AbortSignal | undefined;
 }
 
-/** The Debian base of one release, made now or by an earlier cloud with the same recipe. */
+/** Returns a Debian base image, building it unless an earlier cloud built it from the same recipe. */
 export async function baseImage(engine: Engine, wanted: WantedBase): Promise<MadeBase> {
   const { cloudId, suite, signal } = wanted;
   const tag = baseTag(wanted);
@@ -75,7 +75,7 @@ async function finished(
       const log = (await container.logs({ stdout: true, stderr: true, tail: 20 })).toString();
       throw new Error(`The base image could not be finished (exit ${StatusCode}): ${log}`);
     }
-    // Another cloud may have built the same meanwhile; a second one of the same name would leave the first without one.
+    // Another cloud may have built the same image meanwhile. Tagging a second one would leave the first dangling.
     if (await ignoringAbsence(engine.getImage(tag).inspect())) return;
     await flatten(engine, container, tag, { [label.base]: 'finished', [fromLabel]: root.from });
   } finally {

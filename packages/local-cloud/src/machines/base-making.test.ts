@@ -3,7 +3,7 @@ import type { MadeBase, WantedBase } from './base-image.js';
 import { baseMaking } from './base-making.js';
 import { openEngine } from './engine.js';
 
-/** Bases that are made when a test says so. */
+/** Creates a fake base image builder that the test completes manually. */
 function making(): {
   readonly wanted: WantedBase[];
   readonly finish: (() => void)[];
@@ -20,7 +20,7 @@ function making(): {
   return { wanted, finish, base: baseMaking(openEngine(), 'c1', make) };
 }
 
-test('a base that several machines wait for is made once, and each is told how it goes, also one that comes late', async () => {
+test('a base image that several machines wait for is built once, and even late callers get progress', async () => {
   const { wanted, finish, base } = making();
   const told: string[] = [];
   const first = base({ suite: 'bookworm', kind: 'plain' }, { tell: (phase) => told.push(`first: ${phase}`) });
@@ -41,7 +41,7 @@ test('a base that several machines wait for is made once, and each is told how i
   ]);
 });
 
-test('two releases are made side by side', async () => {
+test('base images of two Debian versions are built in parallel', async () => {
   const { wanted, finish, base } = making();
   const both = [base({ suite: 'bookworm', kind: 'plain' }), base({ suite: 'bullseye', kind: 'plain' })];
   expect(wanted.map(({ suite }) => suite)).toEqual(['bookworm', 'bullseye']);

@@ -3,17 +3,17 @@ import type { Base } from './base-recipe.js';
 import type { Engine } from './engine.js';
 import type { BaseWatch } from './port.js';
 
-/** Bases that are made once for everybody who wants them meanwhile. */
+/** Provides a base image, sharing one build among concurrent callers. */
 export type BaseMaking = (base: Base, watch?: BaseWatch) => Promise<MadeBase>;
 
 interface Making {
   readonly made: Promise<MadeBase>;
   readonly listeners: Set<(phase: string) => void>;
-  /** For whoever comes in the middle of it. */
+  /** The latest progress message, for callers that join during the build. */
   phase: string | undefined;
 }
 
-/** Several machines may be launched at once from a base that is still to be made: each is told how it goes. */
+/** Creates a {@link BaseMaking}, so that instances launched together share one build and all receive its progress. */
 export function baseMaking(engine: Engine, cloudId: string, make: typeof baseImage = baseImage): BaseMaking {
   const bases = new Map<string, Making>();
   const begin = (base: Base, signal: AbortSignal | undefined): Making => {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { amiFiles, amiFinishScript, amiPackages } from '../guest/ami-files.js';
 import { finishScript, guestFiles, type GuestFile } from '../guest/guest-files.js';
 
-/** What the base image holds beside Debian's essential packages: a machine that boots and can be provisioned. */
+/** The packages that a base image needs to boot and be provisioned, in addition to Debian's essential ones. */
 const basePackages: readonly string[] = [
   ...[
     'systemd',
@@ -18,32 +18,32 @@ const basePackages: readonly string[] = [
   ...['netbase', 'curl', 'jq', 'ca-certificates', 'e2fsprogs', 'gnupg', 'unzip'],
 ];
 
-/** Debian's releases a base can be made from: several, so that an upgrade can change the operating system. */
+/** The supported Debian suites. There are several, so that an upgrade can change the operating system. */
 const suites = ['trixie', 'bookworm', 'bullseye'] as const;
 
-/** One of them. */
+/** A supported Debian suite. */
 export type Suite = (typeof suites)[number];
 
 /** `plain`: a machine that boots and can be provisioned; `ami`: with the services and users of Debian's AMIs. */
 export type BaseKind = 'plain' | 'ami';
 
-/** Which Debian base is meant. */
+/** Identifies a base image by its Debian suite and kind. */
 export interface Base {
   readonly suite: Suite;
   readonly kind: BaseKind;
 }
 
-/** Every base that can be made. */
+/** Every base image that can be built. */
 export const everyBase: readonly Base[] = suites.flatMap((suite) => [
   { suite, kind: 'plain' },
   { suite, kind: 'ami' },
 ]);
 
-/** What a base is made of beside Debian's essential packages. */
+/** The contents of a base image, in addition to Debian's essential packages. */
 interface Recipe {
   readonly packages: readonly string[];
   readonly files: readonly GuestFile[];
-  /** Run over the root file system at the end. */
+  /** The setup script that runs last in the root file system. */
   readonly finish: string;
 }
 
@@ -54,33 +54,33 @@ export function recipeOf({ kind }: Base): Recipe {
     : { packages: [...basePackages, ...amiPackages], files: amiFiles(), finish: amiFinishScript };
 }
 
-/** Debian's number of each release. */
+/** The Debian version number of each suite. */
 export const suiteNumber: Readonly<Record<Suite, number>> = { trixie: 13, bookworm: 12, bullseye: 11 };
 
-/** Registry images that hold the same release, in the order they are looked for. */
+/** Returns the registry images of a Debian suite, in order of preference. */
 export function registryImages(suite: Suite): readonly string[] {
   const number = suiteNumber[suite];
   return [`debian:${suite}-slim`, `debian:${number}-slim`, `debian:${number}`];
 }
 
-/** Bump when the way of building changes while none of the inputs does. */
+/** Increment this when the build procedure changes without a change of its inputs. */
 const recipeVersion = 1;
 
-/** Names the base by everything that goes into it, so that an unchanged recipe finds the image of an earlier cloud. */
+/** Hashes a base image's inputs, so that an unchanged recipe reuses the image of an earlier cloud. */
 function baseDigest(base: Base): string {
   const { packages, files, finish } = recipeOf(base);
   const inputs = JSON.stringify([recipeVersion, base.suite, packages, files, finish]);
   return createHash('sha256').update(inputs).digest('hex').slice(0, 16);
 }
 
-/** The engine's name of the base image; it outlives the cloud that made it. */
+/** Returns the Docker tag of a base image, which outlives the cloud that built it. */
 export function baseTag(base: Base): string {
   return `local-cloud-base:${baseDigest(base)}`;
 }
 
 /**
- * An unfinished base is one cloud's own: two clouds may build at the same time, one may build several, and cleanup knows whose it
- * was.
+ * Returns the Docker tag of an unfinished base image. It includes the cloud and the variant, so that concurrent builds do not collide and
+ * cleanup can find it.
  */
 export function unfinishedTag(cloudId: string, { suite, kind }: Base): string {
   const [of, like] = [suite === 'bookworm' ? '' : `.${suite}`, kind === 'plain' ? '' : `.${kind}`];

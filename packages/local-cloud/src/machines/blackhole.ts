@@ -3,14 +3,14 @@ import { routeMetric } from './names.js';
 import { HostCommandFailed, hostCommand } from './host-command.js';
 
 /**
- * A dial to an address of a VPC must never leave this machine: on a laptop the same address may be a real host of
- * the company's network. The blackhole lies under the bridge's own route and is there before and after it.
+ * Adds a blackhole route, so that traffic to a VPC address never leaves this host, where it could reach a real corporate host. It has lower
+ * priority than the bridge's route and exists both before and after it.
  */
 export async function addBlackhole(cloudId: string, cidr: string): Promise<void> {
   await hostCommand('ip', ['route', 'replace', 'blackhole', cidr, 'metric', String(routeMetric(cloudId))]);
 }
 
-/** Removes one blackhole of the cloud; already gone is fine. */
+/** Removes one of the cloud's blackhole routes, if it exists. */
 export async function removeBlackhole(cloudId: string, cidr: string): Promise<void> {
   const args = ['route', 'del', 'blackhole', cidr, 'metric', String(routeMetric(cloudId))];
   await hostCommand('ip', args).catch((error: unknown) => {

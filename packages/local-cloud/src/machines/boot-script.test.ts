@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-/** What a boot says in which `mount` and the init system only say that they were called, and `mount` ends as it is told. */
+/** Runs the boot script with stubs for `mount` and the init system, and returns its status and output. */
 function booted(mountEnds: 'true' | 'false'): { readonly status: number | null; readonly said: string } {
   const elsewhere = [rebootMark, '/etc/environment', '/etc/resolv.conf', '/sys/fs/cgroup/cgroup.controllers'];
   const script = elsewhere
@@ -46,7 +46,7 @@ test('a machine whose hierarchy cannot be made writable does not boot halfway', 
   expect(booted('false')).toEqual({ status: 1, said: remount });
 });
 
-test('what is there for the first boot is in the root file system before the init system runs', () => {
+test('first-boot files are copied into the root file system before the init system runs', () => {
   for (const folder of ['root/etc', `${firstBootFolder}/etc`]) {
     mkdirSync(join(directory, folder), { recursive: true });
   }

@@ -4,23 +4,22 @@ import { environmentScript } from './environment.js';
 import { fstabScript } from './fstab.js';
 import { neighboursKept } from './neighbour-table.js';
 
-/** Where the host's folder of a machine is seen inside it, read-only. */
+/** The read-only mount point of the host's boot folder inside a container. */
 export const bootDirectory = '/run/local-cloud-host';
 
-/** What is to be in the machine's /etc/resolv.conf. */
+/** The file in the boot folder with the contents of the container's /etc/resolv.conf. */
 export const resolverFile = 'resolv.conf';
 
 /** Files that the first boot puts into the root file system; the folder is there until that boot is done. */
 export const firstBootFolder = 'first-boot';
 
-/** Stands in the folder while the machine's system is one that does not boot. */
+/** A marker file in the boot folder that makes the boot fail. */
 export const noInitFile = 'no-init';
 
 /**
- * What runs before the init system: the device nodes, because those made in a running container are gone after a
- * restart and a service that mounts its volume at boot must find it; and on cgroup v2 the remount that lets systemd
- * make its scopes ("Failed to create /init.scope" otherwise). The word of an earlier reboot is used up by now. Where the
- * cloud's endpoint is stands in /etc/environment, for this boot only.
+ * Returns the script that runs before systemd. It recreates device nodes, which a container restart loses but services need at boot, and on
+ * cgroup v2 remounts the hierarchy writable (systemd otherwise fails with "Failed to create /init.scope"). It also clears the reboot marker
+ * and writes the cloud's endpoint to /etc/environment.
  */
 export function bootScript(): string {
   return `[ ! -e ${bootDirectory}/${noInitFile} ] || { echo 'Kernel panic - not syncing: No working init found.'; exit 1; }

@@ -21,7 +21,7 @@ async function onPath(name: string, script: string): Promise<void> {
   onTestFinished(() => void vi.unstubAllEnvs());
 }
 
-/** An engine that takes images, and closes a connection whose request has no head after so long, as Docker's does after minutes. */
+/** Starts a fake Docker engine that accepts image imports and, like Docker, closes a connection whose request headers do not arrive in time. */
 async function engine(answer: { readonly status: number; readonly headMs: number }): Promise<{
   readonly docker: Docker;
   readonly imported: string[];
@@ -61,7 +61,7 @@ function wanted(told: string[] = []): WantedRoot {
   };
 }
 
-test('a bootstrap that takes longer than the engine waits for a request is imported all the same, and tells what it does', async () => {
+test("a bootstrap slower than the engine's header timeout is still imported, and reports progress", async () => {
   await onPath('mmdebstrap', 'echo "I: extracting archives..." >&2; sleep 1; printf files');
   const { docker, imported } = await engine({ status: 200, headMs: 300 });
   const told: string[] = [];
@@ -70,14 +70,14 @@ test('a bootstrap that takes longer than the engine waits for a request is impor
   expect(told).toEqual(['extracting archives']);
 });
 
-test('one that fails is told with its own words, without what it did before', async () => {
+test('a failed bootstrap is reported with its error, without its progress lines', async () => {
   await onPath('mmdebstrap', 'echo "I: running apt-get update..." >&2; echo "E: no such suite" >&2; exit 25');
   const { docker, imported } = await engine({ status: 200, headMs: 300 });
   await expect(bootstrap(docker, wanted())).rejects.toThrow('mmdebstrap failed (exit 25): E: no such suite');
   expect(imported).toEqual([]);
 });
 
-/** A bootstrap that writes more than a pipe takes, and says on disk how it ended. */
+/** A fake bootstrap that overfills the pipe and records its termination in a file. */
 const endless =
   'trap \'echo ended >"${0%/*}/end"; exit 1\' TERM; echo "I: extracting archives..." >&2; while :; do printf %65536d 0; sleep 0.01; done';
 

@@ -7,10 +7,13 @@ import { ignoringAbsence, type Engine } from './engine.js';
 import { drained } from './engine-progress.js';
 import { HostCommandFailed, hostCommand } from './host-command.js';
 
-/** Debian's own tool; a program of the host that may be missing. */
+/** Debian's bootstrap tool, which may not be installed on the host. */
 const bootstrapper = 'mmdebstrap';
 
-/** A bootstrap takes 20 s on a quiet host and ten minutes on a crowded one; a slow mirror must not hold a cloud for ever. */
+/**
+ * The bootstrap time limit, so that a slow mirror cannot block a cloud forever. It takes 20 s on an idle host and ten minutes on a busy
+ * one.
+ */
 const bootstrapTimeoutMs = 1_800_000;
 
 /** Whether this host can make a root file system without a container registry. */
@@ -21,15 +24,15 @@ export async function canBootstrap(): Promise<boolean> {
   );
 }
 
-/** Under which name a root file system is wanted, of which release, and who waits for it. */
+/** A request for a Debian root file system, with its Docker tag and a progress callback. */
 export interface WantedRoot extends Base {
   readonly tag: string;
   readonly tell: (phase: string) => void;
-  /** Aborted when nobody waits any more. */
+  /** Aborted when the result is no longer needed. */
   readonly signal: AbortSignal | undefined;
 }
 
-/** Makes Debian's root file system as an image of the engine, and tells what is being done. */
+/** Builds a Debian root file system with mmdebstrap, imports it as a Docker image and reports progress. */
 export async function bootstrap(engine: Engine, wanted: WantedRoot): Promise<void> {
   const { tag, suite, tell, signal } = wanted;
   signal?.throwIfAborted();
@@ -46,12 +49,12 @@ export async function bootstrap(engine: Engine, wanted: WantedRoot): Promise<voi
   createInterface({ input: child.stderr }).on('line', (line) => {
     const phase = phaseOf(line);
     if (phase !== undefined) tell(phase);
-    // The other things that it is pleased to say are no reason for a failure.
+    // Other informational lines (`I: `) are not part of an error message.
     else if (!line.startsWith('I: ')) errors = `${errors}${line}\n`.slice(-4_000);
   });
   try {
-    // A request's head goes out with its first byte, and the engine waits five minutes for a head: until there is a first
-    // byte there must be no request.
+    // Start the import only once there is output. The request headers are sent with the first byte, and the engine times out after five
+    // minutes without them.
     await once(child.stdout, 'readable');
     if (child.stdout.readableLength > 0) {
       const [repo, version] = tag.split(':');
@@ -63,12 +66,12 @@ export async function bootstrap(engine: Engine, wanted: WantedRoot): Promise<voi
     throw new HostCommandFailed(bootstrapper, { exitCode: exitCode ?? undefined, stderr: errors.trim() });
   } finally {
     signal?.removeEventListener('abort', end);
-    // Where the engine broke off it would wait for a reader for ever. Asked to end, it removes its own files.
+    // If the import failed, mmdebstrap would block on its pipe forever. On SIGTERM it removes its own files.
     end();
   }
 }
 
-/** What mmdebstrap says that it does now, as in `I: extracting archives...`; undefined for any other line. */
+/** Extracts the phase from an mmdebstrap line such as `I: extracting archives...`; undefined for other lines. */
 function phaseOf(line: string): string | undefined {
   return /^I: (.+)\.\.\.$/.exec(line)?.[1];
 }

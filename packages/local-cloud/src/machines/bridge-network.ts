@@ -17,20 +17,20 @@ export interface BridgeFacts {
   readonly gateway: string;
 }
 
-/** One VPC's bridge: who holds which address on it. */
+/** One VPC's Linux bridge and the addresses of the containers on it. */
 export interface BridgeNetwork extends BridgeFacts {
-  /** A machine has started: pins its port and tells everybody where its addresses are. */
+  /** Connects a started container: pins its bridge port and updates all neighbour tables. */
   plug(instanceId: string, pid: number): Promise<void>;
-  /** A machine has stopped: it keeps its addresses, and nobody answers there. */
+  /** Disconnects a stopped container, which keeps its addresses. */
   unplug(instanceId: string): Promise<void>;
   /** From now on these addresses are delivered to this machine and to no other one. */
   assign(instanceId: string, addresses: readonly string[]): Promise<void>;
   addressesOf(instanceId: string): readonly string[];
-  /** A machine is no more; its addresses belong to nobody. */
+  /** Removes a container and frees its addresses. */
   forget(instanceId: string): Promise<void>;
 }
 
-/** Takes an existing bridge over: from now on it does no ARP and knows only what it is told. */
+/** Takes over an existing bridge and disables ARP on it, so that it uses only static neighbour entries. */
 export async function openBridgeNetwork(facts: BridgeFacts, stateDir: string): Promise<BridgeNetwork> {
   const mac = (await readFile(`/sys/class/net/${facts.bridge}/address`, 'utf8')).trim();
   await hostCommand('ip', ['link', 'set', facts.bridge, 'arp', 'off']);

@@ -5,13 +5,13 @@ import { HostConflict } from './port.js';
 
 const facts = { vpcId: 'vpc-1', cidr: '10.9.0.0/24', bridge: 'lc1', gateway: '10.9.0.1' };
 
-/** An engine that refuses every network, with the status and in the words of Docker's. */
+/** Creates a fake engine that refuses every network with Docker's status and message. */
 function refusing(statusCode: number, message: string): Engine {
   const error = Object.assign(new Error(message), { statusCode });
   return { createNetwork: () => Promise.reject(error) } as unknown as Engine;
 }
 
-// Two clouds that ask at one instant both find no route in their way; whoever comes second is told by the engine.
+// Two clouds can both pass the route check at the same time, in which case the engine refuses the second.
 test('a block that another cloud was given at the same instant is a conflict, as one that the host routes is', async () => {
   const engine = refusing(403, 'Pool overlaps with other one on this address space');
   const made = createBridge(engine, 'c1', facts);

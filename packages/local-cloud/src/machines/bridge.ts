@@ -21,13 +21,13 @@ export async function createBridge(
       Labels: { [label.cloud]: cloudId, [label.vpc]: vpcId },
     });
   } catch (error) {
-    // A network of the engine may hold a pool without a route; the engine calls that forbidden.
+    // A Docker network may hold an address pool without a route. The engine reports the overlap as 403.
     if (hasStatus(error, 403)) throw new HostConflict(`${cidr} overlaps a network of the container engine.`);
     throw error;
   }
 }
 
-/** Removes a VPC's bridge with its packet filter rules; already gone is fine. */
+/** Removes a VPC's bridge and its firewall rules, if they exist. */
 export async function removeBridge(engine: Engine, cloudId: string, vpcId: string): Promise<void> {
   await removeRules(ruleComment(cloudId, vpcId));
   await ignoringAbsence(engine.getNetwork(networkName(cloudId, vpcId)).remove() as Promise<unknown>);

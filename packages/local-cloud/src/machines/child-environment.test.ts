@@ -9,7 +9,7 @@ import { quickCommand } from './quick-command.js';
 
 afterEach(() => vi.unstubAllEnvs());
 
-/** Each changes what some program does, and is in a shell for other work. */
+/** Variables that change how programs behave and may be set in the user's shell for unrelated work. */
 const meantForOthers = [
   ...['NODE_OPTIONS', 'LD_PRELOAD', 'GREP_OPTIONS', 'BASH_ENV', 'ENV', 'PYTHONWARNINGS', 'PYTHONHOME'],
   ...['AWS_PROFILE', 'AWS_SECRET_ACCESS_KEY', 'MOTO_ACCOUNT_ID', 'GITHUB_TOKEN', 'DOCKER_DEFAULT_PLATFORM'],
@@ -20,7 +20,7 @@ const namesIn = (text: string): readonly string[] => text.split('\n').map((line)
 test.each([
   ['a tool of the host', () => hostCommand('env', [])],
   ['a tool that a shell starts with others', () => quickCommand('env', [])],
-])('%s sees where programs are and nothing that is meant for other work', async (_, printed) => {
+])('%s gets PATH and no unrelated variables', async (_, printed) => {
   // A library that cannot be loaded, or an unknown option, would end or disturb the program.
   for (const name of meantForOthers) vi.stubEnv(name, '/nowhere');
   vi.stubEnv('LC_ALL', 'de_DE.UTF-8');
@@ -29,7 +29,7 @@ test.each([
   expect(names.filter((name) => [...meantForOthers, 'LC_ALL'].includes(name))).toEqual([]);
 });
 
-test('Docker is asked at the engine where machines are made, whatever context the shell has', async () => {
+test("Docker commands use the engine that runs the machines, regardless of the shell's context", async () => {
   const folder = await mkdtemp(join(tmpdir(), 'child-environment-'));
   try {
     const seen = join(folder, 'seen');
@@ -51,7 +51,7 @@ test.each<[ChildProgram, readonly string[]]>([
   ['tool', ['PATH', 'http_proxy', 'APT_CONFIG']],
   ['docker', ['PATH', 'http_proxy', 'DOCKER_HOST', 'DOCKER_CONFIG', 'DOCKER_CONTEXT']],
   ['moto', ['PATH', 'PYTHONPATH', 'PYENV_VERSION']],
-])('%s gets what it needs', (program, needed) => {
+])('%s gets the variables it needs', (program, needed) => {
   const all = [
     'PATH',
     'http_proxy',

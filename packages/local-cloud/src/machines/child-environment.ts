@@ -1,22 +1,22 @@
-/** Programs that a cloud starts. `tool`: what the host's system brings (`ip`, `losetup`, `mmdebstrap`), and Node.js. */
+/** The programs that a cloud runs. `tool` covers system utilities (`ip`, `losetup`, `mmdebstrap`) and Node.js. */
 export type ChildProgram = 'tool' | 'docker' | 'moto';
 
-/** Where programs are, who runs them, where their files may lie. No language: what the tools write is read here, in English. */
+/** Variables that every program needs. Locale variables are omitted, because the tools' English output is parsed. */
 const everybody = /^(PATH|HOME|USER|LOGNAME|TMPDIR)$/;
 
-/** How a company's network is left: apt downloads a base image, Docker an image. */
+/** Proxy and CA settings, which apt and Docker need for downloads. */
 const network = /^((HTTP|HTTPS|ALL|NO)_PROXY|SSL_CERT_(FILE|DIR))$/i;
 
-/** Which configuration of apt holds on this host. */
+/** The location of the host's apt configuration. */
 const apt = /^APT_CONFIG$/;
 
-/** Which engine, how it is reached and logged in to. A login may be kept by a key ring, an engine be reached through SSH. */
+/** Docker's connection and login settings, including keyring and SSH agent access. */
 const engine =
   /^(DOCKER_(HOST|CONFIG|CERT_PATH|TLS|TLS_VERIFY|API_VERSION|CONTENT_TRUST\w*)|XDG_RUNTIME_DIR|SSH_AUTH_SOCK|DBUS_SESSION_BUS_ADDRESS|GNUPGHOME|PASSWORD_STORE_DIR)$/;
 
 /**
- * Which Python, and where its packages are: moto may be one that only this shell's Python finds. Neither `PYTHONWARNINGS` nor
- * the shell's `AWS_*` and `MOTO_*` are among them: they would change what the control plane answers.
+ * Variables that locate Python and its packages, which moto may depend on. `PYTHONWARNINGS`, `AWS_*` and `MOTO_*` are excluded, because
+ * they would change moto's responses.
  */
 const python = /^(PYTHONPATH|PYTHONUSERBASE|LD_LIBRARY_PATH|LANG|LC_\w+|(PYENV|ASDF|MISE)_\w+)$/;
 
@@ -26,17 +26,17 @@ const needs: Readonly<Record<ChildProgram, readonly RegExp[]>> = {
   moto: [everybody, python],
 };
 
-/** What must hold whatever the shell has. */
+/** Variables that are always set, overriding the user's shell. */
 const fixed: Readonly<Record<ChildProgram, Readonly<Record<string, string>>>> = {
   tool: {},
-  // Machines are made at `DOCKER_HOST` or the local socket, which is what this context means. Another one would put moto elsewhere.
+  // The default context uses `DOCKER_HOST` or the local socket, as instances do. Another context would run moto on a different engine.
   docker: { DOCKER_CONTEXT: 'default' },
   moto: {},
 };
 
 /**
- * What a program that is started gets of this process's variables: those that it needs, by a list. `NODE_OPTIONS`, `LD_PRELOAD`
- * or `GREP_OPTIONS` in a shell are meant for other work. Pure.
+ * Returns the allowlisted environment for a child process. Variables such as `NODE_OPTIONS` or `LD_PRELOAD` are meant for other work and
+ * are dropped.
  */
 export function childEnvironment(
   program: ChildProgram,

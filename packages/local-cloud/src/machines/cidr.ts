@@ -31,7 +31,7 @@ export function contains(block: Block, address: string): boolean {
   return one?.bits === 32 && overlap(block, one);
 }
 
-/** Whether a block, as text, is another one or a part of it. */
+/** Whether the `inner` CIDR block is contained in `outer`. */
 export function isWithin(inner: string, outer: string): boolean {
   const [a, b] = [parseBlock(inner), parseBlock(outer)];
   return a !== undefined && b !== undefined && a.bits >= b.bits && overlap(a, b);

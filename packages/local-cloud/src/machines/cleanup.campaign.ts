@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { killClouds } from './testing/killed-clouds.js';
 
-/** The promise is made for this number. */
+/** The number of killed clouds after which cleanup must leave nothing behind. */
 const kills = 20;
 
 test(

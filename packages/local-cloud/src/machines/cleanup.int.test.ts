@@ -8,7 +8,7 @@ import { killClouds } from './testing/killed-clouds.js';
 import { leavings, nothing } from './testing/leavings.js';
 import { startTestCloud } from './testing/test-cloud.js';
 
-/** So many clouds, killed at moments that are spread over their life; `nx run local-cloud:campaign` kills twenty. */
+/** The number of clouds to kill, each at a different stage. `nx run local-cloud:campaign` kills twenty. */
 const kills = 5;
 
 test(
@@ -17,7 +17,7 @@ test(
   async () => {
     const left = await killClouds(kills);
     console.log(`left by ${kills} kills:`, ...[...left].map(([kind, count]) => `${kind} ${count}`));
-    // The kills did leave things of every kind behind, or the cleanup would prove nothing. Mounts die with the machines.
+    // The test is only meaningful if the kills left resources of every kind. Mounts disappear with their containers.
     for (const [kind, count] of left) if (kind !== 'mounts') expect([kind, count]).not.toEqual([kind, 0]);
   },
 );
@@ -33,7 +33,7 @@ test('cleanup leaves a cloud whose owner lives alone, and removes it when forced
   expect(await cloud.host.machines.state('i-a')).toBe('absent');
 });
 
-/** Somebody else's container, packet filter rule and loop device on this host. */
+/** Creates an unrelated container, firewall rule and loop device on this host. */
 async function plantForeign() {
   const name = `foreign-${process.pid}`;
   const directory = await mkdtemp(join(tmpdir(), 'foreign-'));
@@ -44,7 +44,7 @@ async function plantForeign() {
     '\n',
   );
   await execa('docker', ['create', '--name', name, '--label', 'cloud=foreign', image, '/bin/true']);
-  // In a chain of its own that nothing leads to: it must survive, and must not matter meanwhile.
+  // The rule is in an unreferenced chain, so that it has no effect on traffic.
   await execa('iptables', ['-w', '10', '-N', name]);
   await execa('iptables', [
     '-w',
@@ -97,7 +97,7 @@ test('a cloud id that is in use is refused', async () => {
   );
 });
 
-test('a disposed cloud leaves nothing, and disposing twice is fine', async () => {
+test('a disposed cloud leaves nothing, and disposing twice is safe', async () => {
   const cloud = await startTestCloud(210);
   await cloud.launch('i-a', 10, { publicIp: '198.18.210.10' });
   await cloud.host.volumes.create('vol-1', { sizeGiB: 1 });

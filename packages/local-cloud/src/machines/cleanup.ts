@@ -3,17 +3,17 @@ import { openEngine } from './engine.js';
 import { alive, defaultRegistryDir, registered, unregister } from './registry.js';
 import { sweep } from './sweep.js';
 
-/** What became of one cloud on this host. `running`: its owner lives, and it was left alone. */
+/** The cleanup result for one cloud. `running` means that its process is alive, so it was kept. */
 export interface CleanedCloud {
   readonly cloudId: string;
   readonly kind: 'removed' | 'running';
-  /** Process that owns or owned it. */
+  /** The id of the cloud's owning process. */
   readonly pid: number;
 }
 
 /**
- * Removes what clouds with a dead owner left on this host, and with `force` living ones too (their processes are not
- * ended). Nothing is touched that is not written down in the registry and marked with the cloud's id.
+ * Removes the resources of clouds whose process is dead and, with `force`, of running clouds too (without killing their processes). Only
+ * resources that are marked with a registered cloud's id are touched.
  */
 export async function cleanup(
   options: { readonly force?: boolean; readonly registryDir?: string } = {},

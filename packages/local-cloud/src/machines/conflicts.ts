@@ -2,11 +2,11 @@ import { z } from 'zod';
 import { blockText, overlap, parseBlock, type Block } from './cidr.js';
 import { hostCommand } from './host-command.js';
 
-/** A destination the host already has a use for, and what that use is, for the message. */
+/** A CIDR block that the host already routes, with a description for error messages. */
 export interface UsedBlock {
   readonly block: Block;
   readonly by: string;
-  /** As the kernel calls the route: unicast, blackhole, … */
+  /** The kernel's route type, such as unicast or blackhole. */
   readonly kind: string;
 }
 
@@ -38,7 +38,7 @@ export function usedBlocks(routesJson: string, ours: number): UsedBlock[] {
     });
 }
 
-/** The first use that overlaps the wanted block, as a sentence fragment; undefined when it is free. */
+/** Describes the first route that overlaps the wanted block; undefined if the block is free. */
 export function conflictWith(wanted: Block, used: readonly UsedBlock[]): string | undefined {
   return used.find((one) => overlap(wanted, one.block))?.by;
 }
@@ -54,8 +54,8 @@ export async function readUsedBlocks(ours: number): Promise<UsedBlock[]> {
   return usedBlocks(await hostCommand('ip', ['-4', '-json', 'route', 'show', 'table', 'all']), ours);
 }
 
-/** The blocks, as `10.0.0.0/16`, that no VPC of a cloud on this machine can have: it routes them somewhere already. */
+/** Lists the CIDR blocks that this host already routes, which a VPC therefore cannot use. */
 export async function blocksOfThisMachine(): Promise<readonly string[]> {
-  // No cloud's metric: the blocks of every cloud count.
+  // -1 is not any cloud's metric, so the blocks of all clouds are included.
   return (await readUsedBlocks(-1)).map(({ block }) => blockText(block));
 }

@@ -5,32 +5,32 @@ import { containerName, label, networkName } from './names.js';
 import type { MachineSpec } from './port.js';
 import { newMachineShares } from './processor-weights.js';
 
-/** What the host chose for a machine, beside its spec. */
+/** The host-specific settings of an instance's container. */
 export interface Placement {
   readonly cloudId: string;
   readonly image: string;
   /** Host directory that the machine sees read-only at {@link bootDirectory}. */
   readonly bootDir: string;
-  /** Loop device minors that are this machine's alone, whether or not a volume is behind them now. */
+  /** The loop device minors reserved for this container, whether or not a volume uses them. */
   readonly minors: readonly number[];
   readonly engine: EngineFacts;
 }
 
-/** No machine of a rehearsal needs more processes; a fork bomb in one must not take the host. */
+/** The process limit of a container. It is ample for a rehearsal and protects the host from a fork bomb. */
 const pidsLimit = 4096;
 
-/** Last bytes of console kept by the engine: EC2 shows the most recent 64 KiB, boot messages need some more. */
+/** The size of the console log that Docker keeps. It exceeds the 64 KiB that EC2 shows, to leave room for boot messages. */
 const consoleLimit = '512k';
 
 /**
- * Since this version of the engine's API a link-layer address is one network's; the container's own is deprecated since then,
- * and not taken any more from 1.52 on: https://docs.docker.com/reference/api/engine/version-history/
+ * From this Docker API version on, the MAC address is set per network. The container-wide setting is deprecated, and ignored from 1.52:
+ * https://docs.docker.com/reference/api/engine/version-history/
  */
 export const macPerNetwork = '1.44';
 
 /**
- * The container that is this machine: systemd as PID 1, no `--privileged`, and of all block devices of the host only
- * the loop minors reserved for it.
+ * Returns the Docker options for an instance's container: systemd as PID 1, no `--privileged`, and access to no block devices except its
+ * reserved loop minors.
  */
 export function containerFor(spec: MachineSpec, placement: Placement): Docker.ContainerCreateOptions {
   const { cloudId, engine } = placement;
@@ -42,7 +42,7 @@ export function containerFor(spec: MachineSpec, placement: Placement): Docker.Co
     Image: placement.image,
     Hostname: spec.hostname.split('.')[0] ?? spec.instanceId,
     Entrypoint: ['/bin/sh', '-c', bootScript()],
-    // Since 256 systemd wants to be told that the host still has the older kind of control groups.
+    // From version 256, systemd runs on cgroup v1 only if forced.
     Env: ['container=docker', 'SYSTEMD_COLORS=false', 'SYSTEMD_CGROUP_ENABLE_LEGACY_FORCE=1'],
     Labels: {
       [label.cloud]: cloudId,
@@ -54,7 +54,7 @@ export function containerFor(spec: MachineSpec, placement: Placement): Docker.Co
     ...(perNetwork ? {} : mac),
     HostConfig: {
       NetworkMode: network,
-      // With the last one root sees what other users' processes have open, as on EC2.
+      // SYS_PTRACE lets root see the open files of other users' processes, as on EC2.
       CapAdd: ['SYS_ADMIN', 'NET_ADMIN', 'SYS_PTRACE'],
       SecurityOpt: ['seccomp=unconfined', ...(engine.appArmor === 'on' ? ['apparmor=unconfined'] : [])],
       CgroupnsMode: 'private',
@@ -62,11 +62,11 @@ export function containerFor(spec: MachineSpec, placement: Placement): Docker.Co
       // The engine mounts /tmp noexec by default; provisioning scripts are run from there.
       Tmpfs: { '/run': '', '/run/lock': '', '/tmp': 'exec,mode=1777' },
       Binds: [`${placement.bootDir}:${bootDirectory}:ro`],
-      // The engine refuses more CPUs than the host has; a large instance type gets what there is.
+      // The engine refuses more CPUs than the host has, so large instance types are capped.
       NanoCpus: Math.min(spec.vcpus, engine.cpus) * 1_000_000_000,
       CpuShares: newMachineShares,
       Memory: spec.memoryMiB * 1024 * 1024,
-      // The sum of memory and swap: an instance has no swap, and the engine would add as much again.
+      // MemorySwap is memory plus swap. Instances have no swap, and Docker's default would double the limit.
       MemorySwap: spec.memoryMiB * 1024 * 1024,
       PidsLimit: pidsLimit,
       LogConfig: { Type: 'json-file', Config: { 'max-size': consoleLimit, 'max-file': '2' } },

@@ -14,7 +14,7 @@ import type { HostContext } from './host-context.js';
 import { containerName, label } from './names.js';
 import type { MachineSpec } from './port.js';
 
-/** Makes a machine that has not been started; one that exists already is left as it is. */
+/** Creates an instance's container without starting it. An existing container is left unchanged. */
 export async function createMachine(host: HostContext, spec: MachineSpec): Promise<void> {
   const id = spec.instanceId;
   const network = host.networks.get(spec.vpcId);

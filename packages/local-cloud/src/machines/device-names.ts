@@ -3,7 +3,7 @@ export function byIdName(volumeId: string): string {
   return `nvme-Amazon_Elastic_Block_Store_${volumeId.replace('-', '')}`;
 }
 
-/** `/dev/sdf` and `xvdf` are the same request on EC2; the guest's node is `/dev/xvdf`-like or as asked for. */
+/** Normalizes a requested device name to a path in /dev; undefined if the name is invalid. */
 export function deviceName(asked: string): string | undefined {
   const name = asked.replace(/^\/dev\//, '');
   return /^[a-z][a-z0-9]{1,15}$/.test(name) ? `/dev/${name}` : undefined;

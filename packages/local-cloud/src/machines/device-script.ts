@@ -5,9 +5,9 @@ export const deviceScriptFile = 'device';
 export const deviceList = 'devices';
 
 /**
- * What a guest sees of its volumes. A container has no udev, so this makes the node as the volume was attached and the links that
- * guests know it by: `/dev/xvdf` for `/dev/sdf`, the NVMe name, the volume's id, and the label and UUID of what is on it. `wait`
- * looks for the last two again: a file system may have been made since the volume was attached.
+ * Returns the script that replaces udev in a container. It creates each volume's device node and its links: `/dev/xvdf` for `/dev/sdf`, the
+ * NVMe name, the volume id, and the file system's label and UUID. `wait` refreshes the last two, because a file system may have been
+ * created since the attach.
  */
 export function deviceScript(directory: string): string {
   return `#!/bin/sh

@@ -4,20 +4,20 @@ import type { HostContext } from './host-context.js';
 import { containerName } from './names.js';
 import type { SpeedLimit } from './speed-limits.js';
 
-/** What can be made to go wrong with machines and disks. Each returns when it has happened, and may be repeated. */
+/** Host operations that inject faults into containers and disks. Each is idempotent and resolves once it has taken effect. */
 export interface Disturbances {
-  /** The machine's processes are gone at once; whoever watches exits is told as of any other crash. */
+  /** Kills all of the container's processes. Exit listeners are notified as for any crash. */
   kill(instanceId: string): Promise<void>;
   pause(instanceId: string): Promise<void>;
   resume(instanceId: string): Promise<void>;
-  /** Takes all room of the file system on an attached and mounted volume; throws a sentence when it is not. */
+  /** Fills the file system of a volume. Throws unless the volume is attached and mounted. */
   fill(volumeId: string): Promise<void>;
   unfill(volumeId: string): Promise<void>;
-  /** Limits a volume wherever it is attached from now on; undefined lifts the limit. Throws a sentence where the kernel cannot. */
+  /** Throttles a volume wherever it is attached from now on; undefined lifts the limit. Throws if the kernel lacks support. */
   slow(volumeId: string, limit: SpeedLimit | undefined): Promise<void>;
 }
 
-/** Where a volume is, as whoever attaches it knows. */
+/** Looks up the instance and loop minor of an attached volume. */
 export type WhereIs = (
   volumeId: string,
 ) => { readonly instanceId: string; readonly minor: number } | undefined;
@@ -33,7 +33,7 @@ export function createDisturbances(host: HostContext, whereIs: WhereIs): Disturb
     await execInside(host, at.instanceId, ['/bin/sh', '-c', script, 'sh', `7:${at.minor}`]);
   };
   return {
-    // Not the power's own way of pulling the plug: this end is nobody's doing, so it is told.
+    // Kill the container directly instead of powering it off, so that the exit is reported as a crash.
     kill: async (id) => {
       await resumed(container(id));
       await ignoringConflict(ignoringAbsence(container(id).kill() as Promise<unknown>));
@@ -41,28 +41,28 @@ export function createDisturbances(host: HostContext, whereIs: WhereIs): Disturb
     pause: (id) => ignoringConflict(container(id).pause() as Promise<unknown>),
     resume: (id) => resumed(container(id)),
     fill: (volumeId) => inMachine(volumeId, fillScript()),
-    // A volume that is attached nowhere keeps its ballast until it is attached and healed again.
+    // A detached volume stays full until it is attached and healed again.
     unfill: (volumeId) => inMachine(volumeId, unfillScript()),
     slow: (volumeId, limit) => host.speeds.set(volumeId, limit, whereIs(volumeId)),
   };
 }
 
-/** 409: it is so already, or there is nothing that could be. */
+/** Ignores Docker's 409, which means that the container is already in that state or not running. */
 async function ignoringConflict(call: Promise<unknown>): Promise<void> {
   await call.catch((error: unknown) => {
     if (!hasStatus(error, 409)) throw error;
   });
 }
 
-/** A paused machine obeys nobody, not even the one who pulls its plug. */
+/** Unpauses a container if it is paused, because a paused container cannot be stopped or killed. */
 export async function resumed(container: { unpause(): Promise<unknown> }): Promise<void> {
   await container.unpause().catch((error: unknown) => {
-    // 409 and, from this call, 500: it is not paused. 404: it is gone.
+    // For this call, 409 and 500 mean that the container is not paused, and 404 that it is gone.
     if (![404, 409, 500].some((status) => hasStatus(error, status))) throw error;
   });
 }
 
-/** Where the ballast lies on a volume's file system: found again by name, wherever the volume is by then. */
+/** The directory of filler files on a full volume. Its fixed name lets it be found even after the volume has moved. */
 const ballast = '.local-cloud-ballast';
 
 /** The mount point of the device `$1` (`major:minor`) in this machine; the first one when there are several. */
@@ -71,9 +71,8 @@ const mountPoint = `at=$(awk -v d="$1" '$3 == d { print $5; exit }' /proc/self/m
 at=$(printf '%b' "$at")`;
 
 /**
- * Takes all room, as root, so that what is reserved for root is gone too. Space is only allocated, not written: on the host
- * the volume's file stays sparse. Halving the portion ends with less than a block left, after at most some 40 rounds a
- * portion's size.
+ * Returns a script that fills a file system as root, including the reserved blocks. Space is allocated but not written, so the volume's
+ * file on the host stays sparse. The allocation size is halved until less than a block is left.
  */
 function fillScript(): string {
   return `${mountPoint}
@@ -87,7 +86,7 @@ sync -f "$at"
 `;
 }
 
-/** Gives the room back. */
+/** Returns a script that removes the filler files. */
 function unfillScript(): string {
   return `${mountPoint}
 rm -rf "$at/${ballast}"

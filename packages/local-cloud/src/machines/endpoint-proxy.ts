@@ -3,10 +3,7 @@ import type { BridgeService } from './network-host.js';
 import { addRule } from './firewall.js';
 import { ruleComment } from './names.js';
 
-/**
- * The endpoint listens on loopback only; this lets machines of a VPC (and nobody else: it listens on the bridge's
- * own address) reach it through their router, under the same port number.
- */
+/** Proxies the loopback-only endpoint on the VPC's router address, with the same port, so that only that VPC's instances can reach it. */
 export function endpointProxy(cloudId: string, port: number): BridgeService {
   return async (network) => {
     const server = createServer((guest) => {

@@ -7,33 +7,33 @@ export function openEngine(): Engine {
   return new Docker();
 }
 
-/** What of the engine's host decides how machines are made. */
+/** The Docker engine's properties that determine how containers are created. */
 export interface EngineFacts {
   /** The engine's own version, such as `27.5.1`. */
   readonly version: string;
-  /** The newest version of its API, such as `1.41`: requests without a version in their path are read by it. */
+  /** The newest supported API version, such as `1.41`. It applies to requests without a version in their path. */
   readonly apiVersion: string;
   readonly cpus: number;
   readonly cgroup: 'v1' | 'v2';
   readonly appArmor: 'on' | 'off';
-  /** `user-namespaces`: root in a container is somebody else outside, who may make no devices. */
+  /** `user-namespaces` means that a container's root is unprivileged on the host and cannot create devices. */
   readonly mode: 'rootful' | 'rootless' | 'user-namespaces';
 }
 
-/** What of `docker info` is read. */
+/** The fields of `docker info` that are used. */
 export interface EngineInfo {
   readonly NCPU: number;
   readonly CgroupVersion?: string;
   readonly SecurityOptions?: readonly string[];
 }
 
-/** What of `docker version` is read. */
+/** The fields of `docker version` that are used. */
 export interface EngineVersion {
   readonly ApiVersion: string;
   readonly Version: string;
 }
 
-/** Reads what the engine says of itself; pure, so that hosts of other kinds can be tried. */
+/** Derives the engine facts from Docker's responses. It is pure, so that tests can cover other kinds of hosts. */
 export function readEngine(info: EngineInfo, { ApiVersion, Version }: EngineVersion): EngineFacts {
   const has = (option: string) =>
     info.SecurityOptions?.some((one) => one.startsWith(`name=${option}`)) === true;
@@ -47,7 +47,7 @@ export function readEngine(info: EngineInfo, { ApiVersion, Version }: EngineVers
   };
 }
 
-/** Asks the engine about its host; throws a sentence when no engine answers. */
+/** Queries the Docker engine's properties. Throws if no engine is reachable. */
 export async function engineFacts(engine: Engine): Promise<EngineFacts> {
   const [info, version] = await Promise.all([engine.info() as Promise<EngineInfo>, engine.version()]).catch(
     (error: unknown) => {
@@ -57,7 +57,7 @@ export async function engineFacts(engine: Engine): Promise<EngineFacts> {
   return readEngine(info, version);
 }
 
-/** Whether the engine knows what came with a version of its API. */
+/** Whether the engine's API version is at least `wanted`. */
 export function speaks({ apiVersion }: EngineFacts, wanted: string): boolean {
   const [major = 0, minor = 0] = apiVersion.split('.').map(Number);
   const [wantedMajor = 0, wantedMinor = 0] = wanted.split('.').map(Number);

@@ -14,7 +14,7 @@ afterEach(() => rmSync(directory, { recursive: true }));
 const first = { endpoint: 'http://10.0.0.1:4000', region: 'eu-west-1' };
 const second = { endpoint: 'http://10.9.0.1:5000', region: 'us-east-1' };
 
-/** What a boot with this environment makes of a file. */
+/** Returns the contents of /etc/environment after a boot with this cloud environment. */
 function booted(before: string, environment: Parameters<typeof environmentLines>[0]): string {
   const file = join(directory, 'etc-environment');
   writeFileSync(file, before);
@@ -23,14 +23,14 @@ function booted(before: string, environment: Parameters<typeof environmentLines>
   return readFileSync(file, 'utf8');
 }
 
-/** What a shell that reads the file then knows. */
+/** Returns a variable's value in a shell that has sourced this text. */
 function known(text: string, name: string): string {
   return execFileSync('/bin/sh', ['-c', `${text}\nprintf %s "$${name}"`], { env: {} }).toString();
 }
 
 const own = 'PATH="/usr/bin:/bin"\n# a note\nAWS_REGION=ap-south-1\n';
 
-test('a boot tells where the endpoint is and keeps every other line', () => {
+test('a boot adds the endpoint and keeps every other line', () => {
   const text = booted(own, first);
   expect(text.startsWith(own)).toBe(true);
   expect(known(text, 'AWS_ENDPOINT_URL')).toBe('http://10.0.0.1:4000');
@@ -44,12 +44,12 @@ test('the next boot replaces the lines of the one before, in whatever cloud it i
   expect(text).not.toContain('10.0.0.1');
 });
 
-test('a cloud without a way to its endpoint leaves nothing of an earlier one', () => {
+test("a cloud without a reachable endpoint removes an earlier cloud's lines", () => {
   expect(booted(booted(own, first), { endpoint: undefined, region: undefined })).toBe(own);
   expect(booted('', { endpoint: undefined, region: undefined })).toBe('');
 });
 
-test('an image holds the lines of its owner and none of ours', () => {
+test("an image keeps the user's lines and none of the cloud's", () => {
   expect(withoutCloud(booted(own, first))).toBe(own);
   expect(withoutCloud(booted('', first))).toBe('');
   expect(withoutCloud(own)).toBe(own);

@@ -1,12 +1,12 @@
 /** The file in a machine's boot directory with the lines that its boot puts into /etc/environment. */
 export const environmentFile = 'environment';
 
-/** Stands before each line of ours in /etc/environment, so that exactly these can be taken out again. */
+/** The marker that precedes each of the cloud's lines in /etc/environment, so that exactly those can be removed. */
 const environmentMark = '# Set by the local cloud at boot; the next line is not part of any image.';
 
-/** What AWS tools on a machine must know of the cloud they run in. */
+/** The settings that AWS tools on an instance need to reach the local cloud. */
 export interface CloudEnvironment {
-  /** Undefined where machines have no way to the endpoint. */
+  /** Undefined if instances cannot reach the endpoint. */
   readonly endpoint: string | undefined;
   readonly region: string | undefined;
 }
@@ -24,8 +24,8 @@ export function environmentLines({ endpoint, region }: CloudEnvironment): string
 }
 
 /**
- * Shell that takes our lines out of /etc/environment and puts this boot's in. Other lines stay, also ones of the same
- * name: ours come last and win. The file is written in place, because a program may have it open or mounted.
+ * Returns shell code that replaces the cloud's lines in /etc/environment. Other lines are kept; the cloud's come last and so take
+ * precedence. The file is written in place, because it may be open or mounted.
  */
 export function environmentScript(directory: string): string {
   return `kept=$(sed '/^${environmentMark}$/{$!N;d}' /etc/environment 2>/dev/null)
@@ -34,7 +34,7 @@ chmod 644 /etc/environment
 `;
 }
 
-/** The text of /etc/environment without our lines: what an image of the machine holds. */
+/** Removes the cloud's lines from the text of /etc/environment, for capturing an image. */
 export function withoutCloud(text: string): string {
   const lines = text.split('\n');
   return lines

@@ -4,9 +4,8 @@ import type { HostContext } from './host-context.js';
 import { containerName } from './names.js';
 
 /**
- * Runs a command inside a machine, by the engine: with the guest's rights and no more. (Entering only the mount
- * namespace from the host would run the guest's binaries with the host's rights.) A machine that does not run is no
- * error: there is nothing to be done in it.
+ * Runs a command in a container with `docker exec`, and does nothing if it is not running. Entering only its mount namespace from the host
+ * would run the guest's binaries with the host's privileges.
  */
 export async function execInside(host: HostContext, instanceId: string, command: string[]): Promise<void> {
   const container = host.engine.getContainer(containerName(host.cloudId, instanceId));

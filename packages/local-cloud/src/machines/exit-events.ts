@@ -6,12 +6,12 @@ import { label } from './names.js';
 
 const eventSchema = z.object({ Actor: z.object({ Attributes: z.record(z.string(), z.string()) }) });
 
-/** The engine may be restarted under us; the stream is opened again after this long. */
+/** The delay before reopening the event stream, which breaks if the engine restarts (ms). */
 const reopenMs = 500;
 
 /**
- * Tells when a machine of this cloud has died, from the engine's event stream. The stream is reopened when it breaks;
- * `onReopen` lets the caller look for what happened meanwhile.
+ * Reports exits of this cloud's containers from Docker's event stream. A broken stream is reopened, and `onReopen` lets the caller check
+ * for missed exits.
  */
 export async function watchExits(
   engine: Engine,

@@ -1,15 +1,15 @@
 import { hostCommand } from './host-command.js';
 
-/** One packet filter rule of ours: the table, the chain and the match with its target. */
+/** An iptables rule: its table, chain and match with its target. */
 export interface Rule {
   readonly table: 'nat' | 'filter' | 'mangle';
   readonly chain: string;
   readonly match: readonly string[];
-  /** `first` where a rule of the host's own firewall could otherwise decide before ours. */
+  /** Use `first` if a rule of the host's own firewall could otherwise match earlier. */
   readonly place: 'first' | 'last';
 }
 
-/** Waits for the lock other programs hold on the tables, at most this many seconds. */
+/** Makes iptables wait up to ten seconds for its lock. */
 const lock = ['-w', '10'];
 
 /** Adds a rule carrying the comment that {@link removeRules} finds it by. */

@@ -4,28 +4,28 @@ import { bootStageFiles, type GuestFile } from '../guest/guest-files.js';
 import { firstBootFolder } from './boot-script.js';
 import { hostAptFiles } from './host-apt.js';
 
-/** An image taken from a machine holds that machine's id; systemd makes a new one for an empty file. */
+/** An empty machine id, which makes systemd generate a new one instead of reusing the image's. */
 const blankId: GuestFile = { path: '/etc/machine-id', content: '', mode: 0o444 };
 
-/** Leaves what a machine's first boot puts into its root file system; the engine itself takes 60 ms to put files there. */
+/** Stages the files that a container's first boot copies into its root file system. Copying them through Docker would take 60 ms. */
 export async function leaveForFirstBoot(
   bootDir: string,
   { keepsMachineId = false }: { readonly keepsMachineId?: boolean },
 ): Promise<void> {
-  // What a root before this one was to get, and did not boot to get it.
+  // Remove files staged for a previous root that never booted.
   await endFirstBoot(bootDir);
-  // An image from the store of an earlier version has that version's boot stages, which understand less user data.
+  // Always install the current boot stages, because a stored image may have older ones that support fewer user data formats.
   const files = [...(keepsMachineId ? [] : [blankId]), ...bootStageFiles(), ...(await hostAptFiles())];
   for (const { path, content, mode } of files) {
     const file = join(bootDir, firstBootFolder, path);
     await mkdir(dirname(file), { recursive: true });
     await writeFile(file, content);
-    // Not as the process's umask has it.
+    // Set the mode explicitly, because writeFile applies the umask.
     await chmod(file, mode);
   }
 }
 
-/** The machine has booted: what its guest changes from now on is the guest's. */
+/** Removes the staged files after the first boot, so that later boots do not overwrite the guest's changes. */
 export async function endFirstBoot(bootDir: string): Promise<void> {
   await rm(join(bootDir, firstBootFolder), { recursive: true, force: true });
 }

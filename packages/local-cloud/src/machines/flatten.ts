@@ -3,8 +3,8 @@ import { drained } from './engine-progress.js';
 import type { Engine } from './engine.js';
 
 /**
- * An image with one layer: exactly the files that exist now. A commit would keep what was deleted in the layer
- * below. Mounted volumes, /run, /tmp and device nodes are mounts of the machine and so no part of its root file system.
+ * Creates a single-layer image of a container's current files. `docker commit` would keep deleted files in a lower layer. Volumes, /run,
+ * /tmp and device nodes are mounts and so are not included.
  */
 export async function flatten(
   engine: Engine,

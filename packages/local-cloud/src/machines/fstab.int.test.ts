@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => cloud[Symbol.asyncDispose]());
 
-/** A service that needs its data, as packages have them. */
+/** A typical packaged service that requires its data mount. */
 const service = `[Unit]
 RequiresMountsFor=/var/lib/member
 [Service]
@@ -31,7 +31,7 @@ async function rebootWith(...lines: readonly string[]): Promise<void> {
   await cloud.host.machines.reboot('i-a');
 }
 
-/** Waits until a question to the machine has an answer. */
+/** Repeats a command on the instance until it prints the wanted output. */
 async function said(script: string, wanted: string): Promise<string> {
   let last = '';
   await until(async () => ((last = await answer(script)) === wanted ? true : undefined), {
@@ -77,7 +77,7 @@ test('a service does not start without the mount it needs, and gets it when the 
   expect(await said(served, 'precious\nactive')).toBe('precious\nactive');
 });
 
-test('a volume that is missing holds the boot up unless it may be', async () => {
+test('a missing volume blocks the boot unless it is optional', async () => {
   await rebootWith('/dev/xvdz /mnt ext4 defaults,x-systemd.device-timeout=3s 0 2');
   const state = 'systemctl is-active emergency.target ssh';
   expect(await said(state, 'active\ninactive')).toBe('active\ninactive');

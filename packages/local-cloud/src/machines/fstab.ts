@@ -7,11 +7,10 @@ export const fstabGeneratorFile = 'systemd-fstab-generator';
 export const deviceUnitFile = 'local-cloud-device@.service';
 
 /**
- * systemd's generator passes over devices in /etc/fstab where /sys is read-only, as in a container. It gets a /sys of its own here,
- * and does its work as on EC2. What differs afterwards: there are no device units, so each mount waits for a service that looks for
- * its device, as long as the device unit would. The root's line is left out, because the root is none of the volumes. There is no
- * autofs either: what is to be mounted at its first use is mounted at boot.
- * https://github.com/systemd/systemd/blob/v252/src/fstab-generator/fstab-generator.c, `parse_fstab`
+ * A wrapper for systemd's fstab generator, which skips devices when /sys is read-only, as in a container. The wrapper gives it a private
+ * /sys. Containers have no device units, so each mount instead waits for a service with the same timeout. The root entry is omitted, and
+ * automounts are mounted at boot because there is no autofs. See `parse_fstab` in
+ * https://github.com/systemd/systemd/blob/v252/src/fstab-generator/fstab-generator.c
  */
 export const fstabGenerator = `#!/bin/sh
 own=/lib/systemd/system-generators/systemd-fstab-generator
@@ -54,8 +53,8 @@ ExecStart=/bin/sh ${directory}/${deviceScriptFile} wait %f
 }
 
 /**
- * Shell that makes systemd use them, in this boot only: nothing of it is in the root file system. A check of a file system is
- * bound to a device unit, which there is not.
+ * Returns shell code that installs the generator and device unit under /run, for this boot only. It also makes fsck depend on that unit,
+ * since there are no real device units.
  */
 export function fstabScript(directory: string): string {
   return `if [ -x ${directory}/${fstabGeneratorFile} ]; then

@@ -6,7 +6,7 @@ export function loopRdev(minor: number): number {
   return (minor & 0xff) | (7 << 8) | ((minor & ~0xff) << 12);
 }
 
-/** Why a device cannot be taken away now; undefined when nothing uses it. */
+/** Returns why a device is busy; undefined if nothing uses it. */
 export async function useOf(device: string, minor: number): Promise<string | undefined> {
   if (await claimed(device)) return 'mounted';
   const pid = await openBy(minor);
@@ -14,8 +14,8 @@ export async function useOf(device: string, minor: number): Promise<string | und
 }
 
 /**
- * Whether the kernel has given the device to a file system (or anything else that claims it), in whatever mount
- * namespace: an exclusive open is refused then. Looking through mount tables would miss namespaces of the guest's own.
+ * Whether the device is mounted or otherwise claimed, which makes an exclusive open fail. Scanning mount tables would miss the guest's own
+ * mount namespaces.
  */
 async function claimed(device: string): Promise<boolean> {
   try {
@@ -28,7 +28,7 @@ async function claimed(device: string): Promise<boolean> {
   }
 }
 
-/** A process that has the device open, under whatever name. */
+/** Finds a process that has the device open, under any path. */
 async function openBy(minor: number): Promise<number | undefined> {
   const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid);
   for (const pid of pids) {

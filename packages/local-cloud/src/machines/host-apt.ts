@@ -1,15 +1,15 @@
 import type { GuestFile } from '../guest/guest-files.js';
 import { hostCommand } from './host-command.js';
 
-/** Keys of apt's configuration that say through what apt of this host reaches its archives. */
+/** Matches the proxy settings in the host's apt configuration. */
 const proxyKeys = /^Acquire::https?::Proxy(::\S+)? "(?<url>[^"]*)";$/i;
 
 /** A proxy on the host's loopback cannot be reached from a machine. */
 const loopback = /^https?:\/\/(localhost|127\.|\[::1\])/i;
 
 /**
- * A machine reaches outside through the engine's NAT as the host does; where the host's apt needs a proxy, so
- * does the machine's. Read when a machine is made, kept nowhere. A host without apt has nothing to pass on.
+ * Returns an apt configuration file with the host's proxy settings, if it has any. Instances reach the network through the host, so they
+ * need the same proxy. It is read whenever a container is created.
  */
 export async function hostAptFiles(): Promise<GuestFile[]> {
   const dump = await hostCommand('apt-config', ['dump']).catch(() => '');

@@ -1,7 +1,7 @@
 import { execa, ExecaError } from 'execa';
 import { childEnvironment } from './child-environment.js';
 
-/** A program of the host said no: which, with what arguments, and what it wrote. */
+/** A host command failed. The error has its command line, exit code and stderr. */
 export class HostCommandFailed extends Error {
   override readonly name = 'HostCommandFailed';
   readonly command: string;
@@ -22,7 +22,7 @@ export class HostCommandFailed extends Error {
   }
 }
 
-/** Long enough for any of the small programs used here on a busy machine; a hang must not hang the cloud. */
+/** The default command timeout. It is ample for small tools on a busy host, and keeps a hung command from blocking the cloud. */
 const defaultTimeoutMs = 30_000;
 
 /**

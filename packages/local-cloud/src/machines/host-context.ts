@@ -7,7 +7,7 @@ import type { ProcessorWeights } from './processor-weights.js';
 import type { SpeedLimits } from './speed-limits.js';
 import type { TrafficControl } from './traffic-control.js';
 
-/** What the parts of one cloud's host share. */
+/** The state shared by the components of one cloud's Docker host. */
 export interface HostContext {
   readonly cloudId: string;
   /** Directory of this cloud alone: volumes, snapshots, boot files. */
@@ -17,15 +17,15 @@ export interface HostContext {
   readonly networks: VpcNetworks;
   readonly images: ImageStore;
   readonly minors: MinorStore;
-  /** Public addresses by instance. In memory only: what a killed cloud leaves of them is found by its marks. */
+  /** Public addresses by instance. They are in memory only; cleanup finds a killed cloud's rules by their comments. */
   readonly publicIps: Map<string, string>;
   readonly traffic: TrafficControl;
   readonly speeds: SpeedLimits;
   readonly weights: ProcessorWeights;
-  /** Told of every machine that has stopped. */
+  /** Listeners that are notified whenever a container stops. */
   readonly stopListeners: Set<(instanceId: string) => void>;
-  /** A machine's /etc/resolv.conf; '' where names are the engine's business. */
+  /** The contents of each container's /etc/resolv.conf; '' to keep Docker's default. */
   readonly resolverLines: string;
-  /** What machines of a VPC are told about their cloud at each boot. */
+  /** Returns the cloud settings that a VPC's instances receive at each boot. */
   environmentOf(vpcId: string): CloudEnvironment;
 }

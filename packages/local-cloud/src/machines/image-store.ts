@@ -13,7 +13,7 @@ export interface ImageStore extends ImageHost {
   freeze(imageId: string, instanceId: string): Promise<void>;
 }
 
-/** Captured images are the cloud's and go with it; the base is the host's and stays. */
+/** Creates the Docker-backed image store. Captured images are removed with the cloud; base images stay on the host. */
 export function createImageStore(engine: Engine, cloudId: string): ImageStore {
   const tags = new Map<string, string>();
   const adopted = new Set<string>();
@@ -23,7 +23,7 @@ export function createImageStore(engine: Engine, cloudId: string): ImageStore {
     const container = engine.getContainer(containerName(cloudId, instanceId));
     const { State } = await container.inspect();
     const tag = imageTag(cloudId, imageId);
-    // Paused, so that the files are those of one moment, as a snapshot's are.
+    // Pause the container for a point-in-time copy, like a snapshot.
     const stopsForIt = State.Running && !State.Paused;
     if (stopsForIt) await container.pause();
     try {
@@ -47,11 +47,11 @@ export function createImageStore(engine: Engine, cloudId: string): ImageStore {
       const tag = imageTag(cloudId, imageId);
       const [repo, name] = tag.split(':');
       try {
-        // Paused for it by the engine. The way a machine boots is none of its files.
+        // Docker pauses the container during the commit. The entrypoint is cleared, because the boot script is not part of the image.
         const asked = { repo, tag: name, changes: 'ENTRYPOINT []' };
         await engine.getContainer(containerName(cloudId, instanceId)).commit(asked);
       } catch (error) {
-        // The engine adds no layer to an image that was removed while the machine was down; all files together it gives.
+        // Docker cannot commit if the parent image was removed while the container was stopped, so fall back to a full export.
         if (!hasStatus(error, 500)) throw error;
         await capture(imageId, instanceId);
       }
@@ -60,10 +60,10 @@ export function createImageStore(engine: Engine, cloudId: string): ImageStore {
     remove: async (imageId) => {
       const tag = tags.get(imageId);
       tags.delete(imageId);
-      // Its name stays until the cloud ends: without one, machines made from it would leave files that nobody finds.
+      // Keep an adopted image's tag until the cloud stops. Otherwise containers created from it would leave dangling layers.
       if (adopted.delete(imageId)) return;
       if (tag === imageTag(cloudId, imageId)) {
-        // Forced, which for a name means: also while machines made from it live, as on EC2. The files stay until they go.
+        // Force removes the tag even while containers use the image, as on EC2. The layers remain until those are removed.
         await ignoringAbsence(engine.getImage(tag).remove({ force: true }));
       }
     },
@@ -72,7 +72,7 @@ export function createImageStore(engine: Engine, cloudId: string): ImageStore {
       const kept = await keptImage(name, engine);
       if (kept === undefined) throw new Error('The container engine has its files no more.');
       if (kept.content !== content) throw new Error('The container engine has other files under its name.');
-      // A name of this cloud's own: whoever else forgets the image meanwhile, this cloud still has it.
+      // Add this cloud's own tag, so that the image survives if another cloud removes the stored one.
       await engine.getImage(keptTag(name)).tag({ repo: `lc-${cloudId}`, tag: imageId });
       tags.set(imageId, imageTag(cloudId, imageId));
       adopted.add(imageId);

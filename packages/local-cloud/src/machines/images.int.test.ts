@@ -25,7 +25,7 @@ test('the bytes of a deleted file are not in a captured image, those of a kept o
     `echo ${deleted} >/root/gone; echo ${kept} >/root/stays; sync; echo ${deleted} >/tmp/x; echo ${deleted} >/run/x`,
   );
   await cloud.host.images.capture('ami-before', 'i-a');
-  // The scan finds what is there: otherwise "not there" would mean nothing.
+  // Check that the scan can find the text at all, or its absence below would prove nothing.
   expect(await occurrences('ami-before', deleted)).toBe(1);
   const second = await cloud
     .launch('i-b', 11, { imageId: 'ami-before' })
@@ -72,7 +72,7 @@ test('a machine knows its cloud at every boot, and nothing of that is in its ima
   await cloud.host.images.capture('ami-environment', 'i-a');
   expect((await cloud.run('i-a', read)).output).toBe(before);
   expect(await occurrences('ami-environment', 'OWN=kept')).toBe(1);
-  // Our own way of asking for it is not in the image either: the boot script is the machine's, not the image's.
+  // The variable names are absent too, because the boot script belongs to the container and not to the image.
   expect(await occurrences('ami-environment', 'AWS_ENDPOINT_URL')).toBe(0);
   expect(await occurrences('ami-environment', 'AWS_REGION')).toBe(0);
   await cloud.host.machines.reboot('i-a');
@@ -113,7 +113,7 @@ test('a machine whose new root does not boot is on the old one again, as it was'
   expect(await identity()).toBe(before);
 });
 
-test('a machine has the root that it had again, and its volume throughout', async () => {
+test('a machine can return to its previous root and keeps its data volume throughout', async () => {
   const privateIp = await cloud.launch('i-roots', 16);
   await cloud.settled('i-roots');
   await cloud.host.volumes.create('vol-02', { sizeGiB: 1 });
@@ -141,7 +141,7 @@ test('a machine has the root that it had again, and its volume throughout', asyn
     ['ami-kept-aside', 'later'],
   ] as const) {
     await machines.changeRoot?.({ ...spec, imageId, keepsMachineId: true });
-    // The files are the machine's by now: they can be kept again although the image has gone.
+    // The container now owns the files, so they can be saved again although the image is gone.
     await cloud.host.images.remove(imageId);
     await machines.start('i-roots');
     expect(await identity()).toBe(before.replace('mine', mark));
@@ -155,7 +155,7 @@ test('a machine has the root that it had again, and its volume throughout', asyn
   await expect(machines.start('i-roots')).rejects.toThrow('No working init found');
 });
 
-test('the base is made once and found again', async () => {
+test('the base image is built once and then reused', async () => {
   const told: string[] = [];
   const tell = (phase: string): void => void told.push(phase);
   const { description } = await cloud.host.images.provideBase('ami-again', 'bookworm', { tell });

@@ -4,7 +4,7 @@ import { takesShutdown } from './init-status.js';
 const status = (name: string, blocked: string): string =>
   `Name:\t${name}\nState:\tS (sleeping)\nSigPnd:\t0000000000000000\nSigBlk:\t${blocked}\nSigIgn:\t0000000000001000\n`;
 
-// Safety rule: a machine runs when it can be stopped, or its shutdown would not be a clean one.
+// Safety rule: an instance counts as running only once it handles the shutdown signal, or a stop would not be clean.
 test.each([
   ['systemd that reads its signals', 'systemd', '7fe3c0fe28014a03', true],
   ['systemd that has just begun', 'systemd', '0000000000000000', false],

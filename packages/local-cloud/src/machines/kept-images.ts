@@ -1,21 +1,21 @@
 import { ignoringAbsence, openEngine, type Engine } from './engine.js';
 
-/** The engine's repository for images that outlive their cloud: no sweep looks at it, and it names no cloud. */
+/** The Docker repository for stored images that outlive their cloud. Cleanup ignores it. */
 const keptRepository = 'local-cloud-kept';
 
-/** What the engine has under a kept name. */
+/** The content digest and size of a stored image. */
 export interface KeptContent {
   /** Digest of the one layer: two images with the same files share it, on disk too. */
   readonly content: string;
   readonly bytes: number;
 }
 
-/** The engine's name of what is kept under a name. */
+/** Returns the Docker tag of a stored image. */
 export function keptTag(name: string): string {
   return `${keptRepository}:${name}`;
 }
 
-/** Gives an image of the engine a kept name, beside those that it has. */
+/** Retains a Docker image by adding a tag in the repository of stored images. */
 export async function keepImage(engine: Engine, tag: string, name: string): Promise<KeptContent> {
   await engine.getImage(tag).tag({ repo: keptRepository, tag: name });
   const kept = await keptImage(name, engine);
@@ -23,7 +23,7 @@ export async function keepImage(engine: Engine, tag: string, name: string): Prom
   return kept;
 }
 
-/** What is kept under a name; undefined when nothing is. */
+/** Looks up a stored image by name; undefined if it does not exist. */
 export async function keptImage(
   name: string,
   engine: Engine = openEngine(),
@@ -32,7 +32,7 @@ export async function keptImage(
   return found && { content: (found.RootFS.Layers ?? []).join('+'), bytes: found.Size };
 }
 
-/** Takes a kept name away; the files go when no other name and no machine needs them. */
+/** Removes a stored image's tag. Its layers are deleted once no other tag or container uses them. */
 export async function forgetImage(name: string, engine: Engine = openEngine()): Promise<void> {
   await ignoringAbsence(engine.getImage(keptTag(name)).remove({ force: true }));
 }

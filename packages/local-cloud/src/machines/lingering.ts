@@ -3,16 +3,16 @@ import { isWithin } from './cidr.js';
 import type { Serial } from './serial.js';
 
 /**
- * How long a removed VPC's addresses stay black: longer than a client's retries of a dial it has begun. A VPC that is made
- * meanwhile around them ends it, because the narrower route of two wins.
+ * How long a removed VPC's blackhole route stays, which is longer than a client's connection retries. A new VPC that covers the block
+ * removes it early, because the narrower route would win.
  */
 const lingerMs = 60_000;
 
-/** The blackholes of VPCs that have been removed a moment ago. */
+/** The blackhole routes of recently removed VPCs. */
 export interface LingeringBlackholes {
-  /** This one is removed after a while, in turn with the other changes of networks. */
+  /** Schedules the removal of this block's route, serialized with other network changes. */
   linger(cidr: string): void;
-  /** A VPC is about to have these addresses: what is returned removes the narrower blackholes, once its own is there. */
+  /** Claims a block for a new VPC. Call the returned function once the VPC's own blackhole exists, to remove the narrower ones. */
   takeOver(cidr: string): () => Promise<void>;
   stop(): void;
 }
@@ -23,7 +23,7 @@ export function createLingering(cloudId: string, serial: Serial): LingeringBlack
     linger: (cidr) => {
       const fade = setTimeout(() => {
         const faded = async (): Promise<void> => {
-          // A VPC that has been made meanwhile has taken it over.
+          // A new VPC has taken over this block in the meantime.
           if (fading.get(cidr) !== fade) return;
           fading.delete(cidr);
           await removeBlackhole(cloudId, cidr);

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { hostCommand } from './host-command.js';
 import { followSize, unbindLoop } from './loop.js';
 
-test('a device in use has the new size of the file behind it as soon as it is told', async () => {
+test('a device in use takes the new size of its backing file when refreshed', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'local-cloud-loop-'));
   const file = join(directory, 'volume');
   await writeFile(file, '');

@@ -19,12 +19,12 @@ export async function loops(): Promise<Loop[]> {
   return listSchema.parse(JSON.parse(text)).loopdevices.map((one) => ({
     device: one.name,
     minor: Number(one.name.replace('/dev/loop', '')),
-    // The kernel marks a file that was removed meanwhile.
+    // The kernel appends " (deleted)" to a removed backing file.
     file: (one['back-file'] ?? '').replace(/ \(deleted\)$/, ''),
   }));
 }
 
-/** Puts a file behind this very device; false when something else is behind it already. */
+/** Attaches a backing file to the given loop device. Returns false if the device is already in use. */
 export async function bindLoop(minor: number, file: string): Promise<boolean> {
   try {
     await hostCommand('losetup', [loopDevice(minor), file]);
@@ -35,7 +35,7 @@ export async function bindLoop(minor: number, file: string): Promise<boolean> {
   }
 }
 
-/** Takes the file away; with the device open somewhere the kernel does so when the last user closes it. */
+/** Detaches the backing file. If the device is open, the kernel defers this until the last close. */
 export async function unbindLoop(minor: number): Promise<void> {
   await hostCommand('losetup', ['--detach', loopDevice(minor)]).catch((error: unknown) => {
     if (error instanceof HostCommandFailed && /No such (device|file)/.test(error.stderr)) return;
@@ -43,7 +43,7 @@ export async function unbindLoop(minor: number): Promise<void> {
   });
 }
 
-/** Lets the device have the size that the file behind it has now; who uses it is told by the kernel. */
+/** Resizes a loop device to match its backing file. The kernel notifies the device's users. */
 export async function followSize(minor: number): Promise<void> {
   await hostCommand('losetup', ['--set-capacity', loopDevice(minor)]);
 }

@@ -11,10 +11,10 @@ import { assignPublicAddress } from './public-assignment.js';
 import { changeRoot, replaceRoot } from './root-replacement.js';
 import { createSerial, type Serial } from './serial.js';
 
-/** What EC2 gives a guest to shut down on a reboot before it pulls the plug is minutes; services here need seconds. */
+/** The shutdown grace period of a reboot. EC2 allows minutes, but the services here need only seconds. */
 const rebootGraceSeconds = 60;
 
-/** The machines of one cloud; dispose stops watching, it removes nothing. */
+/** Creates the controller of a cloud's containers. Disposing it stops the event watcher but removes nothing. */
 export async function createMachineControl(host: HostContext): Promise<MachineControl & Disposable> {
   const listeners = new Set<(instanceId: string) => void>();
   const queues = new Map<string, Serial>();
@@ -28,7 +28,7 @@ export async function createMachineControl(host: HostContext): Promise<MachineCo
   };
 
   const died = async (id: string): Promise<void> => {
-    // A reboot that fails leaves the machine down, and whoever listens must know.
+    // A failed reboot leaves the container stopped, which listeners must be told.
     const exit = await power.afterExit(id).catch(() => 'stopped-by-itself' as const);
     if (exit === 'stopped-by-itself') for (const listener of listeners) listener(id);
   };
@@ -71,13 +71,13 @@ export async function createMachineControl(host: HostContext): Promise<MachineCo
   };
 }
 
-/** Adds a listener; gives what removes it again. */
+/** Adds a listener and returns the function that removes it. */
 function listening<T>(listeners: Set<T>, listener: T): () => void {
   listeners.add(listener);
   return () => void listeners.delete(listener);
 }
 
-/** Which addresses lead to a machine. */
+/** Creates the operations that set a container's addresses and traffic policy. */
 function addressing(
   host: HostContext,
   inTurn: (id: string, job: () => Promise<void>) => Promise<void>,

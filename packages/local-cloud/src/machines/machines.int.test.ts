@@ -14,7 +14,7 @@ beforeAll(async () => {
 });
 afterAll(() => cloud[Symbol.asyncDispose]());
 
-// Not by ssh2's own generator: 7 of 3000 of its Ed25519 keys were ones that ssh2 itself could not read.
+// ssh2's own generator is avoided, because 7 of 3000 of its Ed25519 keys were unreadable by ssh2 itself.
 const { privateKey } = generateKeyPairSync('rsa', {
   modulusLength: 2048,
   privateKeyEncoding: { type: 'pkcs1', format: 'pem' },
@@ -30,13 +30,13 @@ function openSshPublicKey(pem: string): string {
 
 const userData = (script: string) => new TextEncoder().encode(script);
 
-/** The outcome of one login: what the server showed and what a command gave. */
+/** The result of one login: the server's host key and the command's output. */
 interface Login {
   readonly hostKey: string;
   readonly output: string;
 }
 
-/** Logs in and runs a command. Retries while nobody listens: a machine is up before its sshd is. */
+/** Logs in and runs a command. It retries refused connections, because sshd starts after the instance is running. */
 async function login(host: string, username: string, command: string): Promise<Login> {
   const answer = await until(() => tryLogin(host, username, command), { everyMs: 100, withinMs: 20_000 });
   if (answer === undefined) throw new Error(`no sshd at ${host}`);
@@ -163,7 +163,7 @@ test('a failing script says so on the console', async () => {
   await cloud.host.machines.remove('i-d');
 });
 
-test('a shutdown inside the guest is told once, a reboot inside it is not, and our own stop is not', async () => {
+test('a guest shutdown is reported once, but a guest reboot and a requested stop are not', async () => {
   const told: string[] = [];
   const off = cloud.host.machines.onExit((id) => told.push(id));
   await cloud.launch('i-e', 15);
@@ -189,10 +189,10 @@ test('a shutdown inside the guest is told once, a reboot inside it is not, and o
   off();
 });
 
-test('pulling the plug is no shutdown; a removed machine is absent and its console empty', async () => {
+test('a forced stop kills the machine; a removed machine is absent and its console empty', async () => {
   await cloud.host.machines.stop('i-a', { graceSeconds: 0 });
   const question = ['inspect', '--format={{.State.ExitCode}}', containerName(cloud.cloudId, 'i-a')];
-  // By SIGKILL.
+  // Exit code 137 means SIGKILL.
   expect((await execa('docker', question)).stdout).toBe('137');
   expect(await cloud.host.machines.state('i-a')).toBe('stopped');
   await cloud.host.machines.remove('i-a');
@@ -225,7 +225,7 @@ test('a machine has no engine socket, no privileges over the host and its own li
   expect(output).toContain(String(512 * 2 ** 20));
   expect(output).toContain('cpu 100000 100000');
   const capabilities = Number.parseInt(/CapEff:\s+([0-9a-f]+)/.exec(output)?.[1] ?? '', 16);
-  // CAP_SYS_MODULE (16), CAP_SYS_RAWIO (17) and CAP_SYS_BOOT (22) are the host's.
+  // The container must not have CAP_SYS_MODULE (16), CAP_SYS_RAWIO (17) or CAP_SYS_BOOT (22).
   for (const bit of [16, 17, 22]) expect(Math.floor(capabilities / 2 ** bit) % 2).toBe(0);
 });
 
@@ -256,7 +256,7 @@ test('a machine made from a captured one has its files, and host keys and a mach
   );
 });
 
-test('a new machine weighs as much as those that serve once it has booted', async () => {
+test('a new machine gets the normal CPU weight once it has booted', async () => {
   await cloud.launch('i-g', 17);
   const shares = async () =>
     hostCommand('docker', ['inspect', '-f', '{{.HostConfig.CpuShares}}', `lc-${cloud.cloudId}-i-g`]);

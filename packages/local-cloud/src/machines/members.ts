@@ -3,18 +3,18 @@ import { neighbourLines, viewOf, type Holders } from './neighbours.js';
 import type { Port } from './ports.js';
 import { quickCommand } from './quick-command.js';
 
-/** The machines of one bridge and the neighbour tables that follow from who holds what. */
+/** The containers on one bridge, and the static neighbour tables derived from their addresses. */
 export interface Members {
   plug(instanceId: string, port: Port): void;
   unplug(instanceId: string): void;
   assign(instanceId: string, addresses: readonly string[]): void;
   forget(instanceId: string): void;
   addressesOf(instanceId: string): readonly string[];
-  /** Brings the host's table and that of every running machine in line; returns when it has happened. */
+  /** Updates the neighbour tables of the host and all running containers. */
   spread(): Promise<void>;
 }
 
-/** `port` is absent while the machine is down; `known` is what its table holds. */
+/** A container on the bridge. `port` is absent while it is stopped, and `known` is its current neighbour table. */
 interface Member {
   readonly addresses: readonly string[];
   readonly mac: string | undefined;
@@ -23,15 +23,15 @@ interface Member {
 
 const nobody: Member = { addresses: [], mac: undefined };
 
-/** What the members of a bridge are told, and what is left for them. */
+/** The settings for distributing neighbour tables to containers. */
 interface Telling {
   /** The bridge's own address and link-layer address, which every machine must know. */
   readonly router: readonly [string, string];
-  /** Keeps a machine's whole table, in lines for `ip -batch`, where the machine finds it. */
+  /** Saves a container's whole neighbour table, as `ip -batch` lines, in its boot folder. */
   readonly keep: (instanceId: string, lines: string) => Promise<void>;
 }
 
-/** The machines of a bridge; none at first. */
+/** Creates an empty member list for a bridge. */
 export function createMembers(bridge: string, telling: Telling): Members {
   const members = new Map<string, Member>();
   let hostKnows: Holders = new Map();
@@ -86,11 +86,11 @@ async function informed(
   const wanted = viewOf(member.addresses, all, router);
   const lines = neighbourLines(known, wanted, 'eth0');
   if (lines.length === 0) return { ...member, port: { pid, known: wanted } };
-  // Before the table changes: a machine that loses entries at this moment takes them from there.
+  // Save the table first, so that a guest that loses entries right now restores the new ones.
   await keep(id, neighbourLines(new Map(), wanted, 'eth0').join('\n'));
   const input = lines.join('\n');
-  // A guest may have changed its own table or be on its way down. That is its loss and must not be the others': what
-  // it holds is unknown then, and all of it is written the next time.
+  // The update can fail if the guest changed its table or is shutting down, which must not affect other containers. Its table is then
+  // treated as unknown and fully rewritten next time.
   const written = await inNamespace(pid, ['ip', '-force', '-batch', '-'], input).then(
     () => wanted,
     () => new Map<string, string>(),

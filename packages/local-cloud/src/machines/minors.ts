@@ -2,14 +2,13 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /**
- * Loop device minors, reserved for one machine at a time.
+ * Reserves loop device minors for one container at a time.
  *
- * The engine cannot widen a running container's device rules (and on cgroup v2 nobody can), so a machine may from the
- * start open minors that are its own, and a volume gets one of them only while it is attached to that machine.
- * What belongs to nobody else cannot lead to anybody else's bytes; a rule for all loop devices would open every volume of the host.
+ * Docker cannot extend a running container's device rules, so each container gets access to its own minors from the start, and a volume
+ * uses one only while attached. A rule for all loop devices would expose every volume on the host.
  */
 export interface MinorStore {
-  /** The machine's minors: the same ones when asked again. */
+  /** Returns the container's minors, reserving them on the first call. */
   reserve(instanceId: string): Promise<readonly number[]>;
   release(instanceId: string): Promise<void>;
   releaseAll(): Promise<void>;
@@ -18,10 +17,10 @@ export interface MinorStore {
 /** Volumes one machine can hold at once; Nitro instances share 28 attachments between volumes and interfaces. */
 export const minorsPerMachine = 16;
 
-/** Below it are the loop devices that the host's own programs take first. */
+/** The first minor to reserve. Lower ones are left for the host's own programs. */
 const firstMinor = 256;
 
-/** Bounds both the search and the device nodes that stay behind in /dev (4096). */
+/** The number of reservable blocks. It limits both the search and the device nodes left in /dev (4096). */
 const blocks = 256;
 
 /** The minors of a block. */
@@ -65,7 +64,7 @@ export function createMinorStore(registryDir: string, cloudId: string): MinorSto
   };
 }
 
-/** The blocks that a cloud holds, read from the host; for the cleanup of a dead one. */
+/** Reads a cloud's reserved blocks from the registry, so that a dead cloud can be cleaned up. */
 async function blocksOf(registryDir: string, cloudId: string): Promise<number[]> {
   const directory = join(registryDir, 'minors');
   const names = await readdir(directory).catch(() => []);

@@ -9,7 +9,7 @@ export const cloudIdSchema: z.ZodType<string> = z
     'a cloud id is 1-32 of a-z, 0-9 and -, and begins with a letter or digit',
   );
 
-/** Every container, network and captured image carries these, so that what is ours is found without a record. */
+/** The Docker labels on every container, network and captured image, so that cleanup can find them without other records. */
 export const label = {
   cloud: 'local-cloud.cloud',
   machine: 'local-cloud.machine',
@@ -35,14 +35,14 @@ export function imageTag(cloudId: string, imageId: string): string {
   return `lc-${cloudId}:${imageId}`;
 }
 
-/** Marks our packet filter rules; the cloud's id alone finds all of a cloud's, the VPC's id one bridge's. */
+/** Returns the comment that marks a cloud's iptables rules. Without a VPC id it is a prefix that matches all of them. */
 export function ruleComment(cloudId: string, vpcId?: string): string {
   return `local-cloud/${cloudId}/${vpcId ?? ''}`;
 }
 
 /**
- * Route metric that says whose a blackhole route is: routes take no label. The base is far above what
- * network managers use, so a real route for the same destination always wins.
+ * Returns the metric that identifies a cloud's blackhole routes, since routes have no labels. It is far above what network managers use, so
+ * a real route for the same destination always wins.
  */
 export function routeMetric(cloudId: string): number {
   return 1_000_000_000 + (Number.parseInt(digest(cloudId).slice(0, 8), 16) % 1_000_000_000);

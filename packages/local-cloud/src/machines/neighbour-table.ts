@@ -1,10 +1,10 @@
 import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** A machine's neighbour table in the folder that it sees of the host, in lines for `ip -batch`. */
+/** The file in the boot folder that holds a container's neighbour table, as `ip -batch` lines. */
 const neighbourTable = 'neighbours';
 
-/** Leaves a machine's table for it, whole at every moment. A machine that is being removed has no folder any more. */
+/** Writes a container's neighbour table atomically. A missing folder is ignored, because the container is being removed. */
 export async function keepNeighbours(folder: string, lines: string): Promise<void> {
   const file = join(folder, neighbourTable);
   const next = `${file}.new`;
@@ -17,9 +17,9 @@ export async function keepNeighbours(folder: string, lines: string): Promise<voi
 }
 
 /**
- * Shell lines that give a machine a service beside its systemd-networkd, where it has one: that takes off every neighbour that it did
- * not put there, when it starts and whenever it configures the interface anew. The host's table is written again each time, and once
- * after a second, for what went before it could be seen.
+ * Returns shell code that installs a service to restore the neighbour table. systemd-networkd deletes entries that it did not create
+ * whenever it configures the interface. The service rewrites the table after each deletion, and once after a second for deletions that it
+ * missed.
  */
 export function neighboursKept(folder: string): string {
   const units = '/run/systemd/system';

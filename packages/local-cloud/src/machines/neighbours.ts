@@ -1,12 +1,11 @@
-/** Who holds which address on a bridge: address → link-layer address. */
+/** A neighbour table: a map from IP address to MAC address. */
 export type Holders = ReadonlyMap<string, string>;
 
 /**
- * Lines for `ip -batch` that turn one neighbour table into another.
+ * Returns the `ip -batch` lines that turn one neighbour table into another.
  *
- * The bridge does no ARP: each machine and the host know exactly the addresses that were assigned, as permanent
- * entries that no packet can change. So an address moves for everybody when these lines have run, and an address
- * that a guest merely configures is reached by nobody.
+ * The bridge uses no ARP. The host and each container have permanent entries for exactly the assigned addresses, so an address moves as
+ * soon as these lines have run, and one that a guest merely configures is unreachable.
  */
 export function neighbourLines(before: Holders, after: Holders, device: string): string[] {
   const gone = [...before.keys()].filter((ip) => !after.has(ip)).map((ip) => `neigh del ${ip} dev ${device}`);
@@ -16,7 +15,7 @@ export function neighbourLines(before: Holders, after: Holders, device: string):
   return [...gone, ...changed];
 }
 
-/** What one machine must know: the router and every address that is not its own. */
+/** Returns a container's neighbour table: the router and every address except its own. */
 export function viewOf(own: readonly string[], all: Holders, router: readonly [string, string]): Holders {
   return new Map([router, ...[...all].filter(([ip]) => !own.includes(ip))]);
 }

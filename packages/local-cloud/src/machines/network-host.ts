@@ -9,7 +9,7 @@ import { bridgeName, routeMetric } from './names.js';
 import { HostConflict } from './port.js';
 import { createSerial } from './serial.js';
 
-/** A service that lives on a VPC's bridge, for as long as the bridge does: metadata, the endpoint's door. */
+/** A service that runs on a VPC's bridge for the bridge's lifetime, such as the metadata service or the endpoint proxy. */
 export type BridgeService = (network: BridgeNetwork) => Promise<AsyncDisposable>;
 
 /** The VPCs of one cloud. */
@@ -17,7 +17,7 @@ export interface VpcNetworks {
   create(vpcId: string, cidr: string): Promise<void>;
   remove(vpcId: string): Promise<void>;
   get(vpcId: string): BridgeNetwork;
-  /** Ends what runs on the bridges, in this process; the bridges themselves are swept. */
+  /** Stops the bridges' services in this process. The bridges themselves are removed by cleanup. */
   closeServices(): Promise<void>;
 }
 
@@ -50,7 +50,7 @@ export function createNetworks(
     try {
       live.set(vpcId, await opened(host, facts, services));
     } finally {
-      // Not before: the wider blackhole is there by now, so no address has been without one.
+      // Remove the narrower blackholes only now that the wider one exists, so that no address is ever uncovered.
       await removeNarrower();
     }
   };
@@ -81,7 +81,7 @@ export function createNetworks(
   };
 }
 
-/** All of it or nothing: what is only partly created is taken down again before the error goes on. */
+/** Creates a bridge with its blackhole route and services, and rolls everything back on failure. */
 async function opened(
   { cloudId, engine, stateDir }: Pick<HostContext, 'cloudId' | 'engine' | 'stateDir'>,
   facts: BridgeFacts,
@@ -99,7 +99,7 @@ async function opened(
   }
 }
 
-/** All of them, or none: what has started ends again when another one fails. */
+/** Starts all services, and stops the started ones if any fails. */
 async function started(
   network: BridgeNetwork,
   services: readonly BridgeService[],

@@ -34,8 +34,8 @@ function responder(name: string): string {
 }
 
 /**
- * Lets a machine ask at an address, over and over for at most 20 s, until `awaited` answers, and note when who did (epoch in
- * ms): what the asking itself takes from outside, a program started in a machine, is no part of that. Ends after the first answer.
+ * Makes an instance poll an address for up to 20 s until `awaited` answers, and record the time of each answer (epoch ms). Measuring inside
+ * the instance excludes the cost of `docker exec`. Resolves after the first answer.
  */
 function lookOut(machine: string, address: string, awaited: string): Promise<unknown> {
   const program = [
@@ -47,20 +47,20 @@ function lookOut(machine: string, address: string, awaited: string): Promise<unk
   return cloud.run(machine, `${start} timeout 10 sh -c 'until [ -s /run/seen ]; do sleep 0.02; done'`);
 }
 
-/** When the machine that looks out has first seen who it awaits; undefined while it has not. */
+/** Returns when the polling instance first reached `awaited`; undefined if it has not yet. */
 async function seenAt(machine: string, awaited: string): Promise<number | undefined> {
   const { output } = await cloud.run(machine, 'cat /run/seen');
   const line = output.split('\n').find((one) => one.endsWith(` ${awaited}`));
   return line === undefined ? undefined : Number.parseInt(line, 10);
 }
 
-/** Who answers at an address for a machine; empty when nobody does within half a second. */
+/** Returns the name of the instance that answers at an address; empty if none does within half a second. */
 async function seenFrom(machine: string, address: string): Promise<string> {
   const ask = `timeout 0.5 bash -c 'exec 3<>/dev/tcp/${address}/7000; head -n 1 <&3' 2>/dev/null`;
   return (await cloud.run(machine, ask)).output.trim();
 }
 
-/** The same from this host. */
+/** Returns the name of the instance that answers this host at an address. */
 function seenFromHost(address: string): Promise<string> {
   return new Promise((resolve) => {
     const socket = createConnection({ host: address, port: 7000 });
@@ -128,7 +128,7 @@ test('the old holder is cut off although it keeps the address configured and cla
   await addresses('i-a', 10);
 });
 
-test('an address that nobody assigned leads nowhere, however the guest configures it', async () => {
+test('an unassigned address is unreachable, however the guest configures it', async () => {
   await configure('i-a', 'add', 66);
   await cloud.run('i-a', 'ip link set eth0 arp on');
   expect(await seenFrom('i-c', `${cloud.prefix}.0.66`)).toBe('');
@@ -179,15 +179,15 @@ test('a CIDR that the host already uses is refused by name', async () => {
     'a route through docker0',
   );
   await expect(cloud.host.networks.create('vpc-y', '10.204.0.128/25')).rejects.toThrow(HostConflict);
-  // Whoever asks beforehand is told of both.
+  // blocksOfThisMachine lists both blocks.
   expect(await blocksOfThisMachine()).toEqual(expect.arrayContaining([route?.dst, '10.204.0.0/24']));
   await expect(cloud.host.networks.create('vpc-z', '10.0.0.0/8')).rejects.toThrow('between /16 and /28');
 });
 
-test("a dial to an unused address of a VPC, also of a removed one, never leaves by the host's default route", async () => {
+test("traffic to an unused address of a VPC, even a removed one, never takes the host's default route", async () => {
   await cloud.host.networks.create('vpc-gone', '10.205.0.0/24');
   await cloud.host.networks.remove('vpc-gone');
-  // Long enough for a removal that did not wait to have happened.
+  // Wait long enough that an immediate removal of the route would have happened.
   await sleep(500);
   const after = await routeTo('10.205.0.9');
   expect(after.stderr).toContain('Invalid argument');
@@ -217,11 +217,11 @@ test('machines know each other by the names that EC2 gives them, forward and bac
   const resolve = (words: string) => cloud.run('i-b', `getent hosts ${words} | tr -s ' '`);
   const name = 'ip-10-204-0-10.eu-west-1.compute.internal';
   expect((await resolve(name)).output.trim()).toBe(`${cloud.prefix}.0.10 ${name}`);
-  // The domain is the one that is searched, as on EC2.
+  // The EC2 domain is in the search list, as on EC2.
   expect((await resolve('ip-10-204-0-10')).output).toMatch(/^10\.204\.0\.10 /);
   expect((await resolve(`${cloud.prefix}.0.10`)).output.trim()).toBe(`${cloud.prefix}.0.10 ${name}`);
   expect((await resolve('ip-10-204-0-99.eu-west-1.compute.internal')).output).toBe('');
-  // Also where nothing else is let out.
+  // DNS works even if all other egress is blocked.
   await cloud.host.machines.setTraffic('i-b', closedTraffic);
   expect((await resolve(name)).output.trim()).toBe(`${cloud.prefix}.0.10 ${name}`);
   await cloud.host.machines.setTraffic('i-b', openTraffic);

@@ -12,8 +12,8 @@ interface KeptFile {
 }
 
 /**
- * Does a job while /etc/environment of a machine, running or not, holds nothing of the cloud; afterwards it is as before.
- * A kill in between costs the machine these lines until its next boot.
+ * Runs a job with the cloud's lines removed from a container's /etc/environment, then restores them. If the process is killed in between,
+ * they are missing until the next boot.
  */
 export async function withOwnEnvironment(
   container: Docker.Container,
@@ -30,7 +30,7 @@ export async function withOwnEnvironment(
   }
 }
 
-/** A plain file as the engine sees it, without anything of the guest's being run; undefined when there is none. */
+/** Reads a regular file through Docker, without running guest code. Undefined if it does not exist. */
 async function readFile(container: Docker.Container, path: string): Promise<KeptFile | undefined> {
   const archive = await ignoringAbsence(container.getArchive({ path }));
   if (archive === undefined) return undefined;
@@ -48,6 +48,6 @@ async function writeFile(container: Docker.Container, directory: string, file: K
   const archive = pack();
   archive.entry({ ...file.header, size: Buffer.byteLength(file.content) }, file.content);
   archive.finalize();
-  // Through a stream of Node's own: tar-stream's is not one that the engine's client recognises.
+  // dockerode does not recognize tar-stream's stream type, so pipe it through a Node.js stream.
   await container.putArchive(archive.pipe(new PassThrough()), { path: directory });
 }

@@ -3,11 +3,10 @@ import type { TrafficPolicy } from './traffic-policy.js';
 import type { Enforcement } from './traffic-self-test.js';
 
 /**
- * What the API side of the cloud asks of the host: machines, networks, block devices and images that are real.
+ * The host backend that provides real containers, networks, block devices and images to the API layer.
  *
- * The API side owns every EC2 rule (ids, states, errors, idempotency, eventual consistency). The host side owns
- * no rule: it does what it is told, returns when it has really happened, and is idempotent, so that a caller who
- * lost an answer may ask again. Ids are EC2's (`i-…`, `vol-…`, `ami-…`, `vpc-…`) and are the only names used here.
+ * The API layer owns every EC2 rule (ids, states, errors, idempotency, eventual consistency). Host operations only execute: each is
+ * idempotent and resolves once it has taken effect. Resources are identified only by their EC2 ids (`i-…`, `vol-…`, `ami-…`, `vpc-…`).
  */
 export interface MachineHost {
   readonly networks: NetworkHost;
@@ -17,19 +16,19 @@ export interface MachineHost {
   readonly disturb: Disturbances;
   /** Whether policies of {@link MachineControl.setTraffic} are in force here. */
   readonly enforcement: Enforcement;
-  /** What runs the machines. */
+  /** The software that runs the instances. */
   readonly software: readonly Software[];
   /** Removes everything this cloud made on the host. Safe to call twice and after a crash. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** A program that a cloud stands on. */
+/** The name and version of a program that a cloud depends on. */
 export interface Software {
   readonly name: string;
   readonly version: string;
 }
 
-/** One bridge per VPC, with the blackhole route that keeps a dial to its CIDR on this machine. */
+/** Manages one bridge per VPC, with a blackhole route that keeps traffic to its CIDR block on this host. */
 export interface NetworkHost {
   /** Fails with {@link HostConflict} when the CIDR overlaps a route or bridge that the host already has. */
   create(vpcId: string, cidr: string): Promise<void>;
@@ -52,32 +51,32 @@ export interface MachineSpec {
   readonly hostname: string;
   readonly vcpus: number;
   readonly memoryMiB: number;
-  /** Whether the root file system is a machine's own from before, and no image's: the machine id in it stays. */
+  /** True if the root file system is an instance's earlier root rather than an image, so its machine id is kept. */
   readonly keepsMachineId?: boolean;
-  /** Whether its system does not boot, whatever there is in its files: the kernel finds none. */
+  /** Simulates a system that fails to boot, regardless of its files. */
   readonly failsToBoot?: boolean;
 }
 
-/** How a machine stopped or whether it runs; read from the container engine, never remembered. */
+/** A container's state, always read from the engine and never cached. */
 export type MachineState = 'running' | 'stopped' | 'absent';
 
 export interface MachineControl {
-  /** Makes the machine, which does not run yet. */
+  /** Creates the container without starting it. */
   make(spec: MachineSpec): Promise<void>;
-  /** Boots it; returns once its init system runs (not once sshd answers). */
+  /** Boots the container, and resolves once its init system runs. sshd may start later. */
   start(instanceId: string): Promise<void>;
-  /** Clean shutdown; `force` pulls the plug after the grace period in seconds (0 = at once). */
+  /** Shuts the container down, and kills it after the grace period in seconds (0 kills it immediately). */
   stop(instanceId: string, options: { readonly graceSeconds: number }): Promise<void>;
   reboot(instanceId: string): Promise<void>;
   /**
-   * Shuts the machine down and boots it from another image: addresses and volumes stay, its root file system goes. When it
-   * does not come up, it boots from the old one again and the error goes on.
+   * Reboots the container from another image, discarding its root file system but keeping addresses and volumes. If it does not boot, the
+   * old root is restored and the error is rethrown.
    */
   replaceRoot(spec: MachineSpec): Promise<void>;
   /**
-   * Shuts the machine down and gives it another root file system, without booting it; addresses and volumes stay. The files
-   * that it had are an image afterwards, under `keepAs`, or gone. When it fails, the machine is down and as it was. Where a host
-   * does not have it, {@link replaceRoot} is used, and roots cannot be kept.
+   * Stops the container and swaps its root file system without booting; addresses and volumes stay. The old files are saved as the image
+   * `keepAs`, or discarded. On failure the container is stopped but unchanged. Hosts without this method fall back to {@link replaceRoot}
+   * and cannot keep old roots.
    */
   changeRoot?(spec: MachineSpec, keepAs?: string): Promise<void>;
   /** Removes the machine and its root file system. */
@@ -85,24 +84,23 @@ export interface MachineControl {
   state(instanceId: string): Promise<MachineState>;
   /** Calls back when a machine stops by itself (shutdown inside the guest, crash). Returns the unsubscribe. */
   onExit(listener: (instanceId: string) => void): () => void;
-  /** Calls back when a machine has stopped, whoever stopped it and for however short a time. Returns the unsubscribe. */
+  /** Calls back whenever a container stops, for any reason and however briefly. Returns the unsubscribe function. */
   onStopped(listener: (instanceId: string) => void): () => void;
   /** The console as text: boot messages and whatever the guest wrote to /dev/console, host keys included. */
   console(instanceId: string): Promise<string>;
   /**
-   * The private addresses the network delivers to this machine from now on, primary first. An address taken
-   * away is not delivered any more even if the guest still has it configured; one added reaches the machine at
-   * once after the guest configures it. Neighbours (other machines, the host) follow within a second.
+   * Sets the private addresses routed to this instance, primary first. A removed address stops working even if the guest still has it
+   * configured, and an added one works as soon as the guest configures it. Other instances and the host follow within a second.
    */
   setAddresses(instanceId: string, privateIps: readonly string[]): Promise<void>;
   /**
-   * The public address that leads to this machine from now on, in place of the one before; undefined takes it away.
-   * Fails with {@link HostConflict} when it is outside 198.18.0.0/15 or somebody else's.
+   * Replaces the instance's public address; undefined removes it. Fails with {@link HostConflict} if the address is in use or outside
+   * 198.18.0.0/15.
    */
   setPublicAddress(instanceId: string, publicIp: string | undefined): Promise<void>;
   /**
-   * What passes this machine's interface from now on, where {@link MachineHost.enforcement} says that this host can.
-   * May be called before the machine exists; until it is, nothing passes but the cloud's own services.
+   * Sets the instance's firewall policy, if {@link MachineHost.enforcement} allows. It may be called before the container exists. Until it
+   * is called, only the cloud's own services are reachable.
    */
   setTraffic(instanceId: string, policy: TrafficPolicy): Promise<void>;
 }
@@ -114,7 +112,7 @@ export interface VolumeHost {
     options: { readonly sizeGiB: number; readonly fromSnapshot?: string },
   ): Promise<void>;
   remove(volumeId: string): Promise<void>;
-  /** Makes a volume larger, attached or not; a machine that has it sees the new size at once. Absent where that cannot be done. */
+  /** Enlarges a volume, whether attached or not. Its instance sees the new size immediately. Omitted by hosts without support. */
   grow?(volumeId: string, sizeGiB: number): Promise<void>;
   /**
    * Makes the block device appear in the machine (running or stopped) as `device` (e.g. `/dev/xvdf`) and as
@@ -122,8 +120,8 @@ export interface VolumeHost {
    */
   attach(volumeId: string, instanceId: string, device: string): Promise<void>;
   /**
-   * Takes the device away. `busy` when the guest still has it open or mounted and `force` is false: nothing has
-   * changed then. With `force` the device is torn away and what was not synced is lost.
+   * Detaches the device. Returns `busy` without any change if the guest has it open or mounted and `force` is false. A forced detach loses
+   * unsynced writes.
    */
   detach(
     volumeId: string,
@@ -135,15 +133,15 @@ export interface VolumeHost {
   removeSnapshot(snapshotId: string): Promise<void>;
   /** Copies a snapshot's bytes to a file that outlives the cloud; shares blocks where the file system can. */
   keepSnapshot(snapshotId: string, file: string): Promise<void>;
-  /** Makes a kept file known as a snapshot of this cloud; it may be removed without harm to the file. */
+  /** Registers a stored file as a snapshot of this cloud. Removing the snapshot does not affect the file. */
   adoptSnapshot(snapshotId: string, file: string): Promise<void>;
 }
 
-/** Who waits for a base that may have to be made, which takes minutes. */
+/** The progress callback and abort signal for building a base image, which takes minutes. */
 export interface BaseWatch {
-  /** Told what is being done, as a sentence without its full stop. */
+  /** Receives progress messages, without a final full stop. */
   readonly tell?: ((phase: string) => void) | undefined;
-  /** Aborted when the cloud goes down: nobody waits for the base any more. */
+  /** Aborted when the cloud stops and the base image is no longer needed. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -160,20 +158,20 @@ export interface ImageHost {
   /** A flattened image of the machine's root file system: nothing deleted survives in it. Devices not included. */
   capture(imageId: string, instanceId: string): Promise<void>;
   /**
-   * Keeps the machine's root file system as it is at this moment, at once and whether or not it runs. Unlike an image it may still
-   * hold what was deleted, as a snapshot of a disk does. Absent where that cannot be done.
+   * Saves the container's current root file system quickly, whether or not it is running. Like a disk snapshot, it may still contain
+   * deleted data. Omitted by hosts without support.
    */
   freeze?(imageId: string, instanceId: string): Promise<void>;
   remove(imageId: string): Promise<void>;
   /** Keeps the image's files beyond this cloud under a name, until `forget`. Returns the digest of the files. */
   keep(imageId: string, name: string): Promise<string>;
-  /** Makes what was kept under a name known as `imageId`; fails when it is gone or its digest is another one. */
+  /** Registers a stored image as `imageId`. Fails if it is missing or its digest differs. */
   adopt(imageId: string, kept: { readonly name: string; readonly content: string }): Promise<void>;
-  /** Takes a kept name away; machines and clouds that use the files keep them. */
+  /** Removes a stored image's name. Containers and clouds that use its files are unaffected. */
   forget(name: string): Promise<void>;
 }
 
-/** The host already uses what was asked for; the message names it. */
+/** A requested address or network conflicts with one that the host already uses. */
 export class HostConflict extends Error {
   override readonly name = 'HostConflict';
 }

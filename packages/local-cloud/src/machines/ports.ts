@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { inNamespace } from './namespace.js';
 import { quickCommand } from './quick-command.js';
 
-/** A running machine's place on its bridge, read from the kernel. */
+/** A running container's process id and MAC address on its bridge. */
 export interface Port {
   readonly pid: number;
   readonly mac: string;

@@ -11,27 +11,27 @@ import { containerName, label } from './names.js';
 import { resumed } from './disturb.js';
 import { until } from '../until.js';
 
-/** systemd takes PID 1 over within milliseconds; a machine that has not done so by then never will. */
+/** The time limit for systemd to become PID 1, which normally takes milliseconds. */
 const initDeadlineMs = 30_000;
 
 /**
- * Lines of the console in the message about a machine that does not boot. The reason is there: "Too many open files"
- * stands for the host's fs.inotify.max_user_instances, of which a machine takes about six of the usual 128.
+ * The number of console lines in a boot failure message. "Too many open files" there points to the host's fs.inotify.max_user_instances:
+ * each container uses about six of the usual 128.
  */
 const consoleTail = 6;
 
-/** Switching machines on and off. Not for two callers at once on the same machine. */
+/** Starts and stops containers. Not safe for concurrent calls on the same container. */
 export interface Power {
   /** Boots the machine and plugs it into its network; returns when its init system runs. */
   on(instanceId: string): Promise<void>;
-  /** Clean shutdown within the grace period in seconds, then the plug; 0 pulls it at once. */
+  /** Shuts the container down, and kills it after the grace period in seconds (0 kills it immediately). */
   off(instanceId: string, graceSeconds: number): Promise<void>;
-  /** What an exit was: our own doing, a reboot that the guest asked for (done here), or a stop by itself. */
+  /** Classifies a container's exit as a requested stop (`nothing`), a guest reboot (which this performs) or an unexpected stop. */
   afterExit(instanceId: string): Promise<'nothing' | 'rebooted' | 'stopped-by-itself'>;
 }
 
 export function createPower(host: HostContext): Power {
-  /** Machines that we stopped ourselves, until their next start: their end is an answer, not an event. */
+  /** Containers that were stopped on request. Their exits are not reported as events. */
   const stoppedByUs = new Set<string>();
   const container = (id: string): Docker.Container =>
     host.engine.getContainer(containerName(host.cloudId, id));
@@ -59,7 +59,7 @@ export function createPower(host: HostContext): Power {
     on,
     off: async (id, graceSeconds) => {
       stoppedByUs.add(id);
-      // A guest that stands still does not hear the request to shut down: its plug is pulled.
+      // A paused guest cannot handle the shutdown signal, so it is killed.
       const isPaused = (await ignoringAbsence(container(id).inspect()))?.State.Paused === true;
       if (isPaused) await resumed(container(id));
       if (graceSeconds > 0 && !isPaused)
@@ -90,7 +90,7 @@ async function killed(container: Docker.Container): Promise<void> {
   try {
     await ignoringAbsence(container.kill() as Promise<unknown>);
   } catch (error) {
-    // 409: it is not running.
+    // 409 means that the container is not running.
     if (!hasStatus(error, 409)) throw error;
   }
   await ignoringAbsence(container.wait() as Promise<unknown>);
@@ -98,13 +98,13 @@ async function killed(container: Docker.Container): Promise<void> {
 
 async function initRuns(pid: number): Promise<true | undefined> {
   const status = await readFile(`/proc/${pid}/status`, 'utf8').catch((cause: unknown) => {
-    // What ended will not come up, however long one waits.
+    // The process has exited, so there is no point in waiting longer.
     throw new Error('its first process ended', { cause });
   });
   return takesShutdown(status) ? true : undefined;
 }
 
-/** Whether the guest left word that this exit is a reboot; the next boot removes it. */
+/** Whether the guest wrote the reboot marker before it exited. The next boot removes the marker. */
 async function leftRebootMark(container: Docker.Container): Promise<boolean> {
   const mark = await ignoringAbsence(container.getArchive({ path: rebootMark }));
   if (mark === undefined) return false;

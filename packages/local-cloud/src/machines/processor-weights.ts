@@ -1,21 +1,21 @@
 import type { Engine } from './engine.js';
 import { containerName } from './names.js';
 
-/** The engine's usual weight of a container. */
+/** Docker's default CPU shares of a container. */
 const usual = 1024;
 
-/** The weight of a new machine, as the engine counts CPU shares. */
+/** The reduced CPU shares of a booting container. */
 export const newMachineShares: number = usual / 8;
 
-/** A machine boots within a second on a host that has time for it, and its first services start right after that. */
+/** How long a container keeps its reduced CPU shares (ms). On an idle host it boots within a second and then starts its services. */
 const bootMs = 5_000;
 
 /**
- * How machines share the host's processors while there are not enough of them. On EC2 each has its own, and one that boots
- * takes nothing from those that serve; here a new one gives way to them.
+ * Gives booting containers less CPU than running ones when the host is overloaded. On EC2 a booting instance takes no CPU from others, and
+ * this approximates that.
  */
 export interface ProcessorWeights extends Disposable {
-  /** A machine has begun to boot; a while later it weighs as much as any other, from then on. */
+  /** Called when a container starts booting. It gets the normal CPU shares a few seconds later. */
   booted(instanceId: string): void;
 }
 
@@ -26,7 +26,7 @@ export function createProcessorWeights(engine: Engine, cloudId: string): Process
       const timer = setTimeout(() => {
         timers.delete(timer);
         const container = engine.getContainer(containerName(cloudId, instanceId));
-        // One that has gone meanwhile needs none.
+        // Ignore failures, because the container may have been removed.
         container.update({ CpuShares: usual }).catch(() => undefined);
       }, bootMs).unref();
       timers.add(timer);

@@ -8,18 +8,18 @@ import { routeMetric, ruleComment } from './names.js';
 import { HostConflict } from './port.js';
 
 /**
- * Public addresses come from the benchmarking block (RFC 2544), which nobody routes: an address of AWS' own would be
- * a real host's again as soon as the machine is gone. They answer on this host and for machines of the same VPC.
+ * Public addresses come from the unrouted benchmarking range (RFC 2544), because a real AWS address would reach a real host once the
+ * instance is gone. They are reachable from this host and from the same VPC.
  */
 const publicAddressRange = '198.18.0.0/15';
 
 /**
- * The source that a machine sees when a neighbour without a public address dials its public one, as behind a NAT gateway.
- * No machine gets this address: the cloud draws none that ends in 255.
+ * The source address that an instance sees when a peer without a public address connects to its public one, as with a NAT gateway. It is
+ * never assigned, because assigned addresses do not end in 255.
  */
 const natAddress = '198.19.255.255';
 
-/** Makes `publicIp` lead to `privateIp`. Throws {@link HostConflict} outside the range or when another has it. */
+/** Routes `publicIp` to `privateIp`. Throws {@link HostConflict} if it is outside the range or already in use. */
 export async function addPublicAddress(
   cloudId: string,
   network: BridgeFacts,
@@ -27,7 +27,7 @@ export async function addPublicAddress(
 ): Promise<void> {
   const { publicIp, privateIp } = addresses;
   await refuseTaken(cloudId, network.bridge, publicIp);
-  // Under the machine's own route, so that a dial never leaves the host after the machine is gone either.
+  // The blackhole has lower priority than the instance's route, and keeps traffic on the host after the instance is gone.
   await addBlackhole(cloudId, publicAddressRange);
   await hostCommand('ip', ['route', 'replace', `${publicIp}/32`, 'dev', network.bridge]);
   const comment = ruleComment(cloudId, network.vpcId);
@@ -38,22 +38,22 @@ export async function addPublicAddress(
     { table: 'nat', chain: 'PREROUTING', match: ['-i', network.bridge, ...to], place: 'last' },
     comment,
   );
-  // A machine that dials its neighbour's public address must get the answer from that address, so through the router. The
-  // neighbour sees its public address, as on EC2, and never the router's, which is the operator's and may be let in where
-  // machines are not. Who has none is seen by one address for all: last, because the rule of who has one may come later.
+  // Traffic to a peer's public address needs SNAT, so that replies return through the router. As on EC2 the peer sees the caller's public
+  // address, never the router's, which security groups may trust as the operator. Callers without one share `natAddress`; that rule is
+  // last, so that specific rules added later take precedence.
   const dials = ['-m', 'conntrack', '--ctorigdst', publicAddressRange, '-j', 'SNAT', '--to-source', publicIp];
   await addRule(
     { table: 'nat', chain: 'POSTROUTING', match: ['-s', `${privateIp}/32`, ...dials], place: 'first' },
     comment,
   );
   const dialled = ['-s', network.cidr, '-d', `${privateIp}/32`, '-m', 'conntrack', '--ctorigdst', publicIp];
-  // This host's own address is in the block too, and stays what it is.
+  // The host's own address is in the VPC's block too, and must not be translated.
   const notLocal = ['-m', 'addrtype', '!', '--src-type', 'LOCAL'];
   const unnamed = [...dialled, ...notLocal, '-j', 'SNAT', '--to-source', natAddress];
   await addRule({ table: 'nat', chain: 'POSTROUTING', match: unnamed, place: 'last' }, comment);
 }
 
-/** Takes it away again; already gone is fine. */
+/** Removes a public address's route and rules, if they exist. */
 export async function removePublicAddress(
   cloudId: string,
   network: BridgeFacts,
@@ -68,7 +68,7 @@ export async function removePublicAddress(
   );
 }
 
-/** Those that lead to it, and those by which its holder and its diallers are seen. */
+/** Removes the DNAT and SNAT rules of a public address. */
 async function removeRulesOf(comment: string, publicIp: string): Promise<void> {
   await removeRules(comment, [`${publicIp}/32`]);
   await removeRules(comment, ['--ctorigdst', publicIp]);

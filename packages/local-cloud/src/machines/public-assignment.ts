@@ -2,7 +2,7 @@ import type { BridgeNetwork } from './bridge-network.js';
 import type { HostContext } from './host-context.js';
 import { addPublicAddress, removePublicAddress } from './public-address.js';
 
-/** Makes a public address, or none, lead to a machine's primary address; the one before leads nowhere afterwards. */
+/** Replaces an instance's public address, or removes it if `publicIp` is undefined. */
 export async function assignPublicAddress(
   host: HostContext,
   instanceId: string,
@@ -17,7 +17,7 @@ export async function assignPublicAddress(
   }
   if (publicIp === undefined) return;
   const privateIp = network.addressesOf(instanceId)[0] ?? '';
-  // Noted first: an address that was half added is taken away with the machine.
+  // Record it first, so that a partly added address is still removed with the instance.
   host.publicIps.set(instanceId, publicIp);
   await addPublicAddress(host.cloudId, network, { publicIp, privateIp });
 }

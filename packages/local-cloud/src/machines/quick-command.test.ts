@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { quickCommand, readEndings, scriptOf } from './quick-command.js';
 
-test('what is asked for at the same time is answered each with its own', async () => {
+test('concurrent commands each get their own output', async () => {
   const asked = [
     quickCommand('cat', [], 'one\n'),
     quickCommand('cat', ['-'], '$HOME `id` \\0 "two"'),
@@ -23,7 +23,7 @@ test('what is asked for at the same time is answered each with its own', async (
   ]);
 });
 
-test('what is asked for by whoever was just answered is answered as well', async () => {
+test('a command issued right after a previous one completes is run too', async () => {
   const turns = async (name: string) => {
     const seen: string[] = [];
     for (const turn of ['a', 'b', 'c']) seen.push(await quickCommand('cat', [], `${name}${turn}`));
@@ -32,7 +32,7 @@ test('what is asked for by whoever was just answered is answered as well', async
   expect(await Promise.all([turns('x'), turns('y')])).toEqual(['xa xb xc', 'ya yb yc']);
 });
 
-test('a word that a shell would read is refused, and hurts nobody else', async () => {
+test('an argument with shell metacharacters is refused without affecting other commands', async () => {
   const asked = [quickCommand('cat', ['$(id)']), quickCommand('cat', [], 'well')];
   expect(await Promise.allSettled(asked)).toMatchObject([
     { reason: { message: '"$(id)" is no plain word of a quick command.' } },
@@ -40,12 +40,12 @@ test('a word that a shell would read is refused, and hurts nobody else', async (
   ]);
 });
 
-test('no input is taken for commands, whatever it looks like', async () => {
+test('input is never interpreted as commands', async () => {
   const input = "end-of-input\n)\necho '$(id)' >&3\n";
   expect(await quickCommand('cat', [], input)).toBe(input.trimEnd());
 });
 
-test('a program that is not there is told of by name', async () => {
+test('a missing program is reported by name', async () => {
   await expect(quickCommand('no-such-program', [])).rejects.toThrow(/^no-such-program failed \(exit 127\)/);
 });
 

@@ -2,13 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { HostCommandFailed, hostCommand } from './host-command.js';
 
-/** A small program of the host, its words, and what it reads. */
+/** A short-running host command: its arguments and standard input. */
 interface QuickCommand {
   readonly words: readonly string[];
   readonly input: string;
 }
 
-/** How one ended, and what it wrote. */
+/** A command's exit code and output. */
 interface Ending {
   readonly exitCode: number;
   readonly stdout: string;
@@ -19,22 +19,21 @@ interface Waiting extends QuickCommand {
   readonly end: (outcome: Ending | Error) => void;
 }
 
-/** None of these programs takes long but for a lock of somebody else's, for which iptables waits 10 s. */
+/** The time limit for a batch. The commands are fast, except that iptables may wait 10 s for its lock. */
 const limitSeconds = 20;
 
-/** Ends the shell with whatever it runs, which would keep our pipe open otherwise; `timeout` signals its whole group. */
+/** `timeout` signals the whole process group, so that no child of the shell keeps the pipe open. */
 const shell = ['timeout', '-k', '1', String(limitSeconds), 'sh', '-s'] as const;
 
-/** What needs no quoting, whatever the shell. */
+/** Matches arguments that need no shell quoting. */
 const plainWord = /^[\w./:-]+$/;
 
 const waiting: Waiting[] = [];
 let isRunning = false;
 
 /**
- * Runs a program that ends within milliseconds, as {@link hostCommand} does, but together with the others that are asked for
- * meanwhile: one shell runs them one after the other. Starting a process copies the page tables of this one, which stands
- * still for so long: 3 ms with 110 MB, 20 ms with 410 MB; and the programs would wait for each other's locks anyhow.
+ * Runs a short command like {@link hostCommand}, but batches concurrent calls into one shell. Each fork blocks this process while its page
+ * tables are copied (3 ms at 110 MB, 20 ms at 410 MB), and the commands would wait for each other's locks anyway.
  */
 export async function quickCommand(file: string, args: readonly string[], input = ''): Promise<string> {
   const words = [file, ...args];
@@ -51,7 +50,7 @@ export async function quickCommand(file: string, args: readonly string[], input 
 
 async function runAll(): Promise<void> {
   isRunning = true;
-  // What is asked for at the same time is here by then.
+  // Yield once, so that commands requested in the same tick join the batch.
   await setImmediate();
   while (waiting.length > 0) {
     const together = waiting.splice(0);
@@ -60,18 +59,18 @@ async function runAll(): Promise<void> {
     );
     together.forEach(({ end }, index) => end(outcomes[index] ?? new Error('The shell told of no ending.')));
   }
-  // In the same breath as the look at what waits: nothing can come in between.
+  // There is no await since the last check of `waiting`, so no command can be missed.
   isRunning = false;
 }
 
 async function endingsOf(commands: readonly QuickCommand[]): Promise<Ending[]> {
-  // Nobody can have this line in what a program reads: it would end there, and the rest be taken for commands.
+  // The here-document delimiter is random, so that no input can end it early and be run as commands.
   const delimiter = `end-of-input-${randomUUID()}`;
   const [program, ...args] = shell;
   return readEndings(await hostCommand(program, args, { input: scriptOf(commands, delimiter) }));
 }
 
-/** The commands as a script that writes, for each: its output, its exit code and its errors, each with a NUL behind it. */
+/** Builds a script that prints each command's output, exit code and stderr, each terminated by NUL. */
 export function scriptOf(commands: readonly QuickCommand[], delimiter: string): string {
   const parts = commands.map(({ words, input }) => {
     const lines = input === '' || input.endsWith('\n') ? input : `${input}\n`;
@@ -81,7 +80,7 @@ export function scriptOf(commands: readonly QuickCommand[], delimiter: string): 
   return `exec 3>&1\n${parts.join('')}`;
 }
 
-/** Reads what a script of {@link scriptOf} wrote. */
+/** Parses the output of a script from {@link scriptOf}. */
 export function readEndings(text: string): Ending[] {
   const fields = text.split('\0');
   const endings: Ending[] = [];

@@ -44,7 +44,7 @@ const web = {
   IpRanges: [{ CidrIp: '203.0.113.0/24' }],
 };
 
-/** A machine of a group that lets nobody log in. */
+/** Launches an instance in a security group that does not allow SSH. */
 async function closedMachine(): Promise<{ instanceId: string; address: string; groupId: string }> {
   const CidrBlock = '10.209.0.0/24';
   const { Vpc: { VpcId } = {} } = await ec2.send(new CreateVpcCommand({ CidrBlock }));
@@ -71,14 +71,14 @@ async function greets(address: string): Promise<true | undefined> {
   return door.banner === 'SSH-' ? true : undefined;
 }
 
-test('where rules cannot be enforced machines stay open, groups are recorded, and the cloud says so', async () => {
+test('where rules cannot be enforced, machines stay reachable, groups are recorded, and the cloud reports it', async () => {
   expect(cloud.enforcesSecurityGroups).toBe(false);
   expect(cloud.whyNotEnforced).toContain('unshare cannot make a network namespace');
   const { instanceId, address, groupId } = await closedMachine();
   await eventually('sshd', () => greets(address));
   const { SecurityGroups } = await ec2.send(new DescribeSecurityGroupsCommand({ GroupIds: [groupId] }));
   expect(SecurityGroups?.[0]?.IpPermissions).toMatchObject([web]);
-  // What would be read at the next boot is not put in force either.
+  // The rules must not be enforced after a reboot either.
   await ec2.send(new RebootInstancesCommand({ InstanceIds: [instanceId] }));
   await cloud.idle();
   await eventually('sshd', () => greets(address));

@@ -2,12 +2,12 @@ import { link, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path';
 import { z } from 'zod';
 
-/** Where all clouds of this host write down that they exist; only root makes clouds. */
+/** The directory in which all clouds on this host register. Only root can start clouds. */
 export const defaultRegistryDir = '/var/lib/local-cloud';
 
 /**
- * One process for ever: an id alone is reused, and after a reboot every number is; the start time (clock ticks since boot,
- * field 22 of /proc/PID/stat) and the boot id are not.
+ * Identifies a process uniquely. A pid can be reused, but not together with the same start time (clock ticks since boot, field 22 of
+ * /proc/PID/stat) and boot id.
  */
 export interface ProcessIdentity {
   readonly pid: number;
@@ -15,7 +15,7 @@ export interface ProcessIdentity {
   readonly bootId: string;
 }
 
-/** Who owns a cloud. */
+/** A registered cloud and the process that owns it. */
 export interface Owner extends ProcessIdentity {
   readonly cloudId: string;
   readonly stateDir: string;
@@ -29,13 +29,13 @@ const ownerSchema: z.ZodType<Owner> = z.object({
   stateDir: z.string(),
 });
 
-/** Writes this process down as the owner; fails when the cloud id is taken. To be called before anything is made. */
+/** Registers this process as a cloud's owner, and fails if the id is taken. Call it before creating any resource. */
 export async function register(registryDir: string, cloudId: string, stateDir: string): Promise<void> {
   const owner: Owner = { cloudId, stateDir, ...(await thisProcess()) };
   await mkdir(join(registryDir, 'clouds'), { recursive: true, mode: 0o700 });
   const whole = join(registryDir, `${cloudId}.${process.pid}.partial`);
   await writeFile(whole, JSON.stringify(owner), { flush: true });
-  // A link fails when the name is taken, and what appears is whole: a half record would look like a dead owner's.
+  // link() is atomic and fails if the name exists. A partial record would look like that of a dead owner.
   await link(whole, ownerFile(registryDir, cloudId))
     .catch((error: unknown) => {
       throw new Error(`A cloud named ${cloudId} exists already on this host.`, { cause: error });
@@ -43,7 +43,7 @@ export async function register(registryDir: string, cloudId: string, stateDir: s
     .finally(() => rm(whole, { force: true }));
 }
 
-/** This process, told apart from every other one that had or will have its id. */
+/** Returns the unique identity of this process. */
 export async function thisProcess(): Promise<ProcessIdentity> {
   return {
     pid: process.pid,
@@ -52,12 +52,12 @@ export async function thisProcess(): Promise<ProcessIdentity> {
   };
 }
 
-/** The last act of a cloud's removal. */
+/** Removes a cloud's registry record, as the last step of its cleanup. */
 export async function unregister(registryDir: string, cloudId: string): Promise<void> {
   await rm(ownerFile(registryDir, cloudId), { force: true });
 }
 
-/** Every cloud written down. A record that cannot be read is passed over: what it owns is not known. */
+/** Lists the registered clouds. Unreadable records are skipped, because their resources are unknown. */
 export async function registered(registryDir: string): Promise<Owner[]> {
   const names = await readdir(join(registryDir, 'clouds')).catch(() => []);
   const ids = names.filter((name) => name.endsWith('.json')).map((name) => name.slice(0, -'.json'.length));
@@ -72,7 +72,7 @@ export async function alive(owner: ProcessIdentity): Promise<boolean> {
   return owner.bootId === (await bootId()) && (await startTime(owner.pid)) === owner.startTime;
 }
 
-/** The owner in a record, or undefined when the record is not whole. */
+/** Parses a registry record; undefined if it is incomplete. */
 export function parseOwner(text: string): Owner | undefined {
   try {
     return ownerSchema.parse(JSON.parse(text));

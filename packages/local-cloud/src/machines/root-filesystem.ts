@@ -7,16 +7,16 @@ import { drained } from './engine-progress.js';
 export interface RootFilesystem {
   readonly image: string;
   readonly from: string;
-  /** What is still to be run in it. */
+  /** A script that must still run in the image to install the base packages. */
   readonly prepare: string;
 }
 
-/** A pull of 30 MB, or the knowledge that no registry answers. */
+/** The time limit for pulling about 30 MB, or for finding that no registry is reachable. */
 const pullTimeoutMs = 60_000;
 
 /**
- * Debian without a container registry where mmdebstrap is installed, else from a registry image that is present or can
- * be pulled. Nothing is installed on the host unasked: where neither is to be had, the error says what to type.
+ * Provides a Debian root file system with mmdebstrap if it is installed, or else from a registry image. Nothing is installed on the host;
+ * if neither is available, the error names the packages to install.
  */
 export async function rootFilesystem(engine: Engine, wanted: WantedRoot): Promise<RootFilesystem> {
   const { tag, suite, tell } = wanted;

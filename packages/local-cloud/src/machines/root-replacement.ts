@@ -7,10 +7,10 @@ import { containerName } from './names.js';
 import type { MachineSpec } from './port.js';
 import type { Power } from './power.js';
 
-/** What a guest gets to shut down before its root file system is taken from under it, in seconds. */
+/** The guest's shutdown grace period before its root file system is replaced, in seconds. */
 const shutdownSeconds = 60;
 
-/** Shuts a machine down and gives it the root file system of an image; it is not booted. What it had is kept under `keepAs`. */
+/** Stops a container and gives it an image's root file system without booting it. The old files are saved as `keepAs`. */
 export async function changeRoot(
   host: HostContext,
   power: Power,
@@ -32,9 +32,8 @@ export async function changeRoot(
 }
 
 /**
- * Gives a machine the root file system of another image; its addresses, attached volumes and link-layer address stay. The
- * old one is put aside until the new one has booted: when it does not, the machine boots from the old one again, and the
- * error goes on.
+ * Reboots a container with another image's root file system, keeping its addresses, volumes and MAC address. If the new root does not boot,
+ * the old one is restored and the error is rethrown.
  */
 export async function replaceRoot(host: HostContext, power: Power, spec: MachineSpec): Promise<void> {
   const id = spec.instanceId;
@@ -51,7 +50,7 @@ export async function replaceRoot(host: HostContext, power: Power, spec: Machine
       host.engine.getContainer(name).remove({ force: true, v: true }) as Promise<unknown>,
     );
     await host.engine.getContainer(aside).rename({ name });
-    // It was for the new root; the old one keeps its identity.
+    // Discard the first-boot files staged for the new root, so that the old one keeps its machine id.
     await endFirstBoot(bootFolder(host.stateDir, id));
     await power.on(id);
     throw error;

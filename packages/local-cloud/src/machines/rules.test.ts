@@ -33,7 +33,7 @@ test('a block is within one that is as wide or wider and shares its addresses', 
   expect(isWithin('10.1.0.0/24', '10.0.0.0/16')).toBe(false);
 });
 
-test('host bits of a block are ignored; what is no block is undefined', () => {
+test('host bits of a block are ignored, and an invalid block is undefined', () => {
   expect(block('10.0.3.7/16')).toEqual(block('10.0.0.0/16'));
   for (const text of ['10.0.0.0/33', '10.0.0/16', '10.0.0.0/x', 'default', '10.0.0.256', '010.1.1.1/']) {
     expect([text, parseBlock(text)]).toEqual([text, undefined]);
@@ -55,20 +55,20 @@ const routes = JSON.stringify([
   { type: 'blackhole', dst: '10.30.0.0/16', metric: 88 },
 ]);
 
-test('every route of the host but the default one is in the way, also a VPN outside the main table', () => {
+test('every host route except the default one conflicts, including a VPN outside the main table', () => {
   const used = usedBlocks(routes, 88);
   expect(conflictWith(block('10.8.0.0/16'), used)).toBe('10.8.0.0/24 (a route through tun0)');
   expect(conflictWith(block('192.168.0.0/16'), used)).toContain('wlan0');
   expect(conflictWith(block('10.5.0.0/16'), used)).toBeUndefined();
 });
 
-test("another cloud's blackhole is in the way, this cloud's own is not", () => {
+test("another cloud's blackhole conflicts, but this cloud's own does not", () => {
   const used = usedBlocks(routes, 88);
   expect(conflictWith(block('10.20.0.0/24'), used)).toBe('10.20.0.0/16 (a blackhole route)');
   expect(conflictWith(block('10.30.0.0/24'), used)).toBeUndefined();
 });
 
-test('neighbour tables change by what differs only, and removals come first', () => {
+test('neighbour table updates contain only the differences, with removals first', () => {
   const before = new Map([
     ['10.0.0.10', 'aa'],
     ['10.0.0.50', 'aa'],
@@ -144,7 +144,7 @@ test('the mount points of a device are found by its number, blanks included', ()
   expect(mountsOf(mountinfo, 300)).toEqual(['/data', '/da ta']);
 });
 
-test('device names are those of EC2, anything else is none', () => {
+test("only EC2's device names are accepted", () => {
   expect(deviceName('/dev/xvdf')).toBe('/dev/xvdf');
   expect(deviceName('sdf')).toBe('/dev/sdf');
   for (const name of ['/dev/../etc/passwd', '/dev/a b', '/dev/', 'x;y', '/dev/disk/x']) {
@@ -165,13 +165,13 @@ Acquire::ftp::Proxy "";`;
   ]);
 });
 
-test('the start of a process is read past any name, and one that has ended has none', () => {
+test("a process's start time is parsed despite any name, and a zombie has none", () => {
   const rest = Array.from({ length: 30 }, (_, index) => String(index + 4)).join(' ');
   expect(startTimeOf(`12 (a) b ) S ${rest}`)).toBe('22');
   expect(startTimeOf(`12 (a) Z ${rest}`)).toBeUndefined();
 });
 
-test('a record that is not whole has no owner', () => {
+test('an incomplete record has no owner', () => {
   const owner = { cloudId: 'a', pid: 1, startTime: '2', bootId: 'b', stateDir: '/x' };
   expect(parseOwner(JSON.stringify(owner))).toEqual(owner);
   expect([parseOwner(''), parseOwner('{"cloudId":"a"}')]).toEqual([undefined, undefined]);
@@ -207,7 +207,7 @@ test("a machine gets the CPUs the host has when its type has more, and its type'
   expect([HostConfig?.NanoCpus, HostConfig?.Memory]).toEqual([2e9, 512 * 2 ** 20]);
 });
 
-test('a new machine gives way to those that serve', () => {
+test('a new machine gets a lower CPU weight than running ones', () => {
   expect(containerFor(spec, placement).HostConfig?.CpuShares).toBe(128);
 });
 
@@ -217,7 +217,7 @@ test('AppArmor is switched off for machines only where the engine has it', () =>
   expect(containerFor(spec, placement).HostConfig?.SecurityOpt).not.toContain('apparmor=unconfined');
 });
 
-test('a link-layer address is the network’s on engines that know it there, and the container’s on older ones', () => {
+test('the MAC address is set per network on newer engines, and per container on older ones', () => {
   const macAddress = '02:00:00:00:00:0a';
   const made = (apiVersion: string) => {
     const engine = { ...placement.engine, apiVersion };
@@ -226,7 +226,7 @@ test('a link-layer address is the network’s on engines that know it there, and
   };
   const IPAMConfig = { IPv4Address: '10.0.0.10' };
   expect(made('1.43')).toEqual([macAddress, { IPAMConfig }]);
-  // From 1.52 on an engine refuses the other place.
+  // From API 1.52 on, the engine refuses the container-wide setting.
   for (const version of ['1.44', '1.52', '2.0']) {
     expect(made(version)).toEqual([undefined, { IPAMConfig, MacAddress: macAddress }]);
   }

@@ -1,14 +1,12 @@
-/** Limits of one volume, for reads and for writes each; absent: none. */
+/** A volume's I/O limits, which apply to reads and writes separately. An omitted field means unlimited. */
 export interface SpeedLimit {
   readonly bytesPerSecond?: number;
   readonly operationsPerSecond?: number;
 }
 
 /**
- * The cgroup of a machine, in which its block devices are accounted, from /proc/PID/cgroup of its first process;
- * undefined when there is none. On v2 a booted systemd has moved itself to `init.scope` below the machine's own group: processes
- * may not be in a group that hands controllers on to others ("no internal processes", cgroup-v2.rst), and only the group
- * above has `io.max`.
+ * Finds a container's block I/O cgroup in /proc/PID/cgroup of its PID 1; undefined if there is none. On v2, systemd moves itself into
+ * `init.scope` ("no internal processes", cgroup-v2.rst), but only the parent group has `io.max`.
  */
 export function cgroupOf(text: string, version: 'v1' | 'v2'): string | undefined {
   const lines = text.split('\n').map((line) => line.split(':'));
@@ -20,8 +18,8 @@ export function cgroupOf(text: string, version: 'v1' | 'v2'): string | undefined
 }
 
 /**
- * What to write where. Linux, Documentation/admin-guide/cgroup-v1/blkio-controller.rst: 0 lifts a limit; and
- * cgroup-v2.rst, "io.max": `max` does.
+ * Returns the cgroup files and lines that set a limit. A limit is lifted with 0 on v1 (Linux,
+ * Documentation/admin-guide/cgroup-v1/blkio-controller.rst) and with `max` on v2 (cgroup-v2.rst, "io.max").
  */
 export function limitFiles(
   version: 'v1' | 'v2',

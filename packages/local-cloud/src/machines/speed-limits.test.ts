@@ -10,7 +10,7 @@ afterEach(async () => {
   directory = undefined;
 });
 
-/** A place where cgroups are mounted, with one file in it. */
+/** Creates a fake cgroup mount directory with one file in it. */
 async function hierarchies(file: string, text = ''): Promise<string> {
   directory = await mkdtemp(join(tmpdir(), 'local-cloud-test-'));
   await mkdir(dirname(join(directory, file)), { recursive: true });
@@ -24,14 +24,14 @@ test.each([
   ['v1', 'blkio/blkio.weight', ''],
   ['v2', 'cgroup.controllers', 'cpu memory pids\n'],
 ] as const)(
-  '%s: where the kernel slows no volume, each is refused, whether a machine has it or not',
+  '%s: without kernel support, a limit is refused whether or not the volume is attached',
   async (version, file, text) => {
     const limits = createSpeedLimits(version, await hierarchies(file, text));
     await limits.booted('i-1', process.pid);
     for (const at of [undefined, { instanceId: 'i-1', minor: 256 }]) {
       await expect(limits.set('vol-1', slow, at)).rejects.toThrow('no volume can be slowed');
     }
-    // There is nothing to lift either, and that is what was asked for.
+    // Lifting a limit succeeds even without kernel support.
     await limits.set('vol-1', undefined, undefined);
   },
 );
@@ -39,6 +39,9 @@ test.each([
 test.each([
   ['v1', 'blkio/blkio.throttle.read_bps_device', ''],
   ['v2', 'cgroup.controllers', 'cpu io memory\n'],
-] as const)('%s: where it does, the limit waits for whoever gets the volume', async (version, file, text) => {
-  await createSpeedLimits(version, await hierarchies(file, text)).set('vol-1', slow, undefined);
-});
+] as const)(
+  "%s: with kernel support, a detached volume's limit is kept for its next attachment",
+  async (version, file, text) => {
+    await createSpeedLimits(version, await hierarchies(file, text)).set('vol-1', slow, undefined);
+  },
+);

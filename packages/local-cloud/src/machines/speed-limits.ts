@@ -4,16 +4,16 @@ import { cgroupOf, limitFiles, type SpeedLimit } from './speed-limit-files.js';
 
 export type { SpeedLimit } from './speed-limit-files.js';
 
-/** How fast volumes are, for whoever has them attached. */
+/** Applies volumes' I/O limits to the containers that they are attached to. */
 export interface SpeedLimits {
   set(volumeId: string, limit: SpeedLimit | undefined, at: Place | undefined): Promise<void>;
-  /** A volume has come to a machine. */
+  /** Applies a volume's limit after it was attached. */
   attached(volumeId: string, at: Place): Promise<void>;
-  /** It has gone: whoever gets its minor next is not slow. */
+  /** Lifts the limit after a detach, so that the next volume on that minor is not throttled. */
   detached(volumeId: string): Promise<void>;
-  /** A machine has booted, with new cgroups. */
+  /** Reapplies limits after a boot, which creates new cgroups. */
   booted(instanceId: string, pid: number): Promise<void>;
-  /** A machine has stopped. */
+  /** Forgets the process of a stopped container. */
   stopped(instanceId: string): void;
 }
 
@@ -39,7 +39,7 @@ export function createSpeedLimits(version: 'v1' | 'v2', hierarchies: string = cg
     const path = cgroupOf(await readFile(`/proc/${pid}/cgroup`, 'utf8'), version);
     if (path === undefined) throw new Error(noBlockCgroups);
     const root = join(hierarchies, version === 'v1' ? 'blkio' : '', path);
-    // Limits of v2 hold for everything below; those of v1 do not reach the groups that systemd may have made there.
+    // On v2, limits cover descendant cgroups. On v1 they must also be written to each group that systemd created.
     for (const folder of version === 'v1' ? await withSubfolders(root) : [root]) {
       for (const [file, line] of limitFiles(version, minor, limit)) await write(join(folder, file), line);
     }
@@ -47,7 +47,7 @@ export function createSpeedLimits(version: 'v1' | 'v2', hierarchies: string = cg
 
   return {
     set: async (volumeId, limit, at) => {
-      // Asked first, because nothing is written for a volume that no machine has: one sentence for both.
+      // Check kernel support first, so that attached and detached volumes fail with the same error.
       if (limit !== undefined && !(await hasBlockCgroups(version, hierarchies))) {
         throw new Error(noBlockCgroups);
       }
@@ -64,7 +64,7 @@ export function createSpeedLimits(version: 'v1' | 'v2', hierarchies: string = cg
     detached: async (volumeId) => {
       const at = places.get(volumeId);
       places.delete(volumeId);
-      // Of a machine that has gone meanwhile, the cgroup and the limit have gone too.
+      // Ignore failures: if the container is gone, so are its cgroup and the limit.
       if (at !== undefined && limits.has(volumeId)) await apply(at, undefined).catch(() => undefined);
     },
     booted: async (instanceId, pid) => {

@@ -5,10 +5,9 @@ import type { HostContext } from './host-context.js';
 import { containerName } from './names.js';
 
 /**
- * Does a job while a machine stands still and its file systems on a loop minor are synced, so that a copy which takes
- * time is one moment's state: nobody writes, and the kernel has nothing left to write back. (Freezing the file system
- * itself would outlive a killed cloud and hold the device for ever; a paused machine can be removed.) What the
- * machine had not synced is in the copy then: a little more than EBS would have, never less.
+ * Runs a job while a container is paused and its file systems on a loop minor are synced, so that a slow copy is consistent. fsfreeze is
+ * avoided because it would outlive a killed cloud and hold the device forever. The copy also includes unsynced writes, so it may contain
+ * more than an EBS snapshot would, but never less.
  */
 export async function whileStill(
   host: HostContext,
@@ -22,7 +21,7 @@ export async function whileStill(
   if (stopsForIt) await container.pause();
   try {
     const mounts = mountsOf(await readFile(`/proc/${facts.State.Pid}/mountinfo`, 'utf8'), at.minor);
-    // A symbolic link of the guest's could lead this path elsewhere; to sync something else does no harm.
+    // A guest's symbolic link could redirect this path, but syncing another file system is harmless.
     for (const path of mounts) {
       await hostCommand('sync', ['--file-system', `/proc/${facts.State.Pid}/root${path}`]);
     }

@@ -9,7 +9,7 @@ import { loops, unbindLoop } from './loop.js';
 import { createMinorStore } from './minors.js';
 import { imageTag, label, ruleComment } from './names.js';
 
-/** A cloud as its leavings are found: by label, comment, metric and path, with no memory of what it made. */
+/** Identifies a cloud for cleanup, which finds its resources by label, comment, route metric and path. */
 export interface SweptCloud {
   readonly cloudId: string;
   readonly stateDir: string;
@@ -17,9 +17,8 @@ export interface SweptCloud {
 }
 
 /**
- * Removes everything on the host that carries a cloud's name. The order is that of dependence: machines hold loop devices
- * and bridge ports, bridges are named by rules, files are behind loop devices. Finds what is there, so it may be
- * repeated and may follow a kill at any moment. What `down --all` and an orderly end both do.
+ * Removes all of a cloud's resources from the host, for both `down --all` and a normal shutdown. It follows dependency order: containers
+ * hold loop devices and bridge ports, rules name bridges, and loop devices hold files. It is idempotent and safe after a kill at any point.
  */
 export async function sweep(engine: Engine, cloud: SweptCloud): Promise<void> {
   const { cloudId, stateDir, registryDir } = cloud;
@@ -43,10 +42,7 @@ export async function sweep(engine: Engine, cloud: SweptCloud): Promise<void> {
   await removeState(stateDir);
 }
 
-/**
- * A cloud's names are taken off its images, and what has no name goes. An image that an image store keeps has another name,
- * and it stays although this cloud made it.
- */
+/** Removes a cloud's image tags and its dangling images. Images in an image store have another tag and are kept. */
 async function removeImages(engine: Engine, cloudId: string): Promise<void> {
   const own = imageTag(cloudId, '');
   const named = await engine.listImages({ filters: JSON.stringify({ reference: [`${own}*`] }) });
@@ -59,7 +55,7 @@ async function removeImages(engine: Engine, cloudId: string): Promise<void> {
   }
 }
 
-/** A kill in the middle of a forced detach leaves its file immutable. The parent goes too if it is empty. */
+/** Removes the state directory, and its parent if empty. A kill during a forced detach can leave a file immutable. */
 async function removeState(stateDir: string): Promise<void> {
   await hostCommand('chattr', ['-R', '-f', '-i', stateDir]).catch(() => undefined);
   await rm(stateDir, { recursive: true, force: true });

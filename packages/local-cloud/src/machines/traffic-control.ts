@@ -7,23 +7,23 @@ import { createSerial, type Serial } from './serial.js';
 import { closedTraffic, type TrafficPolicy } from './traffic-policy.js';
 import type { Enforcement } from './traffic-self-test.js';
 
-/** What passes each machine's interface: remembered here, in force in the machine while it runs. */
+/** Stores each container's traffic policy and enforces it while the container runs. */
 export interface TrafficControl {
-  /** From now on; a machine that does not run gets it at its next boot, one that does not exist when it is made. */
+  /** Sets a policy. A stopped or not yet created container gets it at its next boot. */
   set(instanceId: string, policy: TrafficPolicy): Promise<void>;
-  /** A machine has a new network namespace: its policy, or the closed one, before anybody knows the way to it. */
+  /** Installs the policy (by default, deny all) in a container's new network namespace, before it becomes reachable. */
   install(at: Place): Promise<void>;
   forget(instanceId: string): void;
 }
 
-/** A running machine, by the process that its network namespace is found by. */
+/** A running container, with the pid that identifies its network namespace. */
 interface Place {
   readonly instanceId: string;
   readonly vpcId: string;
   readonly pid: number;
 }
 
-/** What the policies of one cloud are put in force with. */
+/** The dependencies for enforcing a cloud's traffic policies. */
 export interface TrafficControlOptions {
   readonly engine: Engine;
   readonly cloudId: string;
@@ -35,7 +35,7 @@ export interface TrafficControlOptions {
 export function createTrafficControl(options: TrafficControlOptions): TrafficControl {
   const { engine, cloudId, networks, endpointPort, enforcement } = options;
   const policies = new Map<string, TrafficPolicy>();
-  /** What is in force, so that a change of one machine's rules touches no other machine. */
+  /** The policy currently enforced in each container, so that unchanged ones are not updated. */
   const inForce = new Map<string, { readonly pid: number; readonly policy: string }>();
 
   const queues = new Map<string, Serial>();
@@ -58,7 +58,7 @@ export function createTrafficControl(options: TrafficControlOptions): TrafficCon
     const now = inForce.get(instanceId);
     if (now?.policy === JSON.stringify(policies.get(instanceId))) return;
     const facts = await ignoringAbsence(engine.getContainer(containerName(cloudId, instanceId)).inspect());
-    // One that is just booting, and is not known by its process yet, reads the policy when it is plugged in.
+    // A container that is still booting gets the current policy from `install`.
     if (!facts?.State.Running || facts.State.Pid !== now?.pid) return;
     const { Pid: pid } = facts.State;
     const at = { instanceId, vpcId: facts.Config.Labels[label.vpc] ?? '', pid };

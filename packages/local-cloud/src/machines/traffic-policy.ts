@@ -1,29 +1,29 @@
-/** What a packet must be for a rule to let it pass. */
+/** The protocol and ports that a rule matches. */
 export type TrafficMatch =
   | { readonly kind: 'any' }
   | { readonly kind: 'ports'; readonly protocol: 'tcp' | 'udp'; readonly from: number; readonly to: number }
-  /** Absent: any type, any code. */
+  /** An omitted type or code matches any. */
   | { readonly kind: 'icmp'; readonly type?: number; readonly code?: number }
   /** Another protocol, by its IANA number. */
   | { readonly kind: 'protocol'; readonly number: number };
 
-/** Lets what matches pass from or to one CIDR block. */
+/** Allows matching traffic from or to one CIDR block. */
 export interface TrafficRule {
   readonly match: TrafficMatch;
   readonly peer: string;
 }
 
-/** What passes the interface of a machine; everything else is dropped. */
+/** The traffic that an instance's interface allows. Everything else is dropped. */
 export interface TrafficPolicy {
   readonly ingress: readonly TrafficRule[];
   readonly egress: readonly TrafficRule[];
   /** Addresses that this machine cannot reach and that cannot reach it, whatever the rules say. */
   readonly cutOff: readonly string[];
-  /** Whether this host, as the operator's machine, may be spoken to as the rules say; not about the cloud's services. */
+  /** Whether traffic with the operator's host follows the rules or is blocked. The cloud's own services are unaffected. */
   readonly operator: 'by-rules' | 'cut-off';
 }
 
-/** Everything passes: for machines that stand behind no cloud's rules. */
+/** A policy that allows all traffic. */
 export const openTraffic: TrafficPolicy = {
   ingress: [{ match: { kind: 'any' }, peer: '0.0.0.0/0' }],
   egress: [{ match: { kind: 'any' }, peer: '0.0.0.0/0' }],
@@ -31,5 +31,5 @@ export const openTraffic: TrafficPolicy = {
   operator: 'by-rules',
 };
 
-/** Nothing passes but the cloud's own services: what a machine has before it is told anything else. */
+/** The initial policy of every container, which allows only the cloud's own services. */
 export const closedTraffic: TrafficPolicy = { ingress: [], egress: [], cutOff: [], operator: 'by-rules' };

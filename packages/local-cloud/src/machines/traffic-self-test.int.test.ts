@@ -10,29 +10,29 @@ beforeEach(async () => {
 });
 afterEach(async () => {
   process.env['PATH'] = path;
-  // What was found out here is nobody else's to remember: files of a project share their modules.
+  // Reset the module's cached result, because test files share their modules.
   vi.resetModules();
   await rm(folder, { recursive: true });
 });
 
-/** The outcome in a process that has not asked before. */
+/** Runs the self-test without a cached result. */
 async function triedAnew() {
   vi.resetModules();
   const { enforcementHere } = await import('./traffic-self-test.js');
   return enforcementHere();
 }
 
-/** A program that stands in for one of the host's. */
+/** Installs a stub in place of a host program. */
 async function replaced(name: string, script: string): Promise<void> {
   await writeFile(join(folder, name), `#!/bin/sh\n${script}\n`);
   await chmod(join(folder, name), 0o755);
 }
 
-test('this host enforces what it is told', async () => {
+test('this host enforces traffic policies', async () => {
   expect(await triedAnew()).toEqual({ kind: 'enforced' });
 });
 
-test('without a way to make namespaces groups are recorded only, and the reason is said', async () => {
+test('without network namespaces, groups are only recorded and the reason is reported', async () => {
   for (const place of path.split(':').filter(Boolean)) {
     const names = await readdir(place).catch(() => []);
     for (const name of names.filter((one) => one !== 'unshare')) {
@@ -46,7 +46,7 @@ test('without a way to make namespaces groups are recorded only, and the reason 
   });
 });
 
-test('rules that are taken and do not bite are found out by the packet that passes', async () => {
+test('rules that are accepted but have no effect are detected by a probe', async () => {
   await replaced('iptables-restore', 'cat >/dev/null');
   process.env['PATH'] = `${folder}:${path}`;
   expect(await triedAnew()).toEqual({

@@ -6,28 +6,28 @@ import { hostCommand } from './host-command.js';
 import { enforceTraffic } from './traffic.js';
 import { closedTraffic, openTraffic, type TrafficPolicy } from './traffic-policy.js';
 
-/** Whether this host drops what a policy forbids; tried, not assumed. */
+/** The result of testing whether this host drops the traffic that a policy forbids. */
 export type Enforcement =
   | { readonly kind: 'enforced' }
   | { readonly kind: 'recorded-only'; readonly why: string };
 
-/** The namespaces of a self-test that was killed end by themselves after so many seconds. */
+/** The lifetime of the test namespaces, so that they disappear even if the self-test is killed. */
 const lifetimeSeconds = 20;
 
-/** The kernel refuses a connection within a millisecond; a drop is silence for so many milliseconds. */
+/** How long without a reply counts as dropped (ms). The kernel refuses a connection within a millisecond. */
 const silenceMs = 250;
 
-/** Both ends of a wire that nothing else sees, so that the addresses are in nobody's way. */
+/** The addresses of the isolated veth pair. They cannot conflict with anything on the host. */
 const ends = { near: '10.255.255.1', far: '10.255.255.2' } as const;
 
-/** Of util-linux, as nsenter is. */
+/** unshare comes from util-linux, like nsenter. */
 const isolator = 'unshare';
 
 let result: Promise<Enforcement> | undefined;
 
 /**
- * Tries the very rules that machines get, between two network namespaces of its own: an open policy must let a
- * connection through, a closed one must not. Tried once in the life of this process; touches nothing of the host's.
+ * Tests the real instance firewall rules between two private network namespaces: an open policy must allow a connection and a closed one
+ * must drop it. It runs once per process and does not change the host's network.
  */
 export function enforcementHere(): Promise<Enforcement> {
   result ??= selfTest();
@@ -67,7 +67,7 @@ async function newNamespace(children: ChildProcess[]): Promise<number> {
     Promise.reject(new Error('unshare cannot make a network namespace')),
   );
   await Promise.race([once(child.stdout, 'data'), failed]);
-  // From here on its end is our doing.
+  // From here on the child is killed deliberately, so its exit is not an error.
   failed.catch(() => undefined);
   return child.pid ?? 0;
 }
@@ -84,7 +84,7 @@ async function wire(near: number, far: number): Promise<void> {
   }
 }
 
-/** Nobody listens at the far end: its kernel refuses, which is an answer, unless the packet was dropped. */
+/** Probes a closed port under a policy. "Connection refused" means that the packet passed, and silence that it was dropped. */
 async function tried(near: number, far: number, policy: TrafficPolicy): Promise<string> {
   await enforceTraffic({ pid: far, table: 'used' }, policy, {
     gateway: '10.255.255.254',

@@ -10,7 +10,7 @@ function chain(name: string, policy: TrafficPolicy): string[] {
   return lines.filter((line) => line.startsWith(`-A ${name} `)).map((line) => line.slice(name.length + 4));
 }
 
-/** What the groups' rules alone make of a direction: between the mark's rule and the last drop. */
+/** Returns the rules that security groups contribute to a chain: those between the connection mark rule and the final drop. */
 function decided(name: 'LC-IN' | 'LC-OUT', policy: Partial<TrafficPolicy>): string[] {
   const rules = chain(name, { ...closedTraffic, ...policy });
   return rules.slice(rules.findIndex((rule) => rule.startsWith('-m connmark')) + 1, -1);
@@ -20,7 +20,7 @@ const ssh: TrafficRule = { match: { kind: 'ports', protocol: 'tcp', from: 22, to
 const world = '0.0.0.0/0';
 
 describe('whatever the rules', () => {
-  test('the text swaps our chains in one step and hooks them in once', () => {
+  test('the text replaces the chains atomically and hooks them in once', () => {
     expect(trafficText(closedTraffic, services, false).split('\n')).toEqual([
       ...['*mangle', ':LC-IN - [0:0]', ':LC-OUT - [0:0]', ':LC-TRACK - [0:0]'],
       '-A LC-TRACK -m conntrack --ctdir ORIGINAL -j CONNMARK --set-xmark 0x20000000/0x20000000',
@@ -49,7 +49,7 @@ describe('whatever the rules', () => {
     }
   });
 
-  test('a machine without a door to the endpoint gets no rule for it', () => {
+  test('a machine without access to the endpoint gets no rule for it', () => {
     expect(trafficText(openTraffic, { ...services, endpointPort: undefined }, true)).not.toContain(
       '10.0.0.1',
     );
@@ -57,7 +57,7 @@ describe('whatever the rules', () => {
 });
 
 describe('rules', () => {
-  test('a source in, a destination out', () => {
+  test('ingress rules match the source, and egress rules the destination', () => {
     expect(decided('LC-IN', { ingress: [ssh] })).toEqual([
       '-s 10.9.0.0/24 -p tcp -m tcp --dport 22 -g LC-TRACK',
     ]);
@@ -83,13 +83,13 @@ describe('rules', () => {
 describe('tracking', () => {
   const http: TrafficRule = { match: { kind: 'ports', protocol: 'tcp', from: 80, to: 80 }, peer: world };
 
-  test('what everybody may begin and everybody may be answered on is not tracked', () => {
+  test('traffic that is open to all addresses in both directions is not tracked', () => {
     expect(decided('LC-IN', { ingress: [http], egress: openTraffic.egress })).toEqual([
       '-p tcp -m tcp --dport 80 -j RETURN',
     ]);
   });
 
-  test('it is tracked where answers could not go to everybody', () => {
+  test('traffic is tracked if replies are not allowed to all addresses', () => {
     const narrow = { match: { kind: 'any' }, peer: '10.0.0.0/8' } as const;
     const somePorts = {
       match: { kind: 'ports', protocol: 'tcp', from: 1024, to: 65_535 },
@@ -116,7 +116,7 @@ describe('tracking', () => {
     ]);
   });
 
-  test('ICMP from everybody is tracked', () => {
+  test('ICMP from any address is tracked', () => {
     const ping = { match: { kind: 'icmp' }, peer: world } as const;
     expect(decided('LC-IN', { ingress: [ping], egress: openTraffic.egress })).toEqual([
       '-p icmp -g LC-TRACK',
@@ -124,8 +124,8 @@ describe('tracking', () => {
   });
 });
 
-describe('cuts', () => {
-  test('they stand before everything, established connections included', () => {
+describe('partitions', () => {
+  test('their rules come first and also drop established connections', () => {
     const policy: TrafficPolicy = { ...openTraffic, cutOff: ['10.0.0.11'], operator: 'cut-off' };
     expect(chain('LC-IN', policy).slice(0, 2)).toEqual([
       '-s 10.0.0.11/32 -j DROP',
@@ -137,7 +137,7 @@ describe('cuts', () => {
     ]);
   });
 
-  test('of the operator’s address the services are left, and nothing that a group would let pass', () => {
+  test("at the operator's address only the cloud's services stay reachable", () => {
     const rules = chain('LC-OUT', { ...openTraffic, operator: 'cut-off' });
     const at = (rule: string) => rules.indexOf(rule);
     const drop = at('-d 10.0.0.1/32 -j DROP');

@@ -1,17 +1,17 @@
 import type { TrafficMatch, TrafficPolicy, TrafficRule } from './traffic-policy.js';
 
-/** Where a machine reaches the cloud itself, which no rule of a group filters. */
+/** The address of the cloud's own services, which security groups do not filter. */
 export interface CloudServices {
   /** The router's address: this host's own on the bridge. */
   readonly gateway: string;
-  /** Port of the cloud's endpoint there; undefined when machines have no door to it. */
+  /** The port of the cloud's endpoint on the router; undefined if instances cannot reach it. */
   readonly endpointPort: number | undefined;
 }
 
-/** Our chains in a machine's mangle table: guests flush `filter` for reasons of their own, and hardly ever this one. */
+/** The chains are in the container's mangle table, because guests often flush `filter` but rarely this one. */
 const chains = { in: 'LC-IN', out: 'LC-OUT', track: 'LC-TRACK' } as const;
 
-/** The two rules that lead to them; they are put there once in the life of a network namespace. */
+/** The two rules that jump to the chains. They are added once per network namespace. */
 export const hooks: readonly string[] = [
   `-A PREROUTING -i eth0 -j ${chains.in}`,
   `-A POSTROUTING -o eth0 -j ${chains.out}`,
@@ -29,14 +29,14 @@ const unfiltered = ['169.254.169.254/32', '169.254.169.253/32', '169.254.169.123
 const everywhere = '0.0.0.0/0';
 
 /**
- * A policy as input of `iptables-restore --noflush`, which swaps the chains in one step. `hooked` says whether the
- * table leads to them already.
+ * Renders a policy as input for `iptables-restore --noflush`, which replaces the chains atomically. `hooked` is true if the jump rules
+ * already exist.
  */
 export function trafficText(policy: TrafficPolicy, services: CloudServices, hooked: boolean): string {
   const lines = [
     '*mangle',
     ...Object.values(chains).map((chain) => `:${chain} - [0:0]`),
-    // Only by a packet of whoever began the connection: an answer that some rule lets out must not make it tracked.
+    // Only the initiator's packets mark a connection as tracked, so that a reply that matches some rule does not.
     `-A ${chains.track} -m conntrack --ctdir ORIGINAL -j CONNMARK --set-xmark ${tracked}`,
     ...cuts(policy, services.gateway),
     ...always(services),
@@ -49,13 +49,13 @@ export function trafficText(policy: TrafficPolicy, services: CloudServices, hook
   return `${lines.join('\n')}\n`;
 }
 
-/** First of all, so that they end established connections too, as a broken wire does. */
+/** Returns the partition rules. They come first, so that they also break established connections. */
 function cuts(policy: TrafficPolicy, gateway: string): string[] {
   const addresses = policy.cutOff.flatMap((address) => [
     `-A ${chains.in} -s ${address}/32 -j DROP`,
     `-A ${chains.out} -d ${address}/32 -j DROP`,
   ]);
-  // The router's address is the operator's as a machine sees it, and that of the cloud's services: who began tells them apart.
+  // The operator and the cloud's services share the router's address, so they are distinguished by who initiated the connection.
   const operator =
     policy.operator === 'by-rules'
       ? []
@@ -64,8 +64,8 @@ function cuts(policy: TrafficPolicy, gateway: string): string[] {
 }
 
 /**
- * What a machine has begun towards the operator ends in a partition as well: behind the services, which answer at the same
- * address, and before the groups, because a tracked connection would pass there.
+ * Drops instance-initiated traffic to the operator during a partition. These rules follow those for the cloud's services, which share the
+ * address, and precede the groups' rules, which would pass tracked connections.
  */
 function operatorsAddress({ operator }: TrafficPolicy, gateway: string): string[] {
   if (operator === 'by-rules') return [];
@@ -86,9 +86,8 @@ function always({ gateway, endpointPort }: CloudServices): string[] {
 }
 
 /**
- * One direction. A connection that was let in by a narrow rule is tracked: it goes on whatever becomes of the rule. One
- * that everybody may make, and whose answers may go to everybody on any port, is not tracked: its packets are let pass
- * one by one, and the change of a rule ends it at once. ICMP is always tracked.
+ * Returns the rules for one direction. A connection allowed by a narrow rule is tracked and survives the rule's removal. If a flow is open
+ * to all addresses in both directions, it is untracked and a rule change breaks it immediately. ICMP is always tracked.
  * https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/security-group-connection-tracking.html
  */
 function directed(
@@ -98,7 +97,7 @@ function directed(
 ): string[] {
   const chain = chains[side];
   const verdicts = rules.flatMap((rule) => verdictsOf(side, rule, others));
-  // "We apply the most permissive rule": what is untracked by one rule is not tracked by another.
+  // Untracked rules come first, because AWS says: "We apply the most permissive rule".
   const [untracked, narrow] = [
     verdicts.filter(({ isTracked }) => !isTracked),
     verdicts.filter((v) => v.isTracked),
@@ -141,7 +140,7 @@ function verdictsOf(
   }
 }
 
-/** Whether answers of this protocol may go to everybody, whatever their port. */
+/** Whether the rules allow replies of this protocol to all addresses and ports. */
 function answersAnywhere(rules: readonly TrafficRule[], protocol: 'tcp' | 'udp'): boolean {
   return rules.some(({ match, peer }) => {
     if (peer !== everywhere) return false;

@@ -27,7 +27,7 @@ afterAll(async () => {
   endpoint.close();
 });
 
-/** Answers every line on ports 7000 and 7001 with the same line, for as long as the caller likes. */
+/** Returns shell code that starts line echo servers on ports 7000 and 7001. */
 function echo(): string {
   const program = `use IO::Socket::INET; $SIG{CHLD}="IGNORE"; $s = IO::Socket::INET->new(LocalPort => shift, Listen => 50, ReuseAddr => 1); while (1) { $c = $s->accept or next; next if fork; while (<$c>) { print $c $_; $c->flush } exit }`;
   const start = (port: number) => `setsid perl -e '${program}' ${port} >/dev/null 2>&1 </dev/null &`;
@@ -42,7 +42,7 @@ const everywhere = '0.0.0.0/0';
 const closedBut = (change: Partial<TrafficPolicy>): TrafficPolicy => ({ ...closedTraffic, ...change });
 const set = (id: string, policy: TrafficPolicy) => cloud.host.machines.setTraffic(id, policy);
 
-/** A machine gets an answer from a port; a connect alone would prove nothing. */
+/** Whether an instance gets an echo from a port. A TCP connect alone would prove nothing. */
 async function reaches(
   from: string,
   address: string,
@@ -53,12 +53,12 @@ async function reaches(
   return (await cloud.run(from, ask)).output.trim() === 'hello';
 }
 
-/** A machine gets none. */
+/** Whether an instance gets no echo from a port. */
 async function isKeptFrom(from: string, address: string, port = 7000): Promise<boolean> {
   return !(await reaches(from, address, port, patience.staysAway));
 }
 
-/** A connection that a machine has opened to this host, where it sends back every line. */
+/** Makes an instance connect to this host and echo every line back. */
 async function lineFrom(id: string, server: Server): Promise<Line> {
   const { port } = server.address() as AddressInfo;
   const connected = once(server, 'connection', { signal: AbortSignal.timeout(patience.comes) });
@@ -68,7 +68,7 @@ async function lineFrom(id: string, server: Server): Promise<Line> {
   return lineOf(socket);
 }
 
-/** This host gets an answer, over a connection of its own. */
+/** Whether this host gets an echo over a new connection. */
 async function hostReaches(address: string, port = 7000): Promise<boolean> {
   const open = line(address, port);
   const answered = await open.answers();
@@ -76,7 +76,7 @@ async function hostReaches(address: string, port = 7000): Promise<boolean> {
   return answered;
 }
 
-/** This host gets none. */
+/** Whether this host gets no echo over a new connection. */
 async function hostIsKeptFrom(address: string, port = 7000): Promise<boolean> {
   const open = line(address, port);
   const silent = await open.isSilent();
@@ -84,7 +84,7 @@ async function hostIsKeptFrom(address: string, port = 7000): Promise<boolean> {
   return silent;
 }
 
-/** What a machine gets from the cloud's endpoint. */
+/** Returns the response that an instance gets from the cloud's endpoint. */
 async function endpointFrom(id: string): Promise<string> {
   const { port } = endpoint.address() as AddressInfo;
   return (await cloud.run(id, `bash -c 'exec 3<>/dev/tcp/10.206.0.1/${port}; head -c 8 <&3'`)).output;
@@ -94,11 +94,11 @@ const [a, b] = ['10.206.0.10', '10.206.0.11'];
 const operatorsAddress = '10.206.0.1';
 const operator = `${operatorsAddress}/32`;
 
-test('this host shows that a rule bites', () => {
+test('the self-test finds that this host enforces rules', () => {
   expect(cloud.host.enforcement).toEqual({ kind: 'enforced' });
 });
 
-test('a closed machine lets nothing in, and has its metadata, names and endpoint all the same', async () => {
+test('a closed machine admits nothing, but still reaches metadata, DNS and the endpoint', async () => {
   await set('i-a', closedTraffic);
   expect(await hostIsKeptFrom(a)).toBe(true);
   expect(await isKeptFrom('i-b', a)).toBe(true);
@@ -116,22 +116,22 @@ test('ingress: by address and port, from machines and from this host', async () 
   await set('i-a', closedBut({ ingress: [tcp(7000, operator)] }));
   expect(await isKeptFrom('i-b', a)).toBe(true);
   expect(await hostReaches(a)).toBe(true);
-  // The way over the public address is the same door.
+  // The same rules apply to the public address.
   expect(await hostReaches('198.18.206.10')).toBe(true);
   expect(await hostIsKeptFrom('198.18.206.10', 7001)).toBe(true);
 });
 
-test('ingress: who dials the public address of a machine is not taken for this host, but seen by his own', async () => {
+test("ingress: a machine that connects to a public address is seen by its own public address, not this host's", async () => {
   await set('i-a', closedBut({ ingress: [tcp(7000, operator), tcp(7000, `${b}/32`)] }));
   expect(await isKeptFrom('i-b', '198.18.206.10')).toBe(true);
   await set('i-a', closedBut({ ingress: [tcp(7000, '198.18.206.11/32')] }));
   expect(await reaches('i-b', '198.18.206.10')).toBe(true);
-  // Without one of his own he is nobody's address.
+  // A caller without a public address matches no instance's address.
   await cloud.host.machines.setPublicAddress('i-b', undefined);
   expect(await isKeptFrom('i-b', '198.18.206.10')).toBe(true);
   await set('i-a', closedBut({ ingress: [tcp(7000, everywhere)] }));
   expect(await reaches('i-b', '198.18.206.10')).toBe(true);
-  // The order in which addresses come does not decide who is seen by which.
+  // The result must not depend on the order in which public addresses were assigned.
   await cloud.host.machines.setPublicAddress('i-b', '198.18.206.11');
   await cloud.host.machines.setPublicAddress('i-a', undefined);
   await cloud.host.machines.setPublicAddress('i-a', '198.18.206.10');
@@ -139,7 +139,7 @@ test('ingress: who dials the public address of a machine is not taken for this h
   expect(await reaches('i-b', '198.18.206.10')).toBe(true);
 });
 
-test('egress: what is not let out does not arrive', async () => {
+test('egress: traffic without a rule does not arrive', async () => {
   await set('i-a', closedBut({ egress: [tcp(7000, `${b}/32`)] }));
   expect(await reaches('i-a', b)).toBe(true);
   expect(await isKeptFrom('i-a', b, 7001)).toBe(true);
@@ -169,7 +169,7 @@ test('a tracked connection outlives its rule, a new one does not begin', async (
 });
 
 test('an untracked connection ends with its rule, at once', async () => {
-  // Its answers leave by a rule that tracks what it lets begin: they must not make it tracked.
+  // Replies match an egress rule that tracks outgoing connections, but must not make this connection tracked.
   await set('i-a', closedBut({ ingress: [tcp(7000, everywhere)], egress: openTraffic.egress }));
   const open = line(a);
   expect(await open.answers()).toBe(true);
@@ -178,7 +178,7 @@ test('an untracked connection ends with its rule, at once', async () => {
   open.close();
 });
 
-test('an untracked connection is judged packet by packet: silent without its rule, and going on with it', async () => {
+test('an untracked connection is blocked without its rule, and resumes with it', async () => {
   await set('i-a', openTraffic);
   const open = line(a);
   expect(await open.answers()).toBe(true);
@@ -190,14 +190,14 @@ test('an untracked connection is judged packet by packet: silent without its rul
 });
 
 test('what a machine has opened outlives its egress rule when it is tracked, and ends with it when it is not', async () => {
-  // The first line comes back to those who dial anew; all of them would go round for ever with a machine that echoes.
+  // Echo only the first line, because two echoing peers would loop forever.
   const server = createServer((socket) => {
     socket.on('error', () => undefined).once('data', (text) => socket.write(text));
   });
   await once(server.listen(0, operatorsAddress), 'listening');
   const { port } = server.address() as AddressInfo;
   const out = (peer: string) => ({ egress: [tcp(port, peer)] });
-  // Let out everywhere, but with no answers let in from everywhere: "that flow of traffic is tracked".
+  // Egress to anywhere without matching ingress from anywhere is still tracked. AWS: "that flow of traffic is tracked".
   for (const narrow of [closedBut(out(operator)), closedBut(out(everywhere))]) {
     await set('i-a', narrow);
     const tracked = await lineFrom('i-a', server);
@@ -216,7 +216,7 @@ test('what a machine has opened outlives its egress rule when it is tracked, and
   server.close();
 });
 
-test('a cut ends tracked connections too, and heals', async () => {
+test('a partition breaks tracked connections too, and heals', async () => {
   const rules = { ingress: [tcp(7000, operator), tcp(7000, `${b}/32`)] };
   await set('i-a', closedBut(rules));
   const open = line(a);
@@ -232,7 +232,7 @@ test('a cut ends tracked connections too, and heals', async () => {
   open.close();
 });
 
-test('a machine that is cut off from the operator reaches his address no more, and the services there all the same', async () => {
+test("a machine cut off from the operator cannot reach that address, except for the cloud's services", async () => {
   const server = createServer((socket) => socket.pipe(socket)).listen(0, '10.206.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
@@ -260,7 +260,7 @@ test('the rules hold after a reboot, and a change made while the machine was dow
   expect(await reaches('i-b', a)).toBe(true);
 });
 
-test("a guest's own filter does not open a door, and stays", async () => {
+test("a guest's own firewall rules are kept, but cannot bypass the policy", async () => {
   const tables = async () =>
     (await hostCommand('docker', ['inspect', '-f', '{{.State.Pid}}', `lc-${cloud.cloudId}-i-a`])).trim();
   const inside = async (...args: string[]) => hostCommand('nsenter', ['-t', await tables(), '-n', ...args]);
@@ -272,11 +272,11 @@ test("a guest's own filter does not open a door, and stays", async () => {
   expect(await hostReaches(a)).toBe(true);
   const saved = await inside('iptables-save', '-t', 'mangle');
   expect(saved.split('\n').filter((rule) => rule.startsWith('-A INPUT'))).toHaveLength(1);
-  // However often it was told, the table leads to our chains once.
+  // The jump rule exists only once, regardless of the number of updates.
   expect(saved.split('\n').filter((rule) => rule === '-A PREROUTING -i eth0 -j LC-IN')).toHaveLength(1);
 });
 
-test('a machine of which nothing was said is closed until something is', async () => {
+test('a machine is closed until it gets a policy', async () => {
   const untold = await cloud.launch('i-untold', 15, { traffic: 'untold' });
   await cloud.settled('i-untold');
   await cloud.run('i-untold', echo());

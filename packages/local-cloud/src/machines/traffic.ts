@@ -4,9 +4,8 @@ import { hooks, trafficText, type CloudServices } from './traffic-text.js';
 import type { TrafficPolicy } from './traffic-policy.js';
 
 /**
- * Puts a policy in force in the network namespace of a process, in one step: no packet meets half of it. What else the
- * guest has in its tables stays; an `empty` one, of a namespace that is new, needs no look. Throws HostCommandFailed when the kernel
- * refuses, or when the process is gone.
+ * Applies a policy atomically in a process's network namespace, keeping the guest's own rules. An `empty` table, in a new namespace, is not
+ * checked for existing hooks. Throws HostCommandFailed if the kernel refuses or the process is gone.
  */
 export async function enforceTraffic(
   { pid, table }: { readonly pid: number; readonly table: 'empty' | 'used' },
@@ -23,7 +22,7 @@ async function hasHooks(pid: number): Promise<boolean> {
   return hooks.every((hook) => present.includes(hook));
 }
 
-/** Whether an error of {@link enforceTraffic} only says that the machine has stopped meanwhile. */
+/** Whether an error from {@link enforceTraffic} was caused only by the container having stopped. */
 export async function hasGone(pid: number, error: unknown): Promise<boolean> {
   if (!(error instanceof HostCommandFailed)) return false;
   return inNamespace(pid, ['true']).then(

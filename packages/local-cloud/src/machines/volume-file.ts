@@ -2,28 +2,28 @@ import { link, rename, rm, truncate } from 'node:fs/promises';
 import { HostCommandFailed, hostCommand } from './host-command.js';
 import { followSize } from './loop.js';
 
-/** A volume may be large and the disk slow; the copy still ends. */
+/** The time limit for copying a large volume on a slow disk. */
 const copyTimeoutMs = 30 * 60_000;
 
-/** Copies a volume's bytes: shared blocks where the file system can, else only what is not a hole. Whole or not at all. */
+/** Copies a volume file atomically, as a reflink if the file system supports it and as a sparse copy otherwise. */
 export async function copySparse(from: string, to: string): Promise<void> {
   const partial = `${to}.partial`;
   await hostCommand('cp', ['--reflink=auto', '--sparse=always', from, partial], { timeoutMs: copyTimeoutMs });
   await rename(partial, to);
 }
 
-/** A second name for a file that nobody writes any more, or a copy where its file system is another one. */
+/** Hard-links an immutable file, or copies it if the target is on another file system. */
 export async function linkOrCopy(from: string, to: string): Promise<void> {
   await link(from, to).catch((cause: unknown) => {
     const code = cause instanceof Error && 'code' in cause ? cause.code : undefined;
-    // There already: two images of a store may share a snapshot.
+    // The target may already exist, because two stored images can share a snapshot.
     if (code === 'EEXIST') return undefined;
     if (code === 'EXDEV') return copySparse(from, to);
     throw cause;
   });
 }
 
-/** Copies a volume's bytes at one moment, whoever writes meanwhile; false where the file system cannot share blocks. */
+/** Makes a point-in-time reflink copy of a volume, even during writes. Returns false if the file system has no reflinks. */
 export async function copyShared(from: string, to: string): Promise<boolean> {
   const partial = `${to}.partial`;
   try {
@@ -38,9 +38,9 @@ export async function copyShared(from: string, to: string): Promise<boolean> {
 }
 
 /**
- * Tears a volume from under a machine that still uses it. The kernel keeps a loop device alive until its last user
- * closes it, so the volume's bytes move to a new file and the machine is left with a device of no size, on which every
- * access fails. Order: from `chattr +i` on no write reaches the bytes, so what is copied is one moment's state.
+ * Force-detaches a volume that is in use. The kernel keeps a loop device alive until its last close, so the data moves to a new file and
+ * the guest is left with a zero-size device on which all I/O fails. `chattr +i` comes first and blocks writes, so that the copy is
+ * consistent.
  */
 export async function cutOff(file: string, minor: number): Promise<void> {
   const torn = `${file}.torn-${minor}`;

@@ -39,7 +39,7 @@ export function createVolumeHost(host: HostContext): VolumeHost & { readonly whe
     attach: (volumeId, instanceId, device) =>
       serial(async () => {
         const now = attachments.of(volumeId);
-        // The same call again is a caller that lost the answer.
+        // A repeated call is a retry after a lost response.
         if (now?.instanceId === instanceId) return;
         if (now) throw new Error(`${volumeId} is attached to ${now.instanceId} as ${now.device}.`);
         await attachments.attach({ volumeId, instanceId, device }, volumeFile(volumeId));

@@ -114,14 +114,14 @@ test('a mounted or open device is busy, and nothing has changed then', async () 
   expect(await cloud.host.volumes.detach('vol-0f', 'i-a', { force: false })).toBe('detached');
 });
 
-test('a forced detach tears the device away, keeps what was synced and loses the rest', async () => {
+test('a forced detach removes the device, keeps synced writes and loses the rest', async () => {
   await volume('vol-10');
   await cloud.host.volumes.attach('vol-10', 'i-a', '/dev/xvdf');
   await cloud.run(
     'i-a',
     `mkfs.ext4 -q /dev/xvdf; mkdir -p /data; mount -o commit=300 /dev/xvdf /data; echo synced >/data/a; sync -f /data; sleep 600 </data/a & ${untilTrue('[ /proc/$!/fd/0 -ef /data/a ]')}`,
   );
-  // It writes until after the tear: the kernel may write some of it back by itself, or at anybody's `sync`, never all.
+  // Keep writing through the forced detach, so that some data is unsynced even if the kernel writes part of it back.
   const write = 'while i=$((i+1)); do echo $i >>/data/b || exit; echo $i >>/root/written; done';
   const begun = untilTrue('[ -s /root/written ]');
   await cloud.run('i-a', `i=0; (${write}) >/dev/null 2>&1 </dev/null & echo $! >/root/writer; ${begun}`);
@@ -158,7 +158,7 @@ test('a snapshot is the volume of that moment, and a larger volume can be made f
   for (const id of ['vol-11', 'vol-12']) await cloud.host.volumes.detach(id, 'i-a', { force: false });
 });
 
-test('a snapshot of a volume that is being written holds a whole file system', async () => {
+test('a snapshot of a volume that is being written holds a consistent file system', async () => {
   await volume('vol-20');
   await cloud.host.volumes.attach('vol-20', 'i-a', '/dev/xvdf');
   const busy = 'mkfs.ext4 -q /dev/xvdf; mkdir -p "/da ta"; mount /dev/xvdf "/da ta"; cd "/da ta"';

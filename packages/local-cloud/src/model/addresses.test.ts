@@ -10,7 +10,7 @@ test('the first four addresses and the last are AWS’s, reserved and taken ones
   expect(free).toEqual(['10.0.1.6', '10.0.1.7', '10.0.1.12', '10.0.1.13', '10.0.1.14']);
 });
 
-test('a full subnet says so', () => {
+test('a full subnet is reported', () => {
   expect(() => freeAddresses(space, () => true, one)).toThrow('does not have enough free addresses');
 });
 

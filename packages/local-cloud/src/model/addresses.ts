@@ -3,12 +3,12 @@ import { ApiError, invalidValue } from '../protocol/error.js';
 import type { Instance } from './instance.js';
 import type { Random } from './random.js';
 
-/** A subnet as far as addresses matter. */
+/** The inputs for allocating private addresses in a subnet. */
 export interface AddressSpace {
   readonly cidr: string;
-  /** CIDR blocks set aside by CreateSubnetCidrReservation: never handed out by themselves. */
+  /** CIDR blocks reserved with CreateSubnetCidrReservation, which are never assigned automatically. */
   readonly reserved: readonly string[];
-  /** Addresses taken by interfaces that are not instances'. */
+  /** The addresses of unattached network interfaces. */
   readonly taken: readonly string[];
   /** Draws where in the subnet the search for free addresses starts. Omit to start at the lowest address. */
   readonly random?: Random | undefined;
@@ -25,7 +25,7 @@ export function inCidr(address: string, cidr: string): boolean {
   );
 }
 
-/** The private addresses that instances hold in a VPC, each with its holder; a terminated instance holds none, unless they linger. */
+/** Maps the private addresses in use in a VPC to their instances. Terminated instances count only under a `late-address` fault. */
 export function heldAddresses(instances: readonly Instance[], vpcId: string): ReadonlyMap<string, Instance> {
   const held = new Map<string, Instance>();
   for (const instance of instances) {
@@ -54,7 +54,7 @@ export function checkInSubnet(address: string, cidr: string): void {
   }
 }
 
-/** Free addresses of a subnet, outside every reservation: as many as wanted, at least as many as needed. */
+/** Picks up to `wanted` free, unreserved addresses of a subnet. Throws if there are fewer than `needed`. */
 export function freeAddresses(
   space: AddressSpace,
   isHeld: (address: string) => boolean,

@@ -1,26 +1,26 @@
 import { ApiError } from '../protocol/error.js';
 
-/** Something the cloud promised in an answer and then could not do on the host. */
+/** An asynchronous operation that failed on the host after its API call had succeeded. */
 export interface BackgroundFailure {
   readonly what: string;
   readonly error: Error;
 }
 
 /**
- * The work that goes on after an answer was sent: EC2's stop, attach, address and image calls are asynchronous.
- * Work on one machine runs in the order in which it was asked for; work on different machines runs side by side.
+ * Runs the asynchronous part of EC2 calls, such as stops, attachments, address moves and image creation. Jobs with the same key (usually an
+ * instance id) run in order, and others run concurrently.
  */
 export class BackgroundWork {
   readonly #tails = new Map<string, Promise<void>>();
   readonly #failures: BackgroundFailure[] = [];
   readonly #abort = new AbortController();
 
-  /** Aborted when the cloud goes down; delays end then. */
+  /** Aborted when the cloud stops, which ends pending delays. */
   get signal(): AbortSignal {
     return this.#abort.signal;
   }
 
-  /** What failed so far, oldest first. */
+  /** The failed jobs so far, oldest first. */
   get failures(): readonly BackgroundFailure[] {
     return this.#failures;
   }
@@ -42,7 +42,7 @@ export class BackgroundWork {
     });
   }
 
-  /** Waits for what is queued under a key by now. */
+  /** Waits for the jobs currently queued under a key. */
   async caughtUp(key: string): Promise<void> {
     await this.#tails.get(key);
   }
@@ -59,7 +59,7 @@ export class BackgroundWork {
   }
 
   #record(what: string, cause: unknown): void {
-    // While the cloud goes down machines vanish under running work: that is expected, not a failure.
+    // Errors during shutdown are expected, because containers are removed while jobs run.
     if (this.#abort.signal.aborted) return;
     const error = cause instanceof Error ? cause : new ApiError('InternalError', String(cause), 500);
     this.#failures.push({ what, error });

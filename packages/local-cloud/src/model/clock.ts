@@ -1,10 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** Time as an argument: milliseconds since the epoch, and waiting that an abort ends early. */
+/** An injectable clock with milliseconds since the epoch and abortable delays. */
 export interface Clock {
   now(): number;
-  /** Resolves after so many milliseconds, or at once when the cloud is being taken down. */
+  /** Resolves after `ms` milliseconds, or immediately when the signal is aborted. */
   delay(ms: number, signal?: AbortSignal): Promise<void>;
 }
 
@@ -13,7 +13,7 @@ export const systemClock: Clock = {
   now: () => Date.now(),
   async delay(ms, signal) {
     if (ms <= 0 || signal?.aborted === true) return;
-    // Whatever waits in a cloud waits for the one end of it: many listeners on that signal are no leak to warn of.
+    // All delays share the cloud's shutdown signal, so many listeners on it are not a leak.
     if (signal !== undefined) setMaxListeners(0, signal);
     await sleep(ms, undefined, signal === undefined ? {} : { signal }).catch(() => undefined);
   },

@@ -19,12 +19,12 @@ export const filterParams: z.ZodOptional<z.ZodType<Filter[]>> = list(
   )
   .optional();
 
-/** How a record answers each filter this cloud knows for it; several answers mean any of them may match. */
+/** Maps each supported filter name to a record's values for it. Any of the values may match. */
 export type FilterTable<T> = Readonly<Record<string, (record: T) => string | readonly string[] | undefined>>;
 
 /**
- * A predicate for a Describe call's filters; a filter that is not in the table is refused, and so are those by tag where
- * there is no `tagsOf`: an empty answer would say that nothing matches.
+ * Builds a predicate from a Describe call's filters. Unknown filters, and tag filters without `tagsOf`, are refused, because an empty
+ * result would wrongly suggest that nothing matches.
  */
 export function matcher<T>(
   table: FilterTable<T>,
@@ -65,7 +65,7 @@ function tagReader(filter: string): ((tags: Tags) => readonly string[]) | undefi
   return (tags) => optional(Object.entries(tags).find(([name]) => name === key)?.[1]);
 }
 
-/** EC2's refusal of a filter, in its words: https://github.com/aws/aws-cli/issues/7225 */
+/** Creates EC2's error for an unknown filter: https://github.com/aws/aws-cli/issues/7225 */
 export function invalidFilter(name: string): ApiError {
   return new ApiError('InvalidParameterValue', `The filter '${name}' is invalid`);
 }

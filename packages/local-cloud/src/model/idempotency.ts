@@ -2,16 +2,15 @@ import { createHash } from 'node:crypto';
 import { ApiError } from '../protocol/error.js';
 import { flatten, type ParamNode } from '../protocol/query.js';
 
-/** What was asked under a token, and the promise of its outcome, so that a retry joins the first call. */
+/** A request's parameter hash and its pending or final result, so that a retry joins the first call. */
 interface Remembered {
   readonly fingerprint: string;
   readonly outcome: Promise<unknown>;
 }
 
 /**
- * ClientToken idempotency: the same token with the same parameters gives the first outcome again, with other
- * parameters `IdempotentParameterMismatch`. https://docs.aws.amazon.com/ec2/latest/devguide/ec2-api-idempotency.html
- * A call that failed made nothing, so its token is free again.
+ * Implements ClientToken idempotency: a repeated token returns the first result, or `IdempotentParameterMismatch` if the parameters differ.
+ * A failed call frees its token. https://docs.aws.amazon.com/ec2/latest/devguide/ec2-api-idempotency.html
  */
 export class ClientTokens {
   readonly #remembered = new Map<string, Remembered>();

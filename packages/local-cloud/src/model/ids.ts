@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 
-/** The kinds of things this cloud names itself. */
+/** The id prefixes of the resources that the local cloud creates itself. */
 export type IdPrefix =
   | 'i'
   | 'r'

@@ -5,34 +5,34 @@ export interface ImageDevice {
   readonly sizeGiB: number;
   readonly type: string;
   readonly iops?: number;
-  /** MiB/s. */
+  /** The throughput in MiB/s. */
   readonly throughput?: number;
   readonly encrypted: boolean;
   readonly deleteOnTermination: boolean;
 }
 
-/** An image as this cloud keeps it. */
+/** The local cloud's record of an AMI. */
 export interface Image {
   readonly id: string;
   readonly name: string;
   readonly description: string;
   readonly state: 'pending' | 'available' | 'failed' | 'deregistered';
   readonly stateReason?: string;
-  /** `amazon` for the plain bases, `debian` for those like Debian's AMIs, `self` for the images made here. */
+  /** `amazon` for plain base images, `debian` for AMI-like ones, and `self` for images created in this cloud. */
   readonly owner: 'amazon' | 'debian' | 'self';
-  /** Under which id the host keeps the root file system; several images may share one. */
+  /** The host's id for the root file system, which several images may share. */
   readonly hostImageId: string;
   readonly architecture: string;
   readonly rootDeviceName: string;
   readonly devices: readonly ImageDevice[];
   readonly imdsSupport?: 'v2.0';
-  /** Whether it can use the Elastic Network Adapter; recorded and shown, machines here have one network device each. */
+  /** Whether the image supports the Elastic Network Adapter. It is only recorded and has no effect locally. */
   readonly enaSupport: boolean;
   readonly sriovNetSupport?: 'simple';
   readonly bootMode: string;
   readonly sourceInstanceId?: string;
-  /** The other accounts that may use it. */
+  /** The other accounts that the image is shared with. */
   readonly sharedWith?: readonly string[];
-  /** Milliseconds since the epoch. */
+  /** The creation time in milliseconds since the epoch. */
   readonly createdAt: number;
 }

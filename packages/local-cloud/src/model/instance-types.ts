@@ -1,21 +1,21 @@
-/** What a type's processor runs. */
+/** The CPU architecture of an instance type. */
 type Architecture = 'x86_64' | 'arm64';
 
-/** What an instance type gives a machine. */
+/** The resources and limits of an instance type. */
 export interface InstanceType {
   readonly name: string;
   readonly vcpus: number;
   readonly memoryMiB: number;
   readonly hypervisor: 'nitro' | 'xen';
-  /** A machine of this host is `x86_64`; the others are known, so that a wrong choice meets EC2's refusal. */
+  /** Only `x86_64` can boot locally. ARM types are listed so that an architecture mismatch gets EC2's error. */
   readonly architecture: Architecture;
   readonly burstable: boolean;
-  /** Interfaces an instance may have, and private IPv4 addresses on each. */
+  /** The maximum number of network interfaces, and of private IPv4 addresses on each. */
   readonly interfaces: number;
   readonly addressesPerInterface: number;
 }
 
-/** vCPUs, memory in GiB, interfaces and addresses each of the burstable types. */
+/** The burstable sizes, as vCPUs, memory in GiB, interfaces and addresses per interface. */
 const burstableSizes: Readonly<Record<string, readonly [number, number, number, number]>> = {
   nano: [2, 0.5, 2, 2],
   micro: [2, 1, 2, 2],
@@ -26,7 +26,7 @@ const burstableSizes: Readonly<Record<string, readonly [number, number, number, 
   '2xlarge': [8, 32, 4, 15],
 };
 
-/** vCPUs, interfaces and addresses each of the fixed-performance types; memory follows the family. */
+/** The fixed-performance sizes, as vCPUs, interfaces and addresses per interface. Memory depends on the family. */
 const fixedSizes: Readonly<Record<string, readonly [number, number, number]>> = {
   large: [2, 3, 10],
   xlarge: [4, 4, 15],
@@ -50,7 +50,7 @@ const families: Readonly<Record<string, number>> = {
   r7g: 8,
 };
 
-/** AWS names the families of its own processors, which are ARM's, with a `g`. */
+/** Graviton (ARM) family names end in `g`. */
 const architectureOf = (family: string): Architecture => (family.endsWith('g') ? 'arm64' : 'x86_64');
 
 /**
@@ -70,7 +70,7 @@ export const instanceTypes: ReadonlyMap<string, InstanceType> = new Map(
 function burstable(family: string, hypervisor: 'nitro' | 'xen'): InstanceType[] {
   return Object.entries(burstableSizes).map(([size, [vcpus, gib, interfaces, addresses]]) => ({
     name: `${family}.${size}`,
-    // The Xen generation gives one processor to its three smallest types.
+    // The three smallest T2 types have one vCPU.
     vcpus: family === 't2' && ['nano', 'micro', 'small'].includes(size) ? 1 : vcpus,
     memoryMiB: gib * 1024,
     hypervisor,

@@ -13,7 +13,7 @@ export const stateCodes: Readonly<Record<InstanceState, number>> = {
   stopped: 80,
 };
 
-/** A code and a sentence, as EC2 gives for why an instance is where it is. */
+/** The code and message that explain an instance's state. */
 export interface StateReason {
   readonly code: string;
   readonly message: string;
@@ -27,7 +27,7 @@ export interface MetadataOptions {
   readonly instanceMetadataTags: 'enabled' | 'disabled';
 }
 
-/** The one network interface every instance here has. */
+/** An instance's network interface. Local instances have exactly one. */
 interface NetworkInterface {
   readonly id: string;
   readonly attachmentId: string;
@@ -35,7 +35,7 @@ interface NetworkInterface {
   readonly description: string;
   /** Addresses as assigned through the API, primary first. */
   readonly assigned: readonly string[];
-  /** Addresses the network delivers by now, primary first: what the metadata service shows. */
+  /** The addresses currently routed to the instance, primary first. The metadata service shows these. */
   readonly delivered: readonly string[];
 }
 
@@ -53,7 +53,7 @@ export interface ProfileRef {
   readonly roleName: string;
 }
 
-/** Where an instance is. */
+/** An instance's VPC, subnet and zone. */
 export interface Placement {
   readonly vpcId: string;
   readonly vpcCidr: string;
@@ -64,7 +64,7 @@ export interface Placement {
   readonly zone: string;
 }
 
-/** An instance as this cloud keeps it; every change makes a new record. */
+/** The local cloud's immutable record of an instance. */
 export interface Instance {
   readonly id: string;
   readonly reservationId: string;
@@ -75,24 +75,24 @@ export interface Instance {
   readonly state: InstanceState;
   readonly stateReason?: StateReason;
   readonly transitionReason: string;
-  /** Milliseconds since the epoch; of the latest start, as on EC2. */
+  /** The time of the latest start, as on EC2, in milliseconds since the epoch. */
   readonly launchTime: number;
-  /** What it was tagged with when it was started last. */
+  /** The instance's tags at its last start. */
   readonly tagsAtStart?: Tags;
-  /** Milliseconds since the epoch; when the interface was attached. */
+  /** The time of the first launch, when the interface was attached, in milliseconds since the epoch. */
   readonly createdAt: number;
   readonly placement: Placement;
   readonly network: NetworkInterface;
   /** Whether it gets a public address at each start. */
   readonly mapsPublicIp: boolean;
-  /** Only while it is on: the address goes back to the pool when the instance stops. */
+  /** The public address, which is freed when the instance stops. */
   readonly publicIp?: string;
-  /** Its private addresses are not free yet although it is terminated. */
+  /** Set while a fault keeps a terminated instance's private addresses in use. */
   readonly addressesLinger?: true;
   readonly hostname: string;
   readonly key?: { readonly name: string; readonly openSshKey: string };
   readonly groups: readonly GroupRef[];
-  /** Base64, as given. */
+  /** The user data in base64, as given in the request. */
   readonly userData: string;
   readonly profile?: ProfileRef;
   readonly profileAssociationId?: string;
@@ -105,13 +105,13 @@ export interface Instance {
   readonly monitoring: boolean;
   readonly cpuCredits: 'standard' | 'unlimited';
   readonly rootDeviceName: string;
-  /** Volumes that were its root before: snapshots of them may become its root again. */
+  /** The instance's previous root volumes, whose snapshots are valid sources for a root replacement. */
   readonly formerRoots?: readonly string[];
-  /** It runs for EC2, and no system does: its root does not boot, or it has none. */
+  /** Set if the state is `running` but no operating system is: the root volume does not boot or is missing. */
   readonly systemDown?: true;
 }
 
-/** Whether the instance still exists for other resources: its address, groups and volumes are taken. */
+/** Whether the instance still uses its addresses, security groups and volumes. */
 export function holdsResources(instance: Instance): boolean {
   return instance.state !== 'terminated';
 }

@@ -2,10 +2,10 @@ import { expect, test, vi } from 'vitest';
 import { paperCloud, type PaperCloud } from '../testing/paper-cloud.js';
 import { latencyProfiles, type LatencyProfile } from './latency.js';
 
-/** Something that takes EC2 its time: how it begins, and what is seen until then and from then on. */
+/** An asynchronous EC2 operation: how to start it, and its visible state before and after the delay. */
 interface Step {
   readonly span: Exclude<keyof LatencyProfile, 'staleness'>;
-  /** Begins it, and gives what looks at it. */
+  /** Starts the operation and returns a function that reads its state. */
   readonly begin: (cloud: PaperCloud) => Promise<() => string | undefined>;
   readonly before: string;
   readonly after: string;
@@ -14,7 +14,7 @@ interface Step {
 const anHour = 3_600_000;
 const instanceState = (cloud: PaperCloud, id: string) => () => cloud.context.store.instances.get(id)?.state;
 
-/** An instance that runs. */
+/** Launches an instance and waits until it is running. */
 async function running(cloud: PaperCloud, query?: string): Promise<string> {
   const id = await cloud.launch(query);
   await cloud.clock.advance(anHour);
@@ -27,7 +27,7 @@ async function told(cloud: PaperCloud, action: string): Promise<() => string | u
   return instanceState(cloud, id);
 }
 
-/** A volume, attached where that is wanted, and what its attachment says. */
+/** Creates a volume, optionally attached, with a function that reads its attachment state. */
 async function volume(
   cloud: PaperCloud,
 ): Promise<{ id: string; attach: () => Promise<unknown>; state: () => string }> {
@@ -118,7 +118,7 @@ const steps: readonly Step[] = [
   },
 ];
 
-test.each(steps)('under ec2 $span takes the time of its span, no less and no more', async (step) => {
+test.each(steps)('the ec2 profile delays $span by a time within its range', async (step) => {
   const [min, max] = latencyProfiles.ec2[step.span];
   for (const seed of [1, 2, 3]) {
     const cloud = await paperCloud({ latency: 'ec2', seed });
@@ -130,7 +130,7 @@ test.each(steps)('under ec2 $span takes the time of its span, no less and no mor
   }
 });
 
-test.each(steps)('under fast $span takes none', async (step) => {
+test.each(steps)('the fast profile does not delay $span', async (step) => {
   const cloud = await paperCloud({ latency: 'fast' });
   const look = await step.begin(cloud);
   await cloud.clock.advance(0);

@@ -1,9 +1,9 @@
 import { between, type Random } from './random.js';
 
-/** Least and most milliseconds that a step takes in addition to the host's own time. */
+/** The minimum and maximum delay of an operation (ms), in addition to the host's own time. */
 export type Span = readonly [min: number, max: number];
 
-/** How long EC2 takes for what the local host does in a blink. */
+/** The simulated delays of EC2's asynchronous operations. */
 export interface LatencyProfile {
   readonly boot: Span;
   readonly stop: Span;
@@ -13,9 +13,9 @@ export interface LatencyProfile {
   readonly addressMove: Span;
   readonly image: Span;
   readonly snapshot: Span;
-  /** Until a modified volume has its new size and performance. */
+  /** The time until a modified volume has its new size and performance. */
   readonly modify: Span;
-  /** From then until the modification is completed. */
+  /** The further time until a volume modification is completed. */
   readonly optimize: Span;
   /** How far Describe calls lag behind writes. */
   readonly staleness: Span;
@@ -23,7 +23,7 @@ export interface LatencyProfile {
 
 const none: Span = [0, 0];
 
-/** The profiles by name. `fast` adds nothing; its stale reads stay on, because code that needs fresh ones is wrong. */
+/** The profiles by name. `fast` adds no delays but keeps stale reads, because code that depends on fresh reads is wrong. */
 export const latencyProfiles: Readonly<Record<LatencyName, LatencyProfile>> = {
   fast: {
     boot: none,
@@ -54,15 +54,15 @@ export const latencyProfiles: Readonly<Record<LatencyName, LatencyProfile>> = {
     // "Assigning a private IP address is asynchronous": seconds at most
     // (https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_AssignPrivateIpAddresses.html).
     addressMove: [500, 3000],
-    // "can take several minutes" (https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/creating-an-ami-ebs.html);
-    // the low end, so that a rehearsal under this profile still ends the same day.
+    // Image creation "can take several minutes" (https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/creating-an-ami-ebs.html). The low end
+    // is used, so that rehearsals finish in reasonable time.
     image: [60_000, 180_000],
     snapshot: [20_000, 60_000],
     // "Size changes usually take a few seconds"; optimizing takes "from a few minutes to a few hours"
     // (https://docs.aws.amazon.com/ebs/latest/userguide/monitoring-volume-modifications.html): the low end, as for images.
     modify: [2000, 8000],
     optimize: [60_000, 180_000],
-    // The guide asks for retries with back-off up to five minutes; one to three seconds covers what is usually seen.
+    // AWS recommends retrying with backoff for up to five minutes, but the usual lag is one to three seconds.
     staleness: [0, 3000],
   },
 };

@@ -4,7 +4,7 @@ export interface Partition {
   readonly domain: string;
 }
 
-/** Those other than `aws`, by how their regions begin (partitions.json of the AWS SDKs). */
+/** The partitions other than `aws`, by region prefix (partitions.json of the AWS SDKs). */
 const others: readonly (readonly [begins: string, partition: string, domain: string])[] = [
   ['cn-', 'aws-cn', 'amazonaws.com.cn'],
   ['us-gov-', 'aws-us-gov', 'amazonaws.com'],

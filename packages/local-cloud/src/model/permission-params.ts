@@ -19,7 +19,7 @@ export interface Permission {
 }
 
 const port: z.ZodOptional<z.ZodType<number>> = integer(-1, 65_535).optional();
-/** By name or by number, or all of them. */
+/** An IP protocol by name or number, or -1 for all. */
 export const ipProtocol: z.ZodString = z
   .string()
   .regex(/^(tcp|udp|icmp|icmpv6|-1|[0-9]{1,3})$/i, 'Unknown protocol.');
@@ -53,7 +53,7 @@ export const permissions: z.ZodOptional<z.ZodType<Permission[]>> = list(
   }),
 );
 
-/** What says which group is meant, and the single rule that older clients write beside it. */
+/** The parameters of a rule request: the group, and its rules as `IpPermissions` or in the legacy single-rule form. */
 export const ruleParams: {
   GroupId: z.ZodOptional<z.ZodString>;
   GroupName: z.ZodOptional<z.ZodString>;
@@ -72,10 +72,10 @@ export const ruleParams: {
   CidrIp: cidrBlock.optional(),
 };
 
-/** A request as far as these rules go. */
+/** A parsed request to authorize or revoke rules. */
 export type RuleRequest = z.output<z.ZodObject<typeof ruleParams>>;
 
-/** Exactly one way to say the rules, and the single one whole. */
+/** Checks that the rules are given in exactly one form and are complete. */
 export function checkRules(request: RuleRequest, byId: readonly string[] | undefined): void {
   const { IpPermissions, IpProtocol, CidrIp } = request;
   const ways = [IpPermissions, CidrIp, byId].filter((way) => way !== undefined);

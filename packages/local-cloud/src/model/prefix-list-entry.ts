@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { ApiError } from '../protocol/error.js';
 import { cidrBlock, ipv6CidrBlock } from '../protocol/params.js';
 
-/** What an entry of a prefix list is named by: a block of either family. */
+/** The CIDR block of a prefix list entry, either IPv4 or IPv6. */
 export const entryCidr: z.ZodType<string> = z.union([cidrBlock, ipv6CidrBlock], 'It must be a CIDR block.');
 
 /** Refuses entries of another family than the list's. */

@@ -12,7 +12,7 @@ export interface RootTask {
   readonly id: string;
   readonly instanceId: string;
   readonly state: RootTaskState;
-  /** Milliseconds since the epoch. */
+  /** The start time in milliseconds since the epoch. */
   readonly startTime: number;
   readonly completeTime?: number;
   readonly imageId?: string;

@@ -39,7 +39,7 @@ export interface GroupSettings {
 /** A launch or termination, as `DescribeScalingActivities` lists it. */
 export interface ScalingActivity {
   readonly id: string;
-  /** Milliseconds since the epoch. */
+  /** The start time in milliseconds since the epoch. */
   readonly at: number;
   readonly description: string;
   readonly cause: string;
@@ -60,8 +60,8 @@ export interface ScalingGroup {
   launchAfter: number;
   readonly tags: Map<string, { readonly value: string; readonly propagates: boolean }>;
   readonly suspended: Set<ScalingProcess>;
-  /** Oldest first. */
+  /** The group's instances by id, oldest first. */
   readonly instances: Map<string, GroupInstance>;
-  /** Newest first. */
+  /** The scaling activities, newest first. */
   activities: readonly ScalingActivity[];
 }

@@ -9,24 +9,24 @@ import { LaggingTable, type Lag } from './versioned.js';
 /** A resource's tags. */
 export type Tags = Readonly<Record<string, string>>;
 
-/** Everything this cloud owns itself; the rest is moto's. */
+/** The records that the local cloud stores itself. moto stores all others. */
 export interface Store {
   readonly instances: LaggingTable<Instance>;
   readonly volumes: LaggingTable<Volume>;
   readonly snapshots: LaggingTable<Snapshot>;
   readonly images: LaggingTable<Image>;
   readonly rootTasks: LaggingTable<RootTask>;
-  /** The latest of each volume, by the volume's id. */
+  /** The latest modification of each volume, by volume id. */
   readonly modifications: LaggingTable<VolumeModification>;
   /** Tags lag on their own: a resource can be seen before its tags are. */
   readonly tags: LaggingTable<Tags>;
-  /** Descriptions by id that moto forgets of resources it keeps. */
+  /** The descriptions that moto drops, by resource id. */
   readonly descriptions: Map<string, string>;
-  /** By name. */
+  /** The Auto Scaling groups by name. */
   readonly scalingGroups: Map<string, ScalingGroup>;
 }
 
-/** An empty store whose Describe views lag by what `lag` draws, and tags by at least what `tagLag` says (milliseconds). */
+/** Creates an empty store. Describe views lag by `lag`, and tags by at least `tagLag` (ms). */
 export function createStore(lag: Lag, now: () => number, tagLag: Lag = () => 0): Store {
   return {
     instances: new LaggingTable(lag, now),

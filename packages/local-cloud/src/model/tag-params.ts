@@ -16,14 +16,14 @@ export const tagSpecifications: z.ZodType<Readonly<Record<string, Tags>>> = list
   Object.fromEntries((specifications ?? []).map((spec) => [spec.ResourceType, toTags(spec.Tag ?? [])])),
 );
 
-/** At most so many tags on one resource. */
+/** EC2's maximum number of tags per resource. */
 const maxTags = 50;
 
 function toTags(tags: readonly { Key: string; Value?: string | undefined }[]): Tags {
   return Object.fromEntries(tags.map(({ Key, Value }) => [Key, Value ?? '']));
 }
 
-/** Only AWS sets and removes such a tag, and it does not count towards the limit. */
+/** Whether a tag key is reserved for AWS. Users cannot change such tags, and they do not count towards the limit. */
 export function isReserved(key: string): boolean {
   return key.toLowerCase().startsWith('aws:');
 }
@@ -42,7 +42,7 @@ export function checkTags(tags: Tags): void {
   }
 }
 
-/** The tags given for one type of resource; a type the call does not make is refused. */
+/** Validates tag specifications and returns a lookup by resource type. Types that the call does not create are refused. */
 export function tagsFor(
   specifications: Readonly<Record<string, Tags>>,
   types: readonly string[],

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LaggingTable } from './versioned.js';
 
-test('a write is true at once and seen after its lag', () => {
+test('a write takes effect at once and becomes visible after its lag', () => {
   let now = 0;
   const table = new LaggingTable<string>(
     () => 100,
@@ -28,7 +28,7 @@ test('a removed record is seen until the lag has passed', () => {
   expect([table.seen('a'), table.all(), table.allSeen()]).toEqual([undefined, [], []]);
 });
 
-test('with any lags, readers see states in the order they were written and in the end the truth', () => {
+test('with any lags, readers see states in write order and eventually the latest', () => {
   const step = fc.record({ wait: fc.nat(50), lag: fc.nat(300), write: fc.boolean() });
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {

@@ -4,14 +4,13 @@ interface Version<T> {
   readonly value: T | undefined;
 }
 
-/** How long a write to the record with an id stays unseen, in milliseconds; drawn anew for every write. */
+/** Returns how long a write to a record stays invisible (ms). It is called for every write. */
 export type Lag = (id: string) => number;
 
 /**
- * Records with two views: what is true, on which actions decide, and what Describe calls show, which lags behind.
- * EC2 "follows an eventual consistency model":
- * https://docs.aws.amazon.com/AWSEC2/latest/DeveloperGuide/eventual-consistency.html
- * A reader never sees a record go back in time, so states appear in the order in which they happened.
+ * A table with two views: the current state, which actions use, and a lagging one for Describe calls. EC2 "follows an eventual consistency
+ * model": https://docs.aws.amazon.com/AWSEC2/latest/DeveloperGuide/eventual-consistency.html
+ * Reads are monotonic, so states appear in the order in which they were written.
  */
 export class LaggingTable<T> {
   readonly #histories = new Map<string, Version<T>[]>();
@@ -23,12 +22,12 @@ export class LaggingTable<T> {
     this.#now = now;
   }
 
-  /** The record as it is. */
+  /** Returns the current record. */
   get(id: string): T | undefined {
     return this.#histories.get(id)?.at(-1)?.value;
   }
 
-  /** All records as they are, oldest first. */
+  /** Returns all current records, oldest first. */
   all(): T[] {
     return [...this.#histories.keys()].map((id) => this.get(id)).filter((value) => value !== undefined);
   }
@@ -52,7 +51,7 @@ export class LaggingTable<T> {
     this.#append(id, value);
   }
 
-  /** Writes a record that is older than this cloud: Describe shows it from the first moment on. */
+  /** Writes a record that predates this cloud, so it is visible immediately. */
   restore(id: string, value: T): void {
     this.#histories.set(id, [{ visibleAt: 0, value }]);
   }
@@ -76,7 +75,7 @@ export class LaggingTable<T> {
     this.#prune(id, history);
   }
 
-  /** Drops what nobody can see any more, so that a long-lived cloud does not grow with every write. */
+  /** Drops superseded versions, so that memory does not grow with every write. */
   #prune(id: string, history: Version<T>[]): void {
     const now = this.#now();
     while (history[1] !== undefined && history[1].visibleAt <= now) history.shift();

@@ -16,7 +16,7 @@ async function withVolume(): Promise<{
   return { cloud, id, modify: (query) => cloud.refusal('ModifyVolume', `VolumeId=${id}&${query}`) };
 }
 
-test('a volume grows, and what became of it is told', async () => {
+test("a volume grows, and the modification's progress is reported", async () => {
   const { cloud, id, modify } = await withVolume();
   expect(await cloud.refusal('DescribeVolumesModifications', `VolumeId.1=${id}`)).toBe(
     'InvalidVolumeModification.NotFound',
@@ -35,14 +35,14 @@ test('a volume grows, and what became of it is told', async () => {
   });
 });
 
-test('a volume never shrinks, and takes no performance that its type has not', async () => {
+test('a volume cannot shrink or get performance settings that its type lacks', async () => {
   const { modify } = await withVolume();
   expect(await modify('Size=3')).toBe('InvalidParameterValue');
   expect(await modify('VolumeType=gp2&Iops=3000')).toBe('InvalidParameterCombination');
   expect(await modify('')).toBe('MissingParameter');
 });
 
-test('modifications follow each other, four within a day', async () => {
+test('modifications must be sequential, with at most four per day', async () => {
   const { cloud, modify } = await withVolume();
   expect(await modify('Size=5')).toBe('');
   expect(await modify('Size=6')).toBe('IncorrectModificationState');

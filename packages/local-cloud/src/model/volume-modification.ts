@@ -9,7 +9,7 @@ export interface VolumeModification {
   readonly why?: string;
   readonly original: VolumeSettings;
   readonly target: VolumeSettings;
-  /** When this one began and those before it, newest first, in milliseconds since the epoch. */
+  /** The start times of this and earlier modifications, newest first, in milliseconds since the epoch. */
   readonly begun: readonly number[];
   readonly endTime?: number;
 }
@@ -23,15 +23,15 @@ export interface AskedChange {
 }
 
 /**
- * So many modifications may begin within a day, each when the one before is completed:
+ * The maximum number of modifications in 24 hours; each must wait for the previous one:
  * https://aws.amazon.com/about-aws/whats-new/2026/01/amazon-ebs-up-to-four-volume-modifications/
  */
 const most = 4;
 const withinMs = 24 * 60 * 60 * 1000;
 
 /**
- * Decides what becomes of a volume, or throws what EC2 answers. Its words: https://github.com/aws/aws-cli/issues/4216 (no volume
- * shrinks), https://github.com/sodafoundation/strato/issues/1120 and 1094 (one at a time, and not too often).
+ * Plans a volume modification, or throws EC2's error. Error texts: https://github.com/aws/aws-cli/issues/4216 (shrinking),
+ * https://github.com/sodafoundation/strato/issues/1120 and 1094 (concurrent and too frequent modifications).
  */
 export function planModification(
   volume: Volume,
@@ -77,7 +77,7 @@ function targetOf(volume: Volume, asked: AskedChange): VolumeSettings {
     throw new ApiError('InvalidParameterValue', 'New size cannot be smaller than existing size');
   }
   const type = asked.type ?? volume.type;
-  // Of another type than before, a volume has nothing of its old performance.
+  // IOPS and throughput carry over only if the volume type is unchanged.
   const kept = type === volume.type ? volume : undefined;
   const iops = asked.iops ?? kept?.iops;
   const throughput = asked.throughput ?? kept?.throughput;

@@ -12,7 +12,7 @@ function refusal(asked: AskedSettings): string {
   }
 }
 
-/** Something that goes with each type, so that only what a row is about can be wrong. */
+/** Valid settings for each volume type, so that each test varies only one field. */
 const fitting = {
   gp2: { sizeGiB: 8 },
   gp3: { sizeGiB: 8 },
@@ -84,7 +84,7 @@ test('a volume of gp3 has a baseline, and more when that is asked', () => {
   expect(refusal({ ...gp3, throughput: 2001 })).toMatch(/^InvalidParameterValue: .*Throughput/);
 });
 
-test('a volume is of gp2 unless it is said', () => {
+test('the default volume type is gp2', () => {
   expect(volumeSettings({ sizeGiB: 1 })).toEqual({ type: 'gp2', sizeGiB: 1, encrypted: false });
 });
 

@@ -1,7 +1,7 @@
 import { ApiError, invalidValue } from '../protocol/error.js';
 import type { Volume } from './volume.js';
 
-/** What a request says of a volume, under the names of this cloud; sizes in GiB, throughput in MiB/s. */
+/** The requested settings of a volume; sizes in GiB, throughput in MiB/s. */
 export interface AskedSettings {
   readonly type?: string | undefined;
   readonly sizeGiB: number;
@@ -11,7 +11,7 @@ export interface AskedSettings {
   readonly kmsKeyId?: string | undefined;
 }
 
-/** What a volume has of the snapshot or of the device of an image that it is made from. */
+/** The encryption settings that a volume inherits from its snapshot or image device. */
 export type SettingsSource = Pick<Volume, 'encrypted' | 'kmsKeyId'>;
 
 /** The settings that a volume has. */
@@ -20,12 +20,12 @@ export type VolumeSettings = Pick<
   'type' | 'sizeGiB' | 'iops' | 'throughput' | 'encrypted' | 'kmsKeyId'
 >;
 
-/** From the least to the most, both allowed. */
+/** An inclusive range. */
 type Range = readonly [number, number];
 
 interface TypeRules {
   readonly sizeGiB: Range;
-  /** Absent where EC2 takes no IOPS; without a `usual` number they must be said. */
+  /** Omitted for types without provisioned IOPS. Without a `usual` default, the request must give a value. */
   readonly iops?: { readonly range: Range; readonly usual?: number };
   readonly throughput?: { readonly range: Range; readonly usual: number };
 }
@@ -35,7 +35,7 @@ export const volumeTypes = ['gp2', 'gp3', 'io1', 'io2', 'st1', 'sc1', 'standard'
 
 type VolumeType = (typeof volumeTypes)[number];
 
-/** The numbers are those of `Size`, `Iops` and `Throughput` in the same document. */
+/** The limits of `Size`, `Iops` and `Throughput` from the CreateVolume reference. */
 const rules: Readonly<Record<VolumeType, TypeRules>> = {
   gp2: { sizeGiB: [1, 16_384] },
   gp3: {
@@ -51,11 +51,10 @@ const rules: Readonly<Record<VolumeType, TypeRules>> = {
 };
 
 /**
- * The settings of a volume from what was asked and what it is made from; throws what EC2 answers when they do not go
- * together. Not looked at is the proportion of IOPS to size and of throughput to IOPS. The words for IOPS, throughput and
- * keys are EC2's, as https://github.com/kubernetes-retired/kube-aws/issues/1208,
- * https://github.com/kubernetes-sigs/aws-ebs-csi-driver/issues/766, https://github.com/aws/aws-parallelcluster/issues/3951
- * and https://github.com/keithvassallomt/parsec-aws-automation/issues/12 show them.
+ * Resolves a volume's settings from the request and its source, or throws EC2's error. The ratios of IOPS to size and of throughput to IOPS
+ * are not checked. Error texts: https://github.com/kubernetes-retired/kube-aws/issues/1208,
+ * https://github.com/kubernetes-sigs/aws-ebs-csi-driver/issues/766, https://github.com/aws/aws-parallelcluster/issues/3951 and
+ * https://github.com/keithvassallomt/parsec-aws-automation/issues/12
  */
 export function volumeSettings(asked: AskedSettings, source?: SettingsSource): VolumeSettings {
   const type = volumeTypes.find((known) => known === (asked.type ?? 'gp2'));

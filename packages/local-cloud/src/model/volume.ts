@@ -4,19 +4,19 @@ type VolumeState = 'creating' | 'available' | 'in-use' | 'deleting' | 'error';
 /** https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_VolumeAttachment.html */
 type AttachmentState = 'attaching' | 'attached' | 'detaching' | 'busy';
 
-/** A volume's place in an instance. */
+/** A volume's attachment to an instance. */
 export interface Attachment {
-  /** Tells it from every other attachment of the volume, also from one of the same millisecond; no answer shows it. */
+  /** An internal id that distinguishes attachments of one volume, even within the same millisecond. */
   readonly id: string;
   readonly instanceId: string;
   readonly device: string;
   readonly state: AttachmentState;
-  /** Milliseconds since the epoch. */
+  /** The attach time in milliseconds since the epoch. */
   readonly attachTime: number;
   readonly deleteOnTermination: boolean;
 }
 
-/** A volume as this cloud keeps it. */
+/** The local cloud's record of an EBS volume. */
 export interface Volume {
   readonly id: string;
   /** A `root` volume is the machine's own root file system; only a `data` volume is a block device of its own. */
@@ -30,17 +30,17 @@ export interface Volume {
   readonly zone: string;
   readonly snapshotId: string;
   readonly state: VolumeState;
-  /** Milliseconds since the epoch. */
+  /** The creation time in milliseconds since the epoch. */
   readonly createTime: number;
   readonly attachment?: Attachment;
-  /** Under which id the host keeps the files of a `root` volume that is no machine's root at present. */
+  /** The host's id for the saved files of a detached `root` volume. */
   readonly hostImageId?: string;
 }
 
 /** What a snapshot holds: a volume's bytes, or the root file system of an image. */
 type SnapshotContent = { readonly kind: 'volume' } | { readonly kind: 'root'; readonly hostImageId: string };
 
-/** A snapshot as this cloud keeps it. */
+/** The local cloud's record of an EBS snapshot. */
 export interface Snapshot {
   readonly id: string;
   readonly volumeId: string;
@@ -49,9 +49,9 @@ export interface Snapshot {
   readonly encrypted: boolean;
   readonly kmsKeyId?: string;
   readonly description: string;
-  /** Milliseconds since the epoch. */
+  /** The start time in milliseconds since the epoch. */
   readonly startTime: number;
   readonly content: SnapshotContent;
-  /** The other accounts that may use it. */
+  /** The other accounts that the snapshot is shared with. */
   readonly sharedWith?: readonly string[];
 }

@@ -17,10 +17,10 @@ const versions: Readonly<Record<QueryService, string>> = {
   sts: '2011-06-15',
 };
 
-/** The services that are asked directly. */
+/** The services that the local cloud calls in moto directly. */
 export type QueryService = 'ec2' | 'iam' | 'sts';
 
-/** What is asked of moto, whoever answers. */
+/** The interface for calling moto, which tests can fake. */
 export type Moto = Pick<MotoClient, 'call' | 'ec2'>;
 
 /** The endpoint of the cloud that keeps an account's IAM, and the account's root key. */
@@ -29,13 +29,13 @@ export interface SharedAccount {
   readonly accessKeyId: string;
 }
 
-/** Calls moto directly, past the guard and the log: for what actions need to know and to undo. */
+/** Calls moto directly, bypassing authentication and the call log, for the lookups and rollbacks of local actions. */
 export class MotoClient {
   readonly #port: number;
   readonly #region: string;
   readonly #account: SharedAccount | undefined;
 
-  /** `account`: where IAM and STS are, when they are another cloud's. */
+  /** `account` locates IAM and STS if they belong to another cloud. */
   constructor(port: number, region: string, account?: SharedAccount) {
     this.#port = port;
     this.#region = region;

@@ -5,8 +5,8 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { motoImage } from './find.js';
 import { startMoto } from './process.js';
 
-// No registry answers where these tests run, so a command of their own stands in for `docker`: it writes down what it is
-// asked, has the image that it is told of, and serves where a container would.
+// No registry is reachable in tests, so a stub replaces `docker`. It records its calls, reports the image as configured, and serves in
+// place of the container.
 let directory: string;
 beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), 'local-cloud-container-'));
@@ -25,7 +25,7 @@ if (args[0] === 'run') {
 `;
   await writeFile(join(directory, 'docker'), script);
   await chmod(join(directory, 'docker'), 0o755);
-  // What the watchdog needs, and nothing by which moto could be had.
+  // The PATH has only what the watchdog needs, and no other source of moto.
   for (const [name, line] of Object.entries({ cat: 'exec /bin/cat "$@"', python3: 'exit 1' })) {
     await writeFile(join(directory, name), `#!/bin/sh\n${line}\n`);
     await chmod(join(directory, name), 0o755);
@@ -39,7 +39,7 @@ test.each([
   ['present', [`image inspect ${motoImage}`]],
   ['pullable', [`image inspect ${motoImage}`, `pull --quiet ${motoImage}`]],
 ] as const)(
-  'an image that is %s serves as a container with its cloud’s mark, and is removed with the cloud',
+  "an image that is %s runs as a container with its cloud's label, and is removed with the cloud",
   async (image, before) => {
     const server = await startMoto('boxed', await docker(image));
     expect(server.source).toEqual({ kind: 'container', image: motoImage });

@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { findMoto, motoImage, NoControlPlane } from './find.js';
 
-// Commands of the test's own stand in for those of a machine: what is looked for, and in which order, is what is tested.
+// Stubs replace the host's commands, because the test is about the search order.
 let directory: string;
 beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), 'local-cloud-find-'));
 });
 afterEach(() => rm(directory, { recursive: true }));
 
-/** What there is on a machine. */
+/** The moto sources available on a simulated host. */
 interface Machine {
   /** Docker: with the image, able to pull it, or with neither; absent without it. */
   readonly docker?: 'present' | 'pullable' | 'offline';
@@ -26,7 +26,7 @@ async function command(name: string, script: string): Promise<void> {
   await chmod(path, 0o755);
 }
 
-/** Looks for moto on such a machine; `asked` is what was tried, in order. */
+/** Searches for moto on the simulated host. `asked` lists the attempts in order. */
 async function find(machine: Machine): Promise<{ found: unknown; asked: string[] }> {
   const inspects = machine.docker === 'present' ? 0 : 1;
   const pulls = machine.docker === 'pullable' ? 0 : 1;
@@ -68,7 +68,7 @@ test('without Docker a command or a module will do', async () => {
   expect((await find({ python: 'moto' })).found).toMatchObject({ kind: 'module' });
 });
 
-test('where none can be had, one error says what was tried and what to install', async () => {
+test('without any moto, one error lists what was tried and what to install', async () => {
   const { found } = await find({ docker: 'offline', python: 'bare' });
   expect(found).toBeInstanceOf(NoControlPlane);
   const { message } = found as NoControlPlane;

@@ -7,16 +7,13 @@ import { label } from '../machines/names.js';
 
 const run = promisify(execFile);
 
-/** The control plane's container image, pinned by tag: its digest could not be read where no registry answered. */
+/** moto's container image. It is pinned by tag, because no registry was reachable to read its digest. */
 export const motoImage = 'motoserver/moto:5.2.1';
 
-/**
- * An older moto is refused: it lacks subnet reservations, or ignores conditional writes in S3 (moto's changelog). Tested
- * here is 5.2.1.
- */
+/** The minimum moto version. Older ones lack subnet reservations or ignore S3 conditional writes (moto's changelog). Tests use 5.2.1. */
 export const oldestMoto = '5.1.0';
 
-/** Where moto can be had on this machine. */
+/** A way to run moto on this host. */
 export type MotoSource =
   | { readonly kind: 'container'; readonly image: string }
   | { readonly kind: 'command'; readonly path: string }
@@ -28,8 +25,8 @@ export class NoControlPlane extends Error {
 }
 
 /**
- * Looks for moto: an image that is present, `moto_server` on the PATH, Debian's module, an image that can be pulled.
- * Pulling comes last although a container comes first: a download must not delay a start that needs none.
+ * Finds moto, in this order: a local image, `moto_server` on the PATH, a Python module, a pulled image. Pulling comes last, so that a
+ * download never delays a start unnecessarily.
  */
 export async function findMoto(path: string): Promise<MotoSource> {
   const present = await presentMoto(path);
@@ -42,7 +39,7 @@ export async function findMoto(path: string): Promise<MotoSource> {
   );
 }
 
-/** The same without downloading anything; undefined when none is on this machine. */
+/** Finds moto without downloading anything; undefined if it is not installed. */
 export async function presentMoto(path: string): Promise<MotoSource | undefined> {
   const succeeds = (command: string, args: readonly string[], timeout: number) =>
     runs(command, args, { path, timeout });
@@ -81,7 +78,7 @@ async function onPath(command: string, path: string): Promise<string | undefined
   return undefined;
 }
 
-/** The command that serves moto on a loopback port; a container carries its cloud's mark, by which `down --all` finds it. */
+/** Returns the command that serves moto on a loopback port. A container gets its cloud's label, so that `down --all` finds it. */
 export function serveCommand(
   source: MotoSource,
   port: number,
@@ -100,7 +97,7 @@ export function serveCommand(
     case 'container':
       return [
         ...(['docker', 'run', '--rm', '--name', container, '--label', `${label.cloud}=${cloudId}`] as const),
-        // A process has this from its environment; a container sees nothing of that one.
+        // A container does not inherit the environment, so these are passed explicitly.
         ...['--env', 'MOTO_EC2_LOAD_DEFAULT_AMIS=false'],
         ...(accountId === undefined ? [] : ['--env', `MOTO_ACCOUNT_ID=${accountId}`]),
         ...['-p', `127.0.0.1:${port}:5000`, source.image],
@@ -108,7 +105,7 @@ export function serveCommand(
   }
 }
 
-/** A source in words, for messages. */
+/** Describes a moto source for messages. */
 export function describeSource(source: MotoSource): string {
   switch (source.kind) {
     case 'command':

@@ -6,7 +6,7 @@ import { leaf, members } from '../protocol/read-xml.js';
 import type { Moto } from './client.js';
 import { launchedTagsOnly, templateParams } from './template-params.js';
 
-/** What moto knows of key pairs, instance profiles and launch templates. */
+/** Looks up key pairs, instance profiles and launch templates in moto. */
 export function motoLaunches(moto: Moto): LaunchDirectory {
   return {
     async keyPair(name) {
@@ -47,7 +47,7 @@ async function findProfile(
     .call('iam', 'GetInstanceProfile', { InstanceProfileName: name })
     .catch((cause: unknown) => {
       if (!(cause instanceof ApiError) || cause.code !== 'NoSuchEntity') throw cause;
-      // RunInstances has its own words for a profile that IAM does not know.
+      // RunInstances reports an unknown profile with its own error, not IAM's.
       const field = reference.name === undefined ? 'iamInstanceProfile.arn' : 'iamInstanceProfile.name';
       throw new ApiError(
         'InvalidParameterValue',

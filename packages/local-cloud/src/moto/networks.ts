@@ -3,7 +3,7 @@ import type { FreeInterface, NetworkDirectory, Subnet } from '../directory.js';
 import { ApiError } from '../protocol/error.js';
 import { leaf, members } from '../protocol/read-xml.js';
 
-/** What moto knows of VPCs, subnets and groups. */
+/** Looks up VPCs, subnets and security groups in moto. */
 export function motoNetworks(plane: ControlPlane): NetworkDirectory {
   return {
     subnet: async (subnetId) => toSubnet(plane, await firstSubnet(plane, { 'SubnetId.1': subnetId })),

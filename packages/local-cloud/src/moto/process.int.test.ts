@@ -10,7 +10,7 @@ import { members } from '../protocol/read-xml.js';
 
 const run = promisify(execFile);
 
-/** A Python of this machine that has moto; bootstrap sees to one. What runs the tests may have put another one before it. */
+/** Finds a Python that has moto, which the bootstrap script installs. It may not be the first on the PATH. */
 async function pythonWithMoto(): Promise<string> {
   const refused: string[] = [];
   for (const folder of new Set((process.env['PATH'] ?? '').split(delimiter))) {
@@ -42,7 +42,7 @@ test('with neither an image nor moto_server, Python’s module serves, and ends 
   await expect(fetch(`http://127.0.0.1:${server.port}/`)).rejects.toThrow();
 });
 
-test('a moto that ends at once is told with what it said, not waited for; nothing of it stays', async () => {
+test('a moto that exits immediately is reported with its output, and leaves nothing behind', async () => {
   const path = await mkdtemp(join(tmpdir(), 'local-cloud-broken-'));
   const command = join(path, 'moto_server');
   await writeFile(command, '#!/bin/sh\necho "No module named werkzeug" >&2\nexit 1\n', { mode: 0o755 });

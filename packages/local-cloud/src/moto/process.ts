@@ -13,22 +13,21 @@ import {
 } from './find.js';
 import { isTooOld, motoVersion, pythonBelow } from './version.js';
 
-/** A moto server of ours: where it listens, what it is, and its end. */
+/** A running moto server, which is stopped on disposal. */
 export interface MotoServer {
   readonly port: number;
   readonly source: MotoSource;
-  /** Undefined when the server's version could not be told. */
+  /** Undefined if the version cannot be determined. */
   readonly version: string | undefined;
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** How long moto may take to answer its first request; it imports most of Python's AWS world first. */
+/** moto's startup time limit. It imports many large Python modules before it responds. */
 const startDeadlineMs = 60_000;
 
 /**
- * Runs a command and ends it when standard input closes: the pipe closes when we die, however we die, so moto never
- * outlives its cloud, not even after SIGKILL. It ends with the command too, and then with whatever waits for the pipe.
- * `$1` is what also has to be run to end it.
+ * A shell wrapper that kills its command when standard input closes. The pipe closes however this process dies, so moto never outlives its
+ * cloud, even after SIGKILL. The wrapper also exits when the command does. `$1` is an extra cleanup command.
  */
 const watchdog = [
   'cleanup=$1; shift; exec 3<&0',
@@ -37,7 +36,7 @@ const watchdog = [
   'wait $child; trap "" TERM; kill 0; eval "$cleanup"; exit 1',
 ].join('\n');
 
-/** Starts moto on a free loopback port and waits until it answers; throws a sentence when there is none, or an old one. */
+/** Starts moto on a free loopback port and waits until it responds. Throws if moto is missing or too old. */
 export async function startMoto(
   cloudId: string,
   env: NodeJS.ProcessEnv,
@@ -53,7 +52,7 @@ export async function startMoto(
   }
 }
 
-/** The same from a source that was found, of whatever version. */
+/** Starts moto from the given source without checking its version. */
 export async function serveMoto(
   source: MotoSource,
   cloudId: string,
@@ -71,7 +70,7 @@ export async function serveMoto(
     ...serveCommand(source, port, { cloudId, container, accountId }),
   ];
   const child = spawn('/bin/sh', args, {
-    // A process group of its own: Ctrl-C in the terminal reaches us first, and we end moto after the machines.
+    // Use a separate process group, so that Ctrl-C does not stop moto before the instances are cleaned up.
     detached: true,
     stdio: ['pipe', 'ignore', 'pipe'],
     env: {
@@ -91,14 +90,14 @@ export async function serveMoto(
   }
 }
 
-/** The image is pinned; of the others the Python that runs them is asked. Undefined when it cannot be told. */
+/** Determines moto's version from the image tag or from its Python; undefined if that fails. */
 async function versionOf(source: MotoSource, child: ChildProcess): Promise<string | undefined> {
   if (source.kind === 'container') return source.image.split(':').at(-1);
   const python = source.kind === 'module' ? source.python : await pythonBelow(child.pid ?? 0);
   return python === undefined ? undefined : motoVersion(python);
 }
 
-/** An old moto overwrites a locked Terraform state and says that all is well; better none than that one. */
+/** Refuses an outdated moto, which would silently overwrite a locked Terraform state. */
 function refuseOld({ source, version }: MotoServer): void {
   if (!isTooOld(version)) return;
   throw new NoControlPlane(
@@ -116,7 +115,7 @@ async function end(child: ChildProcess): Promise<void> {
 function keepTail(child: ChildProcess): () => string {
   let tail = '';
   child.stderr?.setEncoding('utf8').on('data', (chunk: string) => (tail = (tail + chunk).slice(-2000)));
-  // The pipe breaks when the watchdog is gone; there is nobody to tell.
+  // Ignore the broken pipe after the watchdog has exited.
   child.stdin?.on('error', () => undefined);
   return () => tail;
 }
@@ -133,7 +132,7 @@ async function untilAnswering(port: number, child: ChildProcess, stderr: () => s
     throw new NoControlPlane(`moto did not answer within ${startDeadlineMs / 1000} s: ${stderr()}`);
 }
 
-/** A port that is free now; moto binds it a moment later, and a start that loses that race fails and says so. */
+/** Finds a currently free port. If another process takes it before moto binds it, the start fails with an error. */
 async function freePort(): Promise<number> {
   const server = createServer();
   server.listen(0, '127.0.0.1');

@@ -2,17 +2,14 @@ import type { ParsedXml } from '../context.js';
 import { leaf, members } from '../protocol/read-xml.js';
 import { emptyNode, type ParamNode, type ParamTree } from '../protocol/query.js';
 
-/** Where a launch template's answer and a RunInstances request name the same thing differently. */
+/** Fields whose names differ between a launch template response and a RunInstances request. */
 const renamed: Readonly<Record<string, string>> = {
   groupSet: 'SecurityGroupId',
   privateIpAddressesSet: 'PrivateIpAddresses',
   ramDiskId: 'RamdiskId',
 };
 
-/**
- * A launch template version's data without the tags of the template itself, which moto shows among those of what it
- * launches.
- */
+/** Removes the template's own tags from its launch data, where moto wrongly includes them. */
 export function launchedTagsOnly(data: ParsedXml): ParsedXml {
   const specifications = members(data, 'tagSpecificationSet');
   const item = specifications.filter(
@@ -21,7 +18,7 @@ export function launchedTagsOnly(data: ParsedXml): ParsedXml {
   return item.length === specifications.length ? data : { ...data, tagSpecificationSet: { item } };
 }
 
-/** A launch template version's data as RunInstances parameters; empty members mean that nothing was said. */
+/** Converts launch template data to RunInstances parameters. Empty fields count as unset. */
 export function templateParams(data: ParsedXml): ParamNode {
   const params = emptyNode();
   for (const [name, value] of Object.entries(data)) {

@@ -17,8 +17,8 @@ export async function motoVersion(python: string): Promise<string | undefined> {
 }
 
 /**
- * The Python that runs a `moto_server`: the command tells no version and may be a wrapper, so the process that it became is
- * looked at. `parent` is the shell that started it. Undefined when it is no Python of this machine.
+ * Finds the Python interpreter that runs `moto_server`, which has no version flag and may be a wrapper. `parent` is the shell that started
+ * it. Undefined if no child process is Python.
  */
 export async function pythonBelow(parent: number): Promise<string | undefined> {
   const children = await readFile(`/proc/${parent}/task/${parent}/children`, 'utf8').catch(() => '');
@@ -29,12 +29,12 @@ export async function pythonBelow(parent: number): Promise<string | undefined> {
   return undefined;
 }
 
-/** Whether a cloud refuses a moto; one whose version cannot be told is taken. */
+/** Whether a moto version is too old. An unknown version is accepted. */
 export function isTooOld(version: string | undefined): boolean {
   return version !== undefined && !atLeast(version, oldestMoto);
 }
 
-/** Whether a dotted version is another one or newer; what comes after the third number does not count. */
+/** Whether a dotted version is at least `oldest`, comparing the first three numbers. */
 export function atLeast(version: string, oldest: string): boolean {
   const numbers = (text: string) =>
     text

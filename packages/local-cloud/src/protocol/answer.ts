@@ -1,7 +1,7 @@
 import type { ApiError } from './error.js';
 import { xmlText } from './xml-text.js';
 
-/** What an answer's XML is made of; `undefined` members are left out, lists are wrapped by {@link items}. */
+/** A value in an XML response. `undefined` members are omitted, and lists are wrapped by {@link items}. */
 export type Xml = string | number | boolean | undefined | XmlNode | readonly (XmlNode | string)[];
 
 /** One XML element's members. */
@@ -19,7 +19,7 @@ export function items(members: readonly XmlNode[]): XmlNode {
   return members.length === 0 ? {} : { item: members };
 }
 
-/** A successful answer. */
+/** Renders a successful EC2 response. */
 export function answerXml(action: string, requestId: string, body: XmlNode): string {
   const root = `${action}Response`;
   const inner = xmlText({ ...body, requestId });

@@ -6,7 +6,7 @@ import { flatten, parseQuery } from './query.js';
 
 const asked = (action: string, query: string) => flatten(whatIsAsked(action, parseQuery(query)));
 
-test('an empty text counts as not given, and a structure of nothing else with it', () => {
+test('an empty string counts as absent, and so does a structure with only empty strings', () => {
   const query = 'SubnetId=&IamInstanceProfile.Name=&Placement.AvailabilityZone=&ImageId=ami-01234567';
   expect(flatten(withoutEmptyTexts(parseQuery(query)))).toEqual({ ImageId: 'ami-01234567' });
 });
@@ -16,7 +16,7 @@ test('an empty tag, attribute or member of a list is data', () => {
   expect(flatten(withoutEmptyTexts(parseQuery(new URLSearchParams(query).toString())))).toEqual(query);
 });
 
-// What Debian's Packer 1.6.6 sends for a template without a subnet and without an instance profile.
+// These are the parameters that Debian's Packer 1.6.6 sends for a template without a subnet or instance profile.
 test('a machine is launched by a request whose optional texts are empty', async () => {
   const cloud = await paperCloud();
   const empty = [
@@ -30,7 +30,7 @@ test('a machine is launched by a request whose optional texts are empty', async 
   expect(await cloud.launch(empty.map((name) => `${name}=`).join('&'))).toMatch(/^i-/);
 });
 
-test('what a request gives empty does not hide what the launch template says', async () => {
+test('an empty request parameter does not override the launch template', async () => {
   const template = { launchTemplateVersionSet: { item: [{ launchTemplateData: { keyName: 'operator' } }] } };
   const DescribeKeyPairs = () => ({
     keySet: { item: [{ keyName: 'operator', publicKey: 'ssh-ed25519 AAAA' }] },
@@ -65,7 +65,7 @@ test.each([
   ['RunInstances', 'MaintenanceOptions.AutoRecovery=disabled'],
   ['ModifyNetworkInterfaceAttribute', 'AssociatePublicIpAddress=false'],
   ['CreateVolume', 'MultiAttachEnabled=true'],
-])('of %s, %s is what EC2 has and this cloud does not', (action, query) => {
+])('%s refuses the unsupported EC2 parameter %s', (action, query) => {
   const [name] = query.split('=');
   expect(() => asked(action, query)).toThrow(
     new ApiError(
@@ -75,7 +75,7 @@ test.each([
   );
 });
 
-test('what EC2 does not have either is left for the action to refuse', async () => {
+test('a parameter that EC2 does not have either is left for the action to refuse', async () => {
   const cloud = await paperCloud();
   expect(asked('RunInstances', 'HibernationOptions.Colour=0')).toEqual({ 'HibernationOptions.Colour': '0' });
   const query = 'ImageId=ami-01234567&MinCount=1&MaxCount=1&NetworkInterface.1.Colour=0';

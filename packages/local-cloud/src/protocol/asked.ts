@@ -3,12 +3,12 @@ import { unsupported } from './error.js';
 import { emptyNode, type ParamNode, type ParamTree } from './query.js';
 
 /**
- * Texts that are data: an empty tag or attribute is one, and so is an empty member of a list. A dry run is no text, and whoever
- * names one without saying whether must not find the call carried out. An empty `NoDevice` is how a device is suppressed.
+ * Parameters whose empty value is significant: tag and attribute values, list members, and `NoDevice`, which suppresses a device. An empty
+ * `DryRun` is kept too, so that the call is refused rather than executed.
  */
 const mayBeEmpty = /^(Value|DryRun|NoDevice|[0-9]+)$/;
 
-/** Beyond `0` and `false`, what asks for what is so anyway. Terraform's AWS provider says some of it in every launch. */
+/** The default values of unsupported parameters, other than `0` and `false`. Terraform's AWS provider sends some of them with every launch. */
 const saidAnyway: Readonly<Record<string, string>> = {
   'MaintenanceOptions.AutoRecovery': 'default',
   'CapacityReservationSpecification.CapacityReservationPreference': 'open',
@@ -16,20 +16,20 @@ const saidAnyway: Readonly<Record<string, string>> = {
   'NetworkInterface.N.InterfaceType': 'interface',
 };
 
-/** What takes something away when it is false. */
+/** Unsupported parameters for which `false` is not the default and so requests a change. */
 const takesAway = new Set(['AssociatePublicIpAddress', 'EnaSupport.Value']);
 
 /**
- * The parameters without optional texts that were given empty. EC2 takes them as not given, and clients count on it: Packer
- * sends `SubnetId=` and `IamInstanceProfile.Name=`.
+ * Removes empty optional parameters. EC2 treats them as absent, and clients rely on that: Packer sends `SubnetId=` and
+ * `IamInstanceProfile.Name=`.
  */
 export function withoutEmptyTexts(params: ParamNode): ParamNode {
   return filled(params, (name, value) => value !== '' || mayBeEmpty.test(name));
 }
 
 /**
- * What a request asks of an action of ours: without empty texts, and without what asks for nothing of what EC2 has and this cloud
- * does not (`Ipv6AddressCount=0`). Anything else of that kind is refused, at whatever depth, so that nobody believes it took effect.
+ * Normalizes a request for a local action by dropping empty strings and unsupported parameters that have their default value
+ * (`Ipv6AddressCount=0`). Any other unsupported parameter is refused, so that none is silently ignored.
  */
 export function whatIsAsked(action: string, params: ParamNode): ParamNode {
   const only = ec2OnlyParameters[action] ?? [];
@@ -48,7 +48,7 @@ function asksForNothing(path: string, value: string): boolean {
 
 type Keep = (name: string, value: string, path: string) => boolean;
 
-/** The leaves that are kept, and no structure that lost all of its leaves. */
+/** Filters a parameter tree's leaves, and drops structures that become empty. */
 function filled(node: ParamNode, keep: Keep, above = ''): ParamNode {
   const kept = emptyNode();
   for (const [name, value] of Object.entries(node)) {

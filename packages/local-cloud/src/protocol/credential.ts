@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 
-/** Who signed a request, and for which service and region, as Signature Version 4 states it in the open. */
+/** The credential scope of a Signature Version 4 request: access key id, region and service. */
 export interface Credential {
   readonly accessKeyId: string;
   readonly region: string;

@@ -9,7 +9,7 @@ type Schema = readonly unknown[] | (() => Schema) | number;
 
 const structure = 3;
 const listOf = 1;
-/** Added to the number of a plain shape: a list of such. */
+/** The SDK adds this to a simple shape's number to denote a list of that shape. */
 const listOfPlain = 64;
 
 /** All parameters of a shape of EC2's, by their names in a query; `N` is the number of a list's member. */
@@ -43,12 +43,12 @@ function queryName(name: string, traits: Traits): string {
   return (given ?? name).replace(/^./, (first) => first.toUpperCase());
 }
 
-/** All parameters that one of our schemas takes; one that takes any members ends in `*`. */
+/** Lists the parameters that a local schema accepts. One that accepts any members ends in `*`. */
 function ofOurs(schema: z.ZodType): string[] {
   const def = schema.def as unknown as Readonly<Record<string, unknown>>;
   const inner = (name: string) => ofOurs(def[name] as z.ZodType);
   if (def['type'] === 'optional') return inner('innerType');
-  // `preprocess` makes its value before the schema, `transform` after it.
+  // In zod, `preprocess` runs before the schema and `transform` after it.
   if (def['type'] === 'pipe') {
     return (def['in'] as z.ZodType).def.type === 'transform' ? inner('out') : inner('in');
   }
@@ -77,6 +77,6 @@ const expected = Object.fromEntries(
     .filter(([, paths]) => paths.length > 0),
 );
 
-test('every parameter that EC2 has, at every level, is taken or known as one that this cloud does not have', () => {
+test('every EC2 parameter, at every level, is either supported or listed as unsupported', () => {
   expect(ec2OnlyParameters).toEqual(expected);
 });

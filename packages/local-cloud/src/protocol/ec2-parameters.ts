@@ -1,6 +1,6 @@
 /**
- * Parameters of our actions that EC2 has and this cloud does not, by their names in a query; `N` is the number of a list's member.
- * From EC2's service model, as the SDK ships it; the test beside this file holds the list to it.
+ * The unsupported EC2 parameters of locally implemented actions, by query name; `N` is a list index. `ec2-parameters.test.ts` checks the
+ * list against the SDK's service model.
  */
 export const ec2OnlyParameters: Readonly<Record<string, readonly string[]>> = {
   AssignPrivateIpAddresses: ['Ipv4Prefix.N', 'Ipv4PrefixCount'],

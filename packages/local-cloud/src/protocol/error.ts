@@ -1,6 +1,6 @@
 /**
- * An answer EC2 gives instead of a result: its code, its sentence and the HTTP status it travels with.
- * Codes: https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html
+ * An AWS API error with its code, message and HTTP status. Codes:
+ * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html
  */
 export class ApiError extends Error {
   override readonly name = 'ApiError';
@@ -14,12 +14,12 @@ export class ApiError extends Error {
   }
 }
 
-/** What the local cloud will not do although EC2 would; said plainly rather than done halfway. */
+/** Creates the error for an EC2 feature that the local cloud does not support. */
 export function unsupported(what: string): ApiError {
   return new ApiError('UnsupportedOperation', `The local cloud does not support ${what}.`);
 }
 
-/** A value EC2 refuses, named together with the parameter that carried it. */
+/** Creates EC2's error for an invalid parameter value. */
 export function invalidValue(parameter: string, value: string, why = ''): ApiError {
   const reason = why === '' ? '' : ` ${why}`;
   return new ApiError(

@@ -41,7 +41,7 @@ test('the table has every kind of id', () => {
   expect(Object.keys(kinds)).toEqual(Object.keys(ids));
 });
 
-test.each(table)('an id of %s is taken in its old length and in its new one', (kind, prefix) => {
+test.each(table)('an id of %s is accepted in the short and the long format', (kind, prefix) => {
   expect([refusal(kind, `${prefix}-0123abcd`), refusal(kind, `${prefix}-0123456789abcdef0`)]).toEqual([
     '',
     '',

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { ApiError } from './error.js';
 import type { ParamNode } from './query.js';
 
-/** The request shapes of EC2's Query protocol as schemas: everything arrives as text, lists as numbered members. */
+/** Matches a list index in EC2's Query protocol, where all values are text and lists are numbered members. */
 
 const memberNumber = /^[1-9][0-9]{0,3}$/;
 
@@ -62,7 +62,7 @@ export const cidrBlock: z.ZodType<string> = z.cidrv4('It must be a CIDR block of
 /** A block of IPv6 addresses. */
 export const ipv6CidrBlock: z.ZodType<string> = z.cidrv6('It must be a CIDR block of IPv6 addresses.');
 
-/** Members that are handed on as they are, and judged by whoever uses them. */
+/** A parameter structure that is forwarded without validation. */
 export const tree: z.ZodType<Readonly<Record<string, unknown>>> = z.looseObject({});
 
 /** A resource id of one kind; a malformed one is refused with the code that EC2 uses for that kind. */
@@ -103,7 +103,7 @@ export const ids: Record<
   launchTemplate: id('lt', 'InvalidLaunchTemplateId.Malformed'),
 };
 
-/** Parses a request for one action; the first thing wrong with it becomes EC2's error for that. */
+/** Parses an action's parameters, and throws EC2's error for the first problem. */
 export function parseParams<T>(schema: z.ZodType<T>, params: ParamNode): T {
   const parsed = schema.safeParse(params, { reportInput: true });
   if (parsed.success) return parsed.data;

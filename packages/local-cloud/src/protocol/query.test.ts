@@ -65,7 +65,7 @@ test.each([
   expect(codeOf(() => parseQuery(query))).toBe('MalformedQueryString');
 });
 
-test('more parameters than are ever meant are refused', () => {
+test('a request with too many parameters is refused', () => {
   const query = Array.from({ length: 5001 }, (_, index) => `A.${index}=x`).join('&');
   expect(codeOf(() => parseQuery(query))).toBe('InvalidParameterValue');
 });

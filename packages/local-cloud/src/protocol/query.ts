@@ -11,7 +11,7 @@ export interface ParamNode {
 /** Largest request body in bytes that an owned action reads. User data is at most 16 KiB, 1 000 tags about 400 KiB. */
 export const maxRequestBytes: number = 1024 * 1024;
 
-/** A describe call names at most 1 000 ids and 200 filter values; five thousand parameters are never meant. */
+/** The maximum number of parameters. A describe call has at most 1,000 ids and 200 filter values, so this is ample. */
 const maxParameters = 5000;
 const maxDepth = 10;
 const maxNameLength = 300;
@@ -21,7 +21,7 @@ export function emptyNode(): ParamNode {
   return Object.create(null) as ParamNode;
 }
 
-/** Parses a form-encoded body or query string; refuses what is ambiguous instead of choosing for the caller. */
+/** Parses a form-encoded body or query string. Ambiguous input, such as a duplicate parameter, is refused. */
 export function parseQuery(encoded: string): ParamNode {
   const root = emptyNode();
   if (encoded === '') return root;
@@ -75,7 +75,7 @@ function malformed(what: string): ApiError {
   return new ApiError('MalformedQueryString', `The query string ${what}.`);
 }
 
-/** The tree written out again as flat parameters, for a call that is handed on and for the log. */
+/** Flattens a parameter tree back into query parameters, for forwarding and logging. */
 export function flatten(node: ParamNode, prefix = ''): Record<string, string> {
   const flat: Record<string, string> = {};
   for (const [name, value] of Object.entries(node)) {

@@ -1,6 +1,6 @@
 import type { ParsedXml } from '../context.js';
 
-/** Readers for parsed answers: an absent member is absent, never an exception somewhere deep. */
+/** Accessors for parsed XML responses, which return an empty value for a missing element instead of throwing. */
 
 /** A leaf's text, or ''. */
 export function leaf(node: ParsedXml | undefined, ...path: readonly string[]): string {

@@ -2,16 +2,16 @@ import { createSocket } from 'node:dgram';
 import { getServers } from 'node:dns';
 import { connect, isIPv6 } from 'node:net';
 
-/** Where this host asks, as it is configured now. */
+/** Returns the upstream DNS servers. */
 export type Upstreams = () => readonly string[];
 
-/** Clients ask again after five seconds (resolv.conf(5)); a second server must have had its turn by then. */
+/** The timeout per upstream server. Clients retry after five seconds (resolv.conf(5)), so two servers must fit in that time. */
 const perServerMs = 2000;
 
-/** This host's own servers. */
+/** The host's configured DNS servers. */
 export const hostServers: Upstreams = getServers;
 
-/** Hands a query on to this host's servers, one after the other; undefined when none answers. */
+/** Forwards a query to the upstream servers in turn; undefined if none responds. */
 export async function forwardQuery(
   query: Buffer,
   over: 'udp' | 'tcp',
@@ -48,7 +48,7 @@ function askUdp(query: Buffer, { host, port }: Target): Promise<Buffer | undefin
     const timer = setTimeout(() => end(undefined), perServerMs);
     socket.once('error', () => end(undefined));
     socket.on('message', (answer) => {
-      // An answer to another question is somebody's guess.
+      // Ignore responses whose id does not match the query, since they may be spoofed.
       if (answer.length > 2 && answer.readUInt16BE(0) === query.readUInt16BE(0)) end(answer);
     });
     socket.connect(port, host, () => socket.send(query));

@@ -13,13 +13,13 @@ import {
 export interface Question {
   readonly name: string;
   readonly type: RecordType;
-  /** The name as it was asked for: whoever asks compares its letters to know the answer. */
+  /** The name in its original case, which clients may compare with the response. */
   readonly asked: string;
   readonly id: number;
   readonly wantsRecursion: boolean;
 }
 
-/** What becomes of a question that is ours. */
+/** The reply to a query for a private name. */
 export type Reply =
   | { readonly kind: 'address'; readonly address: string }
   | { readonly kind: 'name'; readonly name: string }
@@ -28,10 +28,10 @@ export type Reply =
   | { readonly kind: 'no-such-name' }
   | { readonly kind: 'failure' };
 
-/** Seconds for which an answer may be kept: an address moves at any time. */
+/** The TTL in seconds. It is short because an address can move at any time. */
 const ttl = 1;
 
-/** Bits of the flags that say what kind of query it is; none of them is set in a standard one. */
+/** The opcode bits of the DNS flags, which are zero in a standard query. */
 const opcode = 0x7800;
 
 /** Reads a standard query with one question in class IN (RFC 1035, 4.1); undefined for anything else. */
@@ -45,7 +45,7 @@ export function readQuestion(message: Buffer): Question | undefined {
   return { name: asked.toLowerCase(), type, asked, id, wantsRecursion };
 }
 
-/** A message that ends too early, or whose names lead nowhere, is none. */
+/** Decodes a DNS message; undefined if it is truncated or malformed. */
 function decoded(message: Buffer): DecodedPacket | undefined {
   try {
     return decode(message);
@@ -59,7 +59,7 @@ const codes = { address: 0, name: 0, nothing: 0, 'no-such-name': 3, failure: 2 }
 
 /** The answer to a question: the question again, with one record or none. */
 export function answerTo({ asked, type, id, wantsRecursion }: Question, reply: Reply): Buffer {
-  // The wish for recursion is copied, and recursion is what we do.
+  // Copy the query's RD flag and always set RA.
   const recursion = RECURSION_AVAILABLE | (wantsRecursion ? RECURSION_DESIRED : 0);
   return encode({
     type: 'response',

@@ -1,7 +1,7 @@
 import { hostnameFor, privateDomain } from '../model/hostname.js';
 import type { Question, Reply } from './message.js';
 
-/** Whose names and addresses these are. */
+/** The private DNS zone of one VPC. */
 export interface Zone {
   readonly region: string;
   /** Whether a machine of the VPC has this address now. */
@@ -9,8 +9,7 @@ export interface Zone {
 }
 
 /**
- * The reply to a question about machines of a VPC; undefined when it is about something else. Names are made of
- * addresses, so that nothing has to be written down:
+ * Answers a query about a VPC's instances; undefined for other names. Names are derived from addresses, so no records are stored:
  * https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/hostname-types.html
  */
 export function privateReply(
@@ -20,7 +19,7 @@ export function privateReply(
   const reverse = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.in-addr\.arpa$/.exec(name);
   if (reverse !== null) {
     const address = reverse.slice(1, 5).reverse().join('.');
-    // The reverse of an address that is not a machine's is somebody else's to know.
+    // Reverse lookups of other addresses are forwarded upstream.
     if (!has(address)) return undefined;
     return type === 'PTR' ? { kind: 'name', name: hostnameFor(address, region) } : { kind: 'nothing' };
   }

@@ -16,22 +16,22 @@ export function resolverLines(region: string): string {
   return `nameserver ${resolverAddress}\nsearch ${privateDomain(region)}\n`;
 }
 
-/** What a cloud's resolver answers from. */
+/** The data sources of a cloud's DNS resolver. */
 export interface ResolverOptions {
   readonly cloudId: string;
   readonly region: string;
   /** Whether a machine of a VPC has an address now. */
   readonly has: (vpcId: string, address: string) => boolean;
-  /** Where all other questions go. Default: where this host asks. */
+  /** The servers for all other queries. Default: the host's DNS servers. */
   readonly upstreams?: Upstreams;
 }
 
-/** A connection that asks nothing is closed after so many milliseconds. */
+/** The idle timeout of a TCP connection (ms). */
 const idleMs = 10_000;
 
 /**
- * The resolver of a VPC, on the bridge's own address under a port of its own; rules of the bridge lead the resolver's
- * address there. A host that has a DNS server on port 53 keeps it.
+ * Runs a VPC's DNS resolver on a random port of the bridge's address, with rules that redirect Amazon's resolver address to it. A DNS
+ * server on the host's port 53 is unaffected.
  */
 export function resolverOnBridge(options: ResolverOptions): BridgeService {
   return async (network) => {
@@ -78,7 +78,7 @@ async function listenUdp(address: string, resolve: Resolve): Promise<Socket> {
   const socket = createSocket('udp4');
   socket.on('message', (query, { port, address: asker }) => {
     void resolve(query, 'udp').then((answer) => {
-      // The bridge may have gone meanwhile; whoever asked has gone with it.
+      // Ignore send errors, because the bridge and its client may be gone.
       if (answer !== undefined) socket.send(answer, port, asker, () => undefined);
     });
   });
@@ -97,7 +97,7 @@ async function listenTcp(address: string, port: number, resolve: Resolve): Promi
   return server.unref();
 }
 
-/** One question a connection: a client with more of them opens another one. */
+/** Serves one query per TCP connection; a client opens a new connection for the next. */
 function serve(connection: Connection, resolve: Resolve): void {
   let seen = Buffer.alloc(0);
   connection.on('error', () => undefined).setTimeout(idleMs, () => connection.destroy());

@@ -21,7 +21,7 @@ const asked = (name: string, type = 1, where = zone): Reply | undefined => {
 };
 
 describe('private names', () => {
-  test('the name made of an address leads to it, whatever the case, and back', () => {
+  test('an address-based name resolves in any case, and in reverse', () => {
     expect(asked('ip-10-0-0-10.ec2.internal')).toEqual({ kind: 'address', address: '10.0.0.10' });
     expect(asked('IP-10-0-0-10.EC2.Internal')).toEqual({ kind: 'address', address: '10.0.0.10' });
     expect(
@@ -40,7 +40,7 @@ describe('private names', () => {
     expect(asked('ip-10-0-0-10.ec2.internal', 1, frankfurt)).toBeUndefined();
   });
 
-  test('a name of nobody does not exist; one of another type has no such record', () => {
+  test('an unknown name does not exist, and a known one has no records of other types', () => {
     for (const name of [
       'ip-10-0-0-11.ec2.internal',
       'ip-10-0-0-010.ec2.internal',
@@ -52,7 +52,7 @@ describe('private names', () => {
     expect(asked('ip-10-0-0-10.ec2.internal', 28)).toEqual({ kind: 'nothing' });
   });
 
-  test('what is not about the machines is somebody else’s to answer', () => {
+  test('other names are left to the upstream servers', () => {
     for (const name of ['example.org', 'notec2.internal', '11.0.0.10.in-addr.arpa']) {
       expect(asked(name)).toBeUndefined();
     }
@@ -61,7 +61,7 @@ describe('private names', () => {
 
 describe('messages', () => {
   test('an answer repeats the id and the question, with one record', () => {
-    // Some resolvers mix the case of letters, and take an answer that does not for a forged one.
+    // Some resolvers randomize letter case, and treat a response with different case as forged.
     const message = query('Ip-10-0-0-10.eC2.internal');
     const question = readQuestion(message);
     if (question === undefined) throw new Error('no question');
@@ -75,7 +75,7 @@ describe('messages', () => {
     expect(missing).toHaveLength(message.length);
   });
 
-  test('what is no query of one question is not read, however short or wrong it is', () => {
+  test('anything but a query with one question is ignored, however malformed', () => {
     const good = query('a.b');
     for (let length = 0; length < good.length; length += 1) {
       expect(readQuestion(good.subarray(0, length))).toBeUndefined();
@@ -99,7 +99,7 @@ describe('messages', () => {
 });
 
 describe('everything else', () => {
-  test('goes to this host’s servers over UDP; the first that answers is believed', async () => {
+  test("is forwarded over UDP to the host's servers, and the first response is used", async () => {
     const server = createSocket('udp4');
     server.on('message', (message, { port, address }) => {
       server.send(Buffer.from('0000wrong'), port, address);
@@ -117,7 +117,7 @@ describe('everything else', () => {
     server.close();
   });
 
-  test('and over TCP, where answers come in pieces', async () => {
+  test('is forwarded over TCP, where responses arrive in pieces', async () => {
     const server = createServer((socket) => {
       socket.on('data', () => {
         const answer = framed(Buffer.from('12345'));

@@ -1,10 +1,10 @@
-/*
- * One story for every client: who am I, launch, find by tag, an error by its code, a volume attached twice, a snapshot, an object
- * in S3, stop, an image, terminate, and between them the client's own waiters. Each prints the same lines. The environment names
- * endpoint, region and keys, as it would for AWS, and nothing else.
+/**
+ * The same scenario for every AWS client, with identical output: caller identity, launch, tag search, error codes, volume attachment,
+ * snapshot, S3 object, stop, image and terminate, using the client's own waiters. The environment provides only the endpoint, region and
+ * keys.
  *
- * Reads lag behind, as on AWS: what was just made may not be found yet. The waiters for instances and images know that, those
- * for volumes and snapshots do not, so these are looked for first, as users of AWS do; and tags come after what carries them.
+ * Reads are stale, as on AWS. The waiters for instances and images tolerate NotFound, but those for volumes and snapshots do not, so the
+ * scripts poll for these and for tags first.
  */
 
 /** Resolves the SDK from this package, because the script lives in a directory of its own. */
@@ -70,8 +70,8 @@ console.log(await state());
 }
 
 /**
- * For a POSIX shell with `-e`. An error's code is what the CLI prints in brackets. The CLI's waiters ask every 15 s and cannot be
- * told otherwise; one that does not end in time ends the story.
+ * The scenario for the AWS CLI, run with `sh -e`. Error codes are parsed from the CLI's message. Its waiters poll every 15 s, which is not
+ * configurable, and a waiter that times out fails the script.
  */
 export const awsCliScript: string = String.raw`
 export AWS_DEFAULT_OUTPUT=text AWS_PAGER=
@@ -117,7 +117,7 @@ wait_for instance-terminated --instance-ids "$id"
 state
 `;
 
-/** For Python 3. */
+/** The scenario for boto3, run with Python 3. */
 export const boto3Script = `
 import os, time
 import boto3

@@ -2,7 +2,7 @@ import type { Clock } from '../model/clock.js';
 
 /** A clock that stands still until a test moves it. */
 export interface ManualClock extends Clock {
-  /** Moves it on by so many milliseconds; returns when everything that was due has happened. */
+  /** Advances the clock by `ms` milliseconds, and resolves once all due timers have run. */
   advance(ms: number): Promise<void>;
 }
 
@@ -11,7 +11,7 @@ interface Waiter {
   readonly wake: () => void;
 }
 
-/** Starts at a moment in milliseconds since the epoch. */
+/** Creates a manual clock that starts at the given time, in milliseconds since the epoch. */
 export function manualClock(start = Date.parse('2026-01-01T00:00:00Z')): ManualClock {
   let now = start;
   let waiting: Waiter[] = [];
@@ -45,7 +45,7 @@ export function manualClock(start = Date.parse('2026-01-01T00:00:00Z')): ManualC
   };
 }
 
-/** Everything that waits for nothing but promises has happened. */
+/** Waits until all pending promise callbacks have run. */
 export async function settled(): Promise<void> {
   // A chain of promises ends within one turn; work that is queued behind other work may take another.
   for (let turn = 0; turn < 3; turn += 1) await new Promise((resolve) => setImmediate(resolve));

@@ -2,7 +2,7 @@ import { access, writeFile } from 'node:fs/promises';
 import type { ImageHost, VolumeHost } from '../machines/port.js';
 import type { HeldOperation } from './memory-host.js';
 
-/** Volumes and snapshots that are names; a snapshot that is kept is a file with its id. */
+/** Fake volumes and snapshots without data. A stored snapshot is a file that contains its id. */
 export function memoryVolumes(
   volumes: Map<string, string | undefined>,
   mounted: Set<string>,
@@ -52,7 +52,7 @@ export function memoryVolumes(
   };
 }
 
-/** Images that are names, of which those in `kept` outlive the host. */
+/** Fake images without data. Those in `kept` outlive the host. */
 export function memoryImages(images: Set<string>, kept: Set<string>): ImageHost {
   return {
     provideBase(id) {

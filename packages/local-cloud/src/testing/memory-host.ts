@@ -13,20 +13,20 @@ interface MemoryMachine {
   boots: number;
 }
 
-/** What the memory host holds, and what a test may do to it. */
+/** An in-memory machine host that exposes its state and test controls. */
 export interface MemoryHost extends MachineHost {
   readonly machineById: ReadonlyMap<string, MemoryMachine>;
   readonly volumeIds: ReadonlySet<string>;
   readonly imageIds: ReadonlySet<string>;
-  /** What passes each machine's interface, as it was told last. */
+  /** The last traffic policy set for each machine. */
   readonly traffic: ReadonlyMap<string, TrafficPolicy>;
   /** Volumes whose device a guest holds open: detaching them without force answers `busy`. */
   readonly mounted: Set<string>;
-  /** Machines that take no rules. */
+  /** The machines whose firewall updates fail. */
   readonly deaf: Set<string>;
-  /** Operations that fail while they are in here. */
+  /** The operations that currently fail. */
   readonly failing: Set<HeldOperation>;
-  /** The guest shuts itself down. */
+  /** Simulates a shutdown from inside the guest. */
   shutDownInside(instanceId: string): void;
   /** The next operation of this name waits until released; for tests of what is visible meanwhile. */
   hold(operation: HeldOperation): () => void;
@@ -36,8 +36,8 @@ export interface MemoryHost extends MachineHost {
 export type HeldOperation = 'start' | 'stop' | 'attach' | 'setAddresses' | 'setTraffic';
 
 /**
- * The second implementation of the host: it keeps the port's promises (idempotent, real only in its answers) without
- * machines, so that every rule of the API can be tested in milliseconds. `kept` is what outlives it: hand it to the next one.
+ * Creates an in-memory {@link MachineHost} with the same contract as the Docker one, so that API rules can be tested in milliseconds.
+ * `kept` holds the stored images; pass it to the next host.
  */
 export function createMemoryHost(kept: Set<string> = new Set()): MemoryHost {
   const gates = new Map<HeldOperation, Promise<void>>();
@@ -118,7 +118,7 @@ function memoryNetworks(): NetworkHost {
   };
 }
 
-/** Who is told when a machine stops, by itself or at all. */
+/** Creates the listener sets for machine exits and stops. */
 function memoryWatchers() {
   const exits = new Set<(instanceId: string) => void>();
   const stops = new Set<(instanceId: string) => void>();
@@ -209,7 +209,7 @@ function watched(
   return () => void watchers.delete(listener);
 }
 
-/** What changes a machine that there is. */
+/** Creates the operations that modify an existing machine. */
 function memoryChanges(
   machines: Map<string, MemoryMachine>,
   watchers: MemoryWatchers,
@@ -239,7 +239,7 @@ function memoryChanges(
   };
 }
 
-/** A killed machine is told as a crash is; the rest has no effect that a test without machines could see. */
+/** Fake fault operations. A kill is reported as a crash, and the others have no effect. */
 function memoryDisturbances(machines: Map<string, MemoryMachine>, watchers: MemoryWatchers): Disturbances {
   const nothing = () => Promise.resolve();
   return {

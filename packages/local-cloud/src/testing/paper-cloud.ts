@@ -11,15 +11,15 @@ import { parseQuery } from '../protocol/query.js';
 import { manualClock, type ManualClock } from './manual-clock.js';
 import { createMemoryHost, type MemoryHost } from './memory-host.js';
 
-/** What moto answers to an action; what is in no table, it does not know. */
+/** The fake moto's responses by action. Unlisted actions fail with InvalidAction. */
 export type MotoAnswers = Readonly<Record<string, (params: Readonly<Record<string, string>>) => ParsedXml>>;
 
-/** A cloud's actions without a process, a port or real time. */
+/** A test fixture that runs a cloud's actions without a process, a port or real time. */
 export interface PaperCloud {
   readonly context: Context;
   readonly host: MemoryHost;
   readonly clock: ManualClock;
-  /** What moto was asked, in order. */
+  /** The calls that the fake moto received, in order. */
   readonly asked: { readonly action: string; readonly params: Readonly<Record<string, string>> }[];
   /** Calls an action with parameters as they are in a query string. */
   readonly call: (action: string, query?: string) => Promise<XmlNode>;
@@ -50,7 +50,7 @@ const ground: MotoAnswers = {
   DescribeNetworkInterfaces: () => ({}),
 };
 
-/** Wires one as a cloud is wired, with a host in memory, a moto of paper and a clock that a test moves. */
+/** Assembles a cloud with an in-memory host, a fake moto and a manual clock. */
 export async function paperCloud(options: StartOptions = {}, answers: MotoAnswers = {}): Promise<PaperCloud> {
   const clock = manualClock();
   const host = createMemoryHost();
@@ -59,7 +59,7 @@ export async function paperCloud(options: StartOptions = {}, answers: MotoAnswer
     asked.push({ action, params });
     const answer = { ...ground, ...answers }[action];
     if (answer === undefined) return Promise.reject(new ApiError('InvalidAction', `moto has no ${action}`));
-    // An answer may throw, as moto refuses.
+    // A response function may throw to simulate a moto error.
     return Promise.resolve().then(() => answer(params));
   };
   const moto = { ec2: ask, call: (_service: string, ...asking: Parameters<typeof ask>) => ask(...asking) };

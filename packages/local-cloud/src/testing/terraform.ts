@@ -7,18 +7,18 @@ import type { LocalCloud } from '../cloud.js';
 
 const run = promisify(execFile);
 
-/** How a command of Terraform's ended. */
+/** The exit code and output of a Terraform command. */
 export interface Ended {
   readonly code: number;
   readonly output: string;
 }
 
 /**
- * Terraform, which is `MOULT_TERRAFORM` as bootstrap writes it or the one on the PATH, in a directory of its own, with what a
- * cloud's clients are told in its environment and nothing else.
+ * Runs Terraform (`MOULT_TERRAFORM`, or the one on the PATH) in its own directory, with only the cloud's client settings in its
+ * environment.
  */
 export interface Terraform extends AsyncDisposable {
-  /** Runs a command; its failure is an answer, not an exception. */
+  /** Runs a command. A failure is returned, not thrown. */
   (...args: string[]): Promise<Ended>;
 }
 

@@ -1,4 +1,4 @@
-/** Something well formed for each parameter that some action cannot do without. */
+/** A valid example value for each parameter that some action requires. */
 export const wellFormed: Readonly<Record<string, string>> = {
   InstanceId: 'i-0123456789abcdef0',
   VolumeId: 'vol-0123456789abcdef0',

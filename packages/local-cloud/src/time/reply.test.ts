@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { timeReply } from './reply.js';
 
-/** A question of version 4, with a time of the client's own in it. */
+/** Builds an NTP version 4 request with a client timestamp. */
 function question(): Buffer {
   const packet = Buffer.alloc(48);
   packet.writeUInt8(0b00_100_011, 0);
@@ -9,7 +9,7 @@ function question(): Buffer {
   return packet;
 }
 
-test('a client gets the time, beside the words of its own question', () => {
+test('a client gets the time together with its own timestamp', () => {
   const reply = timeReply(question(), Date.parse('2026-01-02T03:04:05.500Z'));
   expect(reply?.readUInt8(0)).toBe(0b00_100_100);
   expect(reply?.readBigUInt64BE(24)).toBe(0x0123456789abcdefn);
@@ -24,6 +24,6 @@ test('a client gets the time, beside the words of its own question', () => {
 test.each([
   ['too short', Buffer.from([0b00_100_011])],
   ['an answer', Buffer.from([0b00_100_100, ...Array<number>(47).fill(0)])],
-])('what is no question stays without an answer: %s', (_, packet) => {
+])('an invalid request gets no reply: %s', (_, packet) => {
   expect(timeReply(packet, 0)).toBeUndefined();
 });

@@ -4,10 +4,10 @@ import { ruleComment } from '../machines/names.js';
 import type { BridgeService } from '../machines/network-host.js';
 import { timeReply } from './reply.js';
 
-/** Amazon's time in every VPC: https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/configure-ec2-ntp.html */
+/** The address of the Amazon Time Sync Service: https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/configure-ec2-ntp.html */
 const timeAddress = '169.254.169.123';
 
-/** The time service of a VPC, which tells this host's time, on the bridge's own address as its resolver is. */
+/** Runs a VPC's NTP service on the bridge's address, serving this host's time. */
 export function timeOnBridge(cloudId: string): BridgeService {
   return async ({ bridge, gateway, vpcId }) => {
     const socket = createSocket('udp4');
@@ -17,7 +17,7 @@ export function timeOnBridge(cloudId: string): BridgeService {
     socket.on('error', () => undefined).unref();
     socket.on('message', (question, { port, address }) => {
       const reply = timeReply(question, Date.now());
-      // The bridge may have gone meanwhile; whoever asked has gone with it.
+      // Ignore send errors, because the bridge and its client may be gone.
       if (reply !== undefined) socket.send(reply, port, address, () => undefined);
     });
     const comment = ruleComment(cloudId, vpcId);

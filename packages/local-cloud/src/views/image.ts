@@ -4,7 +4,7 @@ import type { Tags } from '../model/store.js';
 import { items, type XmlNode } from '../protocol/answer.js';
 import { tagSet } from './tags.js';
 
-/** Who owns the bases: the plain ones a made-up account, the others Debian's, https://wiki.debian.org/Cloud/AmazonEC2Image */
+/** The owner accounts of base images: a fictitious one for plain images, and Debian's (https://wiki.debian.org/Cloud/AmazonEC2Image). */
 const providers = { amazon: '000000000000', debian: '136693071363' } as const;
 
 /** `Image`: https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_Image.html */

@@ -7,7 +7,7 @@ import { items, type XmlNode } from '../protocol/answer.js';
 import { instanceInterfaceXml } from './interface.js';
 import { tagSet } from './tags.js';
 
-/** What a view of an instance draws on besides the instance. */
+/** The related data needed to describe an instance. */
 export interface InstanceSurroundings {
   readonly accountId: string;
   readonly tags: Tags;
@@ -54,7 +54,7 @@ export function instanceXml(instance: Instance, around: InstanceSurroundings): X
   };
 }
 
-/** A terminated instance has no network any more: EC2 leaves its addresses out, and so nobody dials a reused one. */
+/** Returns the network fields. As on EC2, a terminated instance has no addresses, so clients cannot connect to a reused one. */
 function networkMembers(instance: Instance, accountId: string): XmlNode {
   if (instance.state === 'terminated') {
     return { privateDnsName: '', dnsName: '', groupSet: {}, networkInterfaceSet: {} };
@@ -77,17 +77,17 @@ function networkMembers(instance: Instance, accountId: string): XmlNode {
   };
 }
 
-/** `instanceState`. */
+/** Renders the `instanceState` element. */
 export function stateXml(state: InstanceState): XmlNode {
   return { code: stateCodes[state], name: state };
 }
 
-/** `groupSet`. */
+/** Renders an instance's security groups as a `groupSet` element. */
 export function groupSet(instance: Instance): XmlNode {
   return items(instance.groups.map(({ id, name }) => ({ groupId: id, groupName: name })));
 }
 
-/** `metadataOptions`; `applied` because the metadata service is asked anew on every request. */
+/** Renders `metadataOptions`. The state is always `applied`, because the metadata service reads the options on every request. */
 export function metadataXml(instance: Instance): XmlNode {
   return { state: 'applied', httpProtocolIpv6: 'disabled', ...instance.metadata };
 }

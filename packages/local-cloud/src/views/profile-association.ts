@@ -1,7 +1,7 @@
 import type { Instance } from '../model/instance.js';
 import type { XmlNode } from '../protocol/answer.js';
 
-/** That an instance has a profile (`IamInstanceProfileAssociation`). */
+/** Renders an instance's `IamInstanceProfileAssociation`. */
 export function associationXml(
   instance: Instance,
   state: 'associating' | 'associated' | 'disassociating',

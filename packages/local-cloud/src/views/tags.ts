@@ -3,7 +3,7 @@ import type { Tags } from '../model/store.js';
 import { items, type XmlNode } from '../protocol/answer.js';
 import { leaf, members } from '../protocol/read-xml.js';
 
-/** A `tagSet`. */
+/** Renders tags as a `tagSet` element. */
 export function tagSet(tags: Tags): XmlNode {
   return items(Object.entries(tags).map(([key, value]) => ({ key, value })));
 }

@@ -2,7 +2,7 @@ import { timestamp } from '../model/clock.js';
 import type { VolumeModification } from '../model/volume-modification.js';
 import type { XmlNode } from '../protocol/answer.js';
 
-/** How far each state is: EC2 counts while it optimizes, which nobody here can measure. */
+/** A fixed progress percentage for each state, since no real optimization takes place. */
 const progress: Readonly<Record<VolumeModification['state'], number>> = {
   modifying: 0,
   optimizing: 50,

@@ -13,17 +13,17 @@ import { expect } from 'vitest';
 import { baseImageId } from '../../base-image.js';
 import { defaultRegistryDir } from '../../machines/registry.js';
 
-/** The command as it is published. */
+/** The path of the compiled CLI entry point. */
 export const main: string = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
 
-/** A command that runs, and what it has written so far. */
+/** A running command and its output so far. */
 export interface Started {
   readonly child: ChildProcess;
   readonly text: { out: string; err: string };
   readonly ended: Promise<[number | null, NodeJS.Signals | null]>;
 }
 
-/** What a failed test leaves running would keep its machines. */
+/** All started commands, so that a failed test cannot leave a cloud and its containers running. */
 const started: Started[] = [];
 
 /** Runs the command. */
@@ -31,7 +31,7 @@ export function start(...args: readonly string[]): Started {
   return follow(spawn(process.execPath, [main, ...args], { stdio: ['ignore', 'pipe', 'pipe'] }));
 }
 
-/** Reads what a process writes, and ends it with the test. */
+/** Captures a process's output and registers it to be stopped after the test. */
 export function follow(child: ChildProcess): Started {
   const text = { out: '', err: '' };
   child.stdout?.on('data', (chunk: Buffer) => (text.out += chunk.toString()));
@@ -41,7 +41,7 @@ export function follow(child: ChildProcess): Started {
   return command;
 }
 
-/** Ends every command, and waits while it cleans up. */
+/** Interrupts every started command and waits for its cleanup. */
 export async function endAll(): Promise<void> {
   for (const { child, ended } of started.splice(0)) {
     if (child.exitCode === null && child.signalCode === null) child.kill('SIGINT');
@@ -49,30 +49,30 @@ export async function endAll(): Promise<void> {
   }
 }
 
-/** Runs the command to its end and gives what it wrote. */
+/** Runs the command to completion and returns its output. */
 export async function finished(...args: readonly string[]): Promise<Started['text']> {
   const { text, ended } = start(...args);
   await ended;
   return text;
 }
 
-/** Both were said: two pipes arrive in any order. */
+/** Waits until `up` has reported readiness on both stdout and stderr, which may arrive in any order. */
 export async function isUp(text: Started['text']): Promise<void> {
   await expect.poll(() => text.err, { timeout: 120_000 }).toContain('Ctrl-C ends it');
   await expect.poll(() => text.out).toContain('export AWS_DEFAULT_REGION=');
 }
 
-/** The id that `up` has said. */
+/** Extracts the cloud id from the output of `up`. */
 export function cloudIdIn(text: string): string {
   return /Cloud (\S+),/.exec(text)?.[1] ?? 'no cloud';
 }
 
-/** Where a cloud that `up` started keeps what it has. */
+/** Returns the state directory of a cloud that `up` started. */
 export function stateDirOf(cloudId: string): string {
   return join(defaultRegistryDir, 'state', cloudId);
 }
 
-/** A client that knows of the cloud what `up` printed, and nothing else. */
+/** Creates an EC2 client using only the exports that `up` printed. */
 export function clientOf(printed: string): { env: Partial<Record<string, string>>; ec2: EC2Client } {
   const env: Partial<Record<string, string>> = Object.fromEntries(
     [...printed.matchAll(/^export (\w+)='(.*)'\r?$/gm)].map(([, name = '', value = '']) => [name, value]),
@@ -88,13 +88,13 @@ export function clientOf(printed: string): { env: Partial<Record<string, string>
   return { env, ec2 };
 }
 
-/** Ids of the VPCs there are, by which their bridges are named. */
+/** Lists the VPC ids, from which the bridge names are derived. */
 export async function vpcIdsOf(ec2: EC2Client): Promise<string[]> {
   const { Vpcs = [] } = await ec2.send(new DescribeVpcsCommand({}));
   return Vpcs.map(({ VpcId = '' }) => VpcId);
 }
 
-/** Runs a machine in a VPC of its own, with a data volume, and gives its id. */
+/** Launches an instance with a data volume in a new VPC and returns its id. */
 export async function oneMachine(ec2: EC2Client, CidrBlock: string): Promise<string> {
   const { Vpc } = await ec2.send(new CreateVpcCommand({ CidrBlock }));
   const { Subnet } = await ec2.send(new CreateSubnetCommand({ VpcId: Vpc?.VpcId, CidrBlock }));

@@ -13,15 +13,15 @@ import { LocalCloud } from '../../cloud.js';
 import type { HostWiring } from '../../options.js';
 import { createMemoryHost } from '../../testing/memory-host.js';
 
-/** A cloud in memory with one subnet in us-east-1a, and clients of one attempt each, so that retries hide no fault. */
+/** A test cloud with in-memory instances and one subnet in us-east-1a. Its clients do not retry, so that no fault is hidden. */
 export interface FaultyCloud extends AsyncDisposable {
   readonly cloud: LocalCloud;
   readonly wiring: HostWiring;
   readonly ec2: EC2Client;
-  /** Settings of a client, with the root key or with others. */
+  /** Returns client settings, with the root key unless other credentials are given. */
   client(credentials?: object): ClientSettings;
   launching(more?: Partial<RunInstancesCommandInput>): RunInstancesCommand;
-  /** Launches one, and waits until it runs. */
+  /** Launches an instance and waits until it is running. */
   launch(more?: Partial<RunInstancesCommandInput>): Promise<string>;
   /** Removes faults and instances. */
   clear(): Promise<void>;
@@ -35,7 +35,7 @@ interface ClientSettings {
   readonly maxAttempts: number;
 }
 
-/** Starts one. */
+/** Starts a test cloud for fault tests. */
 export async function startFaultyCloud(): Promise<FaultyCloud> {
   const directory = await mkdtemp(join(tmpdir(), 'local-cloud-test-'));
   const told: { wiring?: HostWiring } = {};

@@ -5,7 +5,7 @@ import { containerName } from '../names.js';
 import type { MachineHost } from '../port.js';
 import { instanceFacts } from './test-cloud.js';
 
-/** Who the cloud is: its id, the second byte of its addresses, where it keeps what it has. */
+/** The test cloud's id, the second byte of its addresses and its state directory. */
 interface Doomed {
   readonly cloudId: string;
   readonly octet: string;
@@ -13,8 +13,8 @@ interface Doomed {
 }
 
 /**
- * A cloud that makes everything there is to make, over and over, until it is killed; it says on stdout what it begins, so
- * that whoever kills it can choose the moment. Started in a process of its own: `cloud-to-kill.ts CLOUD_ID OCTET DIRECTORY`.
+ * Creates every kind of resource in a loop until it is killed. It prints each step to stdout, so that the test can choose when to kill it.
+ * Usage: `cloud-to-kill.ts CLOUD_ID OCTET DIRECTORY`.
  */
 async function main(doomed: Doomed): Promise<never> {
   const { cloudId, octet, directory } = doomed;

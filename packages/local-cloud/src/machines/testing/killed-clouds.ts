@@ -11,15 +11,15 @@ import { leavings, nothing } from './leavings.js';
 /** Kills are cleaned up in batches: a host's inotify limit (128 by default) holds about twenty machines at once. */
 const batch = 5;
 
-/** A round of a doomed cloud has twelve steps: the moments reach into the second one. */
+/** The latest step at which a cloud is killed. One round has twelve steps, so some kills fall into the second round. */
 const latestStep = 16;
 
-/** What a step takes on a quiet machine, roughly, in milliseconds: a kill comes at any point within it. */
+/** The approximate duration of a step on an idle host (ms). Kills are spread across it. */
 const stepMs = 300;
 
 /**
- * Starts clouds, kills each with SIGKILL at another moment of its life, cleans up after them and asserts that nothing is
- * left. Gives the number of things found by kind before the cleanups.
+ * Starts clouds, kills each with SIGKILL at a different point, cleans up and asserts that nothing is left. Returns the number of resources
+ * of each kind that were found before cleanup.
  */
 export async function killClouds(kills: number): Promise<ReadonlyMap<string, number>> {
   const directory = await mkdtemp(join(tmpdir(), 'local-cloud-killed-'));
@@ -39,7 +39,7 @@ export async function killClouds(kills: number): Promise<ReadonlyMap<string, num
       expect(await leavings(cloudIds, directory)).toEqual(nothing);
     }
   } finally {
-    // What a red run leaves would stand in the way of the next one.
+    // Always clean up, because the leftovers of a failed run would break the next one.
     await cleanup({ registryDir });
   }
   expect(await readdir(join(registryDir, 'clouds'))).toEqual([]);
@@ -49,7 +49,7 @@ export async function killClouds(kills: number): Promise<ReadonlyMap<string, num
   return left;
 }
 
-/** The golden ratio spreads any number of moments evenly; no two are alike and each run has the same ones. */
+/** Starts one cloud and kills it. The golden ratio spreads the kill points evenly and deterministically. */
 async function liveAndDie(cloudId: string, index: number, directory: string): Promise<void> {
   const step = Math.floor(((index * 0.618) % 1) * latestStep);
   const script = fileURLToPath(new URL('./cloud-to-kill.ts', import.meta.url));
@@ -61,7 +61,7 @@ async function liveAndDie(cloudId: string, index: number, directory: string): Pr
       begun += chunk.toString().split('\n').length - 1;
       if (begun > step) resolve();
     });
-    // A cloud that fails by itself is told by what it wrote to stderr.
+    // If the cloud exits by itself, its stderr fails the assertion below.
     child.once('exit', () => resolve());
   });
   await sleep(((index * 0.382) % 1) * stepMs);

@@ -2,15 +2,15 @@ import { readdir } from 'node:fs/promises';
 import { execa } from 'execa';
 import { bridgeName, routeMetric } from '../names.js';
 
-/** More rounds than a doomed cloud lives to make. */
+/** More rounds than a test cloud can complete before it is killed. */
 const rounds = Array.from({ length: 20 }, (_, index) => String(index));
 
-/** What clouds have on the host, by kind. */
+/** The host resources of clouds, by kind. */
 export type Leavings = Readonly<Record<string, readonly string[]>>;
 
 /**
- * What these clouds have on the host. Other clouds may live here meanwhile, and none of theirs counts. A bridge has the name
- * of its VPC hashed, so whoever did not choose the ids of the VPCs says them.
+ * Lists the host resources of these clouds, ignoring other clouds. Bridge names are hashes of VPC ids, so pass `vpcIds` unless the VPCs
+ * have the test names.
  */
 export async function leavings(
   cloudIds: readonly string[],
@@ -43,7 +43,7 @@ export async function leavings(
   };
 }
 
-/** Nothing of any kind. */
+/** The expected result when no resources are left. */
 export const nothing: Leavings = {
   containers: [],
   networks: [],

@@ -2,24 +2,24 @@ import { createConnection, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /**
- * How long an answer is waited for, in ms. One that must come has the time of a busy host, and of a sender that was not heard
- * and tries again ever less often; one that must not come was not heard for as long as it takes at least twice to try.
+ * How long to wait for a reply (ms). An expected reply allows for a busy host and TCP backoff. A reply that must not arrive is awaited for
+ * at least two transmission attempts.
  */
 export const patience = { comes: 10_000, staysAway: 700 } as const;
 
-/** A connection that stays open: says whether a line still comes back. */
+/** An open echo connection, used to test whether packets still pass. */
 export interface Line {
   answers(): Promise<boolean>;
   isSilent(): Promise<boolean>;
   close(): void;
 }
 
-/** One from this host. */
+/** Opens an echo connection from this host. */
 export function line(address: string, port = 7000): Line {
   return lineOf(createConnection({ host: address, port }));
 }
 
-/** One that is open already. */
+/** Wraps an open socket as an echo connection. */
 export function lineOf(socket: Socket): Line {
   let seen = '';
   socket.setEncoding('utf8').on('data', (text: string) => (seen += text));

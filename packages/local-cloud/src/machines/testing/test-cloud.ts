@@ -15,11 +15,11 @@ export interface TestCloud extends AsyncDisposable {
   readonly cloudId: string;
   readonly stateDir: string;
   readonly registryDir: string;
-  /** `10.N` of the VPC `vpc-test`, which is `10.N.0.0/24`. */
+  /** The address prefix `10.N` of the VPC `vpc-test`, which is `10.N.0.0/24`. */
   readonly prefix: string;
-  /** What IMDS says of each instance; tests change it. */
+  /** The metadata that IMDS serves for each instance, which tests may change. */
   readonly facts: Map<string, InstanceFacts>;
-  /** Makes and starts a machine at `10.N.0.<last>`. */
+  /** Creates and starts a container at `10.N.0.<last>`. */
   launch(instanceId: string, last: number, more?: Launch): Promise<string>;
   /** Waits until everything that starts with the machine has started. */
   settled(instanceId: string): Promise<void>;
@@ -30,16 +30,16 @@ export interface TestCloud extends AsyncDisposable {
   ): Promise<{ readonly exitCode: number | undefined; readonly output: string }>;
 }
 
-/** What a test may ask of a machine beside its address. */
+/** Optional settings for launching a test container. */
 interface Launch {
   readonly imageId?: string;
   readonly publicIp?: string;
-  /** Default: everything passes. `untold`: nothing is said of it. */
+  /** Default: all traffic is allowed. With `untold`, no policy is set. */
   readonly traffic?: TrafficPolicy | 'untold';
   readonly facts?: Partial<InstanceFacts>;
 }
 
-/** Starts one under a fresh id; `octet` must be another one in each test file, because files may follow closely. */
+/** Starts a test host with a new cloud id. Each test file needs its own `octet`, because files may run back to back. */
 export async function startTestCloud(
   octet: number,
   registryDir?: string,
@@ -120,7 +120,7 @@ async function settled(run: TestCloud['run'], instanceId: string): Promise<void>
   throw new Error((await run(instanceId, 'systemctl --failed; systemctl list-jobs')).output);
 }
 
-/** Facts as strict as the defaults of a new account: tokens required, one hop. */
+/** Returns instance metadata with a new account's strict defaults: tokens required and a hop limit of 1. */
 export function instanceFacts(instanceId: string, privateIp: string): InstanceFacts {
   return {
     instanceId,

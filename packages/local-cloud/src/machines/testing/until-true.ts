@@ -1,4 +1,4 @@
-/** Shell text that waits until a condition holds, for 400 looks at most: how soon a program is under way is the host's affair. */
+/** Returns shell code that polls a condition up to 400 times, since program startup time depends on the host's load. */
 export function untilTrue(condition: string): string {
   return `looks=0; until ${condition} || [ $((looks += 1)) -gt 400 ]; do sleep 0.05; done`;
 }

@@ -116,7 +116,7 @@ export const images: ServiceImages = {
     return {
       ...clusterImage(recipe, request, { folder, arm64: {} }),
       sources: [cassandraSource(request.version)],
-      // The trial start also shows that Cassandra runs on the base, so it runs even without settings.
+      // This test starts Cassandra, which also proves that it runs on the base image, so it is included even without settings.
       tests: [...recipe.tests, { script: 'service/test-settings.sh' }],
     };
   },

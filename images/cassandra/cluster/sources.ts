@@ -2,7 +2,7 @@ import type { Source } from '@moult/image-builder';
 import { libraries4 } from './libraries-4.1.js';
 import { libraries5 } from './libraries-5.0.js';
 
-/** The releases that can be assembled from Maven Central: the SHA-256 of `cassandra-all`, and of the archive with its libraries. */
+/** The versions that can be assembled from Maven Central: the SHA-256 of `cassandra-all`, and of the archive with its libraries. */
 const assembled: Readonly<Record<string, { readonly server: string; readonly archive: string }>> = {
   '4.1.10': {
     server: '7b856ac08e6dca870fc1ff12ae0690bf77d37cf269d17e4a7b439182c56a8a1a',
@@ -32,7 +32,7 @@ const releaseKeys = {
   ],
 };
 
-/** Apache's signed archive, with the same release from Maven Central as the fallback. `version` may end with a compatibility mode. */
+/** Apache's signed archive, with the same version from Maven Central as the fallback. `version` may end with a compatibility mode. */
 export function cassandraSource(version: string): Source {
   const [release = ''] = version.split('+');
   const url = `https://archive.apache.org/dist/cassandra/${release}/apache-cassandra-${release}-bin.tar.gz`;

@@ -12,16 +12,16 @@ import {
   type SourceVariant,
 } from '@moult/image-builder';
 
-/** What of a Consul image differs from version to version. */
+/** The values that differ between versions of the Consul image. */
 export interface ConsulImageOptions {
   readonly version: string;
   /** Name pattern of the Debian base, for example `debian-12-amd64-*`. */
   readonly base: string;
-  /** HashiCorp's release of this version, and what stands in for it where that is out of reach. */
+  /** The sources of Consul: HashiCorp's archive, then the fallback to use when HashiCorp is unreachable. */
   readonly consul: readonly SourceVariant[];
 }
 
-/** Debian's own account on AWS (https://wiki.debian.org/Cloud/AmazonEC2Image), and the local cloud's. */
+/** Debian's AWS account (https://wiki.debian.org/Cloud/AmazonEC2Image), and the local cloud's. */
 const debianOwners = ['136693071363', 'amazon'];
 
 const library = ['consul-configure', 'consul-join', 'end-silence', 'peers', 'resolver'];
@@ -39,10 +39,10 @@ const units = [
   'moult-silence-end.service',
 ];
 
-/** Beside those of the guest; dnsmasq-base brings the program without a service of its own. */
+/** Packages in addition to those of every node. dnsmasq-base installs the program without a systemd service. */
 const packages = [...guestPackages, 'dnsmasq-base', 'nftables', 'unzip'];
 
-/** What an image switches on; never the service itself. */
+/** The systemd units that the image enables. Consul is not among them, because it must wait for its data volume. */
 const enabled = [
   ...guestUnits,
   'moult-dns.service',
@@ -51,10 +51,7 @@ const enabled = [
   'consul-join.timer',
 ];
 
-/**
- * The first edition of what all Consul images have in common. Released versions refer to it by its number, and their
- * digests are pinned: whoever changes a file here finds that test red and starts `shared-2` instead.
- */
+/** Edition 1 of the shared Consul image recipe. A test pins the digests of the images that use it, so make changes in a new edition. */
 export function consulImage({ version, base, consul }: ConsulImageOptions): ImageDefinitionInput {
   const from = (path: string): string => `../shared-1/${path}`;
   return defineImage({

@@ -1,8 +1,8 @@
 import type { SourceVariant } from '@moult/image-builder';
 
 /**
- * The only Consul in Debian. It stands in where HashiCorp's archive is out of reach; the result of a build says so, because
- * an upgrade between two images with this package changes the operating system and not Consul.
+ * Debian's only Consul package, the fallback when HashiCorp's archive is unreachable. The build reports the fallback, because an upgrade
+ * between two images with this package changes only the operating system.
  */
 export const debianConsul: SourceVariant = {
   kind: 'debian',

@@ -2,7 +2,7 @@ import { type ImageDefinitionInput, recipeFolder } from '@moult/image-builder';
 import { consulImage as firstEdition, debianConsul } from '../shared-1/index.js';
 import { hashicorpRelease } from './hashicorp-release.js';
 
-/** What of a Consul image differs from version to version. */
+/** The values that differ between versions of the Consul image. */
 export interface ConsulImageOptions {
   readonly version: string;
   /** Name pattern of the Debian base, for example `debian-12-amd64-*`. */
@@ -14,8 +14,8 @@ export interface ConsulImageOptions {
 const library = '/usr/lib/moult';
 
 /**
- * The second edition of what Consul images have in common: the first one, with Consul from HashiCorp's signed release, and a licence
- * for Consul Enterprise, and an API that clients may use over the network. Where HashiCorp is out of reach, Debian's package stands in; the build says so.
+ * Edition 2 of the shared Consul image recipe. It adds HashiCorp's signed download, a licence for Consul Enterprise, and network access to
+ * the API for clients. If HashiCorp is unreachable, the build falls back to Debian's package and reports it.
  */
 export function consulImage({ version, base, consul }: ConsulImageOptions): ImageDefinitionInput {
   const first = firstEdition({ version, base, consul: [] });
@@ -42,7 +42,7 @@ export function consulImage({ version, base, consul }: ConsulImageOptions): Imag
       {
         name: 'consul',
         release: hashicorpRelease('consul', consul),
-        // Debian has the Community Edition only, which cannot read all that Enterprise writes.
+        // Debian has only the Community Edition, which cannot read all of Enterprise's data.
         variants: consul.includes('+ent') ? [] : [debianConsul],
       },
     ],

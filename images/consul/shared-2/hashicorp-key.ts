@@ -1,7 +1,4 @@
-/**
- * What HashiCorp signs its releases with, fingerprint C874 011F 0AB4 0511 0D02 1055 3436 5D94 72D7 468F, as
- * https://www.hashicorp.com/security names and publishes it.
- */
+/** HashiCorp's public signing key, fingerprint C874 011F 0AB4 0511 0D02 1055 3436 5D94 72D7 468F. Source: https://www.hashicorp.com/security */
 export const hashicorpKey = `-----BEGIN PGP PUBLIC KEY BLOCK-----
 
 mQINBGB9+xkBEACabYZOWKmgZsHTdRDiyPJxhbuUiKX65GUWkyRMJKi/1dviVxOX

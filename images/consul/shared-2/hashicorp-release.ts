@@ -1,7 +1,7 @@
 import type { PublishedRelease } from '@moult/image-builder';
 import { hashicorpKey } from './hashicorp-key.js';
 
-/** HashiCorp's release of a product for x86-64, with its signed list of checksums. The version may begin with `v`, as its tag does. */
+/** The download of a HashiCorp product for x86-64, with its signed checksum list. The version may begin with `v`, like its Git tag. */
 export function hashicorpRelease(product: string, tag: string): PublishedRelease {
   const version = tag.replace(/^v/, '');
   const at = `https://releases.hashicorp.com/${product}/${version}/${product}_${version}`;

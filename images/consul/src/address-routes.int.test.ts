@@ -17,7 +17,7 @@ const say = (path: string, text: string): void => {
   writeFileSync(join(folder, path), `${text}\n`);
 };
 
-/** Answers for the metadata service, as the images' own functions ask it. */
+/** Shell functions that replace the image's calls to the instance metadata service. */
 const metadata = (): string => `say() { echo "$*" >&2; }
 die() { say "$*"; exit 1; }
 imds() { cat "${folder}/$1"; }
@@ -28,7 +28,7 @@ imds_look() { told=$(imds "$1"); }
 pause() { sleep 0.1; }
 `;
 
-/** On the machines of the local cloud the whole VPC is one link; on EC2 a subnet is one, and its router leads on. */
+/** In the local cloud the whole VPC is one link. On EC2 only the subnet is, and other subnets are behind its router. */
 const subnetOfItsOwn = `set -e
 ip link add eth0 address ${mac} type veth peer name router
 ip link set eth0 up
@@ -37,7 +37,7 @@ ip address add 10.9.1.5/24 dev eth0
 ip route add default via 10.9.1.1
 exec bash "$1"`;
 
-/** Its process is the one that is started here, so that its network is found by it. */
+/** `exec` keeps the process id, which the test uses to find the network namespace. */
 const inNewNetwork = 'exec unshare --net sh -c "$1" sh "$2"';
 
 beforeEach(() => {
@@ -50,7 +50,7 @@ beforeEach(() => {
   say(`${facts}/local-ipv4s`, '10.9.1.5\n10.9.1.77');
   say(`${facts}/subnet-ipv4-cidr-block`, '10.9.1.0/24');
   say(`${facts}/vpc-ipv4-cidr-block`, '10.9.0.0/16');
-  // The last block has the prefix length of the subnet, but is behind the router like the others.
+  // The last CIDR block has the same prefix length as the subnet, but is behind the router like the others.
   say(`${facts}/vpc-ipv4-cidr-blocks`, '10.9.0.0/16\n100.64.0.0/16\n10.10.1.0/24');
   say('setting-service-address', '10.9.1.77');
   unit = spawn('sh', ['-c', inNewNetwork, 'sh', subnetOfItsOwn, join(folder, 'address')], {
@@ -70,7 +70,7 @@ const ip = (...args: string[]): string => {
   return execFileSync('sh', ['-c', inside, 'sh', ...args], { encoding: 'utf8' });
 };
 
-/** What the kernel would do with a packet to there: the router, if any, and its source. */
+/** The kernel's route to an address: the gateway, if any, and the source address. */
 const way = (to: string): string => {
   const said = ip('route', 'get', to);
   const part = (name: string): string => new RegExp(` ${name} \\S+`).exec(said)?.[0] ?? '';
@@ -108,7 +108,7 @@ test('traffic to every CIDR block of the VPC goes through the router with the se
   expect(ways()).toEqual(withService);
 });
 
-test('taken away by EC2, the address leaves the primary one as the source, to the subnet and to the rest of the VPC', async () => {
+test('when EC2 unassigns the service address, the primary address becomes the source for the whole VPC', async () => {
   await expect.poll(noted, patience).toBe(true);
   say(`${facts}/local-ipv4s`, '10.9.1.5');
   await expect.poll(noted, patience).toBe(false);
@@ -117,15 +117,15 @@ test('taken away by EC2, the address leaves the primary one as the source, to th
   expect(ways()).toEqual(withPrimary);
 });
 
-// Safety rule: a node that speaks with another address than its own is no member to its peers.
-test('lost on this machine alone, the address comes back with everything that the kernel dropped with it', async () => {
+// Safety rule: peers do not recognize a member that sends from another address than its service address.
+test('a service address removed from the interface is restored with its routes', async () => {
   await expect.poll(noted, patience).toBe(true);
   ip('address', 'del', '10.9.1.77/32', 'dev', 'eth0');
   expect(ip('route', 'show', 'exact', '10.9.0.0/16')).toBe('');
   await expect.poll(ways, patience).toEqual(withService);
 });
 
-test('routes that somebody else has overwritten are set again', async () => {
+test('overwritten routes are restored', async () => {
   await expect.poll(noted, patience).toBe(true);
   ip('route', 'replace', '10.9.1.0/24', 'dev', 'eth0', 'scope', 'link', 'src', '10.9.1.5');
   ip('route', 'del', '10.9.0.0/16');

@@ -30,7 +30,7 @@ beforeAll(async () => {
 
 afterAll(() => testbed[Symbol.asyncDispose]());
 
-/** What a machine itself shows of its addresses and of the way to the VPC. */
+/** The addresses of an instance and its route to the VPC, as its kernel reports them. */
 interface Seen {
   readonly addresses: readonly string[];
   readonly source: string;
@@ -54,7 +54,7 @@ const until = (node: TestNode, what: string, so: (seen: Seen) => boolean): Promi
 const has = (seen: Seen): boolean => seen.addresses.includes(address) && seen.noted === address;
 const hasNot = (seen: Seen): boolean => !seen.addresses.includes(address) && seen.noted === 'none';
 
-/** Whoever answers at the service address proves it with its host key: a mere connection proves nothing. */
+/** Identifies the instance at the service address by its SSH host key. A successful connection alone would not identify it. */
 async function answering(): Promise<string> {
   for (const node of [one, other]) {
     try {
@@ -62,7 +62,7 @@ async function answering(): Promise<string> {
       await using session = await connect(target, { signal: AbortSignal.timeout(3000) });
       return session.target.name;
     } catch (error) {
-      // Another key than this machine's: perhaps the next one's.
+      // On a host key mismatch, try the next instance.
       if (!(error instanceof SshFailed && error.failure === 'host-key')) return 'nobody';
     }
   }
@@ -72,7 +72,7 @@ async function answering(): Promise<string> {
 const answers = (node: TestNode): Promise<string> =>
   eventually('an answer at the address', answering, (who) => who === node.instanceId);
 
-/** The addresses of the subnet from which a machine is seen to come when it turns to another one: that one's own log tells. */
+/** The source addresses of one instance's connections to another, read from the receiver's log. */
 async function seenFrom(node: TestNode, by: TestNode): Promise<string> {
   const since = await by.root('date +%s');
   await node.root(`ssh-keyscan -T 5 ${by.session.target.host} 2>/dev/null | grep -q ssh-`);
@@ -85,7 +85,7 @@ async function seenFrom(node: TestNode, by: TestNode): Promise<string> {
   );
 }
 
-test('without a service address a machine has its own only, and speaks with it', async () => {
+test('without a service address an instance sends from its primary address', async () => {
   for (const node of [one, other]) {
     const { host } = node.session.target;
     expect(await look(node)).toMatchObject({ addresses: [host], source: host, noted: 'none' });
@@ -101,7 +101,7 @@ test('an assigned address is on the interface, is the source of traffic into the
   expect(await seenFrom(one, other)).toBe(address);
 });
 
-test('taken over by another machine, it leaves the first one with its source, and the second one answers', async () => {
+test('a reassigned address is removed from the first instance, and the second one answers', async () => {
   await assignAddress(testbed, address, other.instanceId);
   const left = await until(one, 'the address to go', hasNot);
   expect(left.source).toBe(one.session.target.host);
@@ -112,7 +112,7 @@ test('taken over by another machine, it leaves the first one with its source, an
   expect(await seenFrom(one, other)).toBe(one.session.target.host);
 });
 
-test('lost on the machine alone, it comes back and is the source again, as a peer sees', async () => {
+test('an address removed from the interface is restored and is the source that a peer sees', async () => {
   const device = `$(ip -4 -o address show to ${address}/32 | cut -d' ' -f2)`;
   await other.root(`ip address del ${address}/32 dev "${device}"`);
   const seen = await until(other, 'the address and its route', (now) => has(now) && now.source === address);
@@ -120,7 +120,7 @@ test('lost on the machine alone, it comes back and is the source again, as a pee
   expect(await seenFrom(other, one)).toBe(address);
 });
 
-test('given up, it is on no machine, and everything else still works', async () => {
+test('an unassigned address is on no instance, and networking still works', async () => {
   const NetworkInterfaceId = await interfaceOf(testbed, other.instanceId);
   await testbed.ec2.send(
     new UnassignPrivateIpAddressesCommand({ NetworkInterfaceId, PrivateIpAddresses: [address] }),
@@ -131,10 +131,10 @@ test('given up, it is on no machine, and everything else still works', async () 
   expect(await seenFrom(other, one)).toBe(other.session.target.host);
 });
 
-test('taken away while nobody follows it, it leaves no source and no note behind when somebody does again', async () => {
+test('an address unassigned while moult-address is stopped is cleaned up when it starts', async () => {
   await assignAddress(testbed, address, one.instanceId);
   await until(one, 'the address', has);
-  // These machines are no members, so their Consul is started over and over, and each start wants the address followed.
+  // These instances are not in a cluster, so Consul restarts repeatedly, and each restart would start moult-address.service again.
   await one.root('systemctl stop moult-await.service consul.service moult-address.service');
   const NetworkInterfaceId = await interfaceOf(testbed, one.instanceId);
   await testbed.ec2.send(

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 
 const script = join(import.meta.dirname, '../shared-1/tests/binary.sh');
 
-/** What the image's test says of a program that calls itself so. */
+/** Runs the image's binary test against a fake `consul` that reports the given version, and returns the output. */
 function tested(says: string, expected: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'binary-'));
   try {
@@ -26,13 +26,13 @@ function tested(says: string, expected: string): string {
 }
 
 test.each(['1.8.7', '1.21.7+ent', '2.1.0', '2.1.0+ent.fips1403'])(
-  'Consul %s is what it says it is',
+  'Consul %s passes the version check',
   (version) => {
     expect(tested(`Consul v${version}`, version)).toBe('0');
   },
 );
 
-test('Enterprise is not taken for the Community Edition, nor the other way round', () => {
+test('the version check distinguishes Enterprise from the Community Edition', () => {
   expect(tested('Consul v2.1.0+ent', '2.1.0')).toBe('1 the binary is Consul 2.1.0+ent, expected 2.1.0');
   expect(tested('Consul v2.1.0', '2.1.0+ent')).toBe('1 the binary is Consul 2.1.0, expected 2.1.0+ent');
 });

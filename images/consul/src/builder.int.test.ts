@@ -21,13 +21,13 @@ afterAll(() => testbed[Symbol.asyncDispose]());
 beforeEach(async () => {
   before = await inventory(testbed.ec2);
 });
-/** Whatever a test did, nothing that it made may be left; what a test publishes it takes away itself. */
+/** No test may leave resources behind. A test that publishes an image removes it itself. */
 afterEach(async () => {
   await testbed.cloud.idle();
   await expect.poll(() => findMarked(testbed.ec2), { timeout: 2000, interval: 100 }).toEqual([]);
 });
 
-/** Describe calls lag behind writes, so this is asked until it is so; two seconds are eight times the lag. */
+/** Polls, because Describe calls are eventually consistent. Two seconds is eight times the simulated lag. */
 const nothingNew = async (): Promise<void> => {
   await testbed.cloud.idle();
   await expect.poll(() => inventory(testbed.ec2), { timeout: 2000, interval: 100 }).toEqual(before);
@@ -44,7 +44,7 @@ const withScript = (text: string): LoadedDefinition => ({
   contents: new Map([...light.contents, ['provision.sh', Buffer.from(text)]]),
 });
 
-test('a script that fails ends the build in one sentence with its last words and the log', async () => {
+test('a failing script stops the build with its last output and the path of the log', async () => {
   const building = bake(testbed, withScript('echo "no such package"; exit 7'), { mode: 'force' });
   await expectRefused(
     building,
@@ -54,7 +54,7 @@ test('a script that fails ends the build in one sentence with its last words and
   await nothingNew();
 });
 
-test('a script that hangs is ended at its deadline', async () => {
+test('a script that hangs is killed at its deadline', async () => {
   const loaded = withScript('echo waiting; sleep 600');
   const provision = [{ script: 'provision.sh', deadlineSeconds: 1 }];
   const hanging = { ...loaded, definition: { ...loaded.definition, provision } };
@@ -66,27 +66,27 @@ test('a script that hangs is ended at its deadline', async () => {
   await nothingNew();
 });
 
-test('a file of an owner that the base does not have is refused with its field before anything is placed', async () => {
+test('a file whose owner does not exist in the base image is refused before any file is installed', async () => {
   const files = [{ from: 'provision.sh', to: '/opt/x', mode: 0o644, owner: 'etcd:etcd' }];
   const building = bake(testbed, { ...light, definition: { ...light.definition, files } }, { mode: 'force' });
   await expectRefused(building, 'provisioning', /light v1: files\[0\]\.owner: .*\betcd\b/);
   await nothingNew();
 });
 
-test('an unknown base is named with the field, and nothing is made', async () => {
+test('an unknown base image is refused, and nothing is created', async () => {
   const base = { name: 'debian-99-*', owners: ['amazon'] };
   const building = bake(testbed, { ...light, definition: { ...light.definition, base } });
   await expectRefused(building, 'base', /light v1: base\.name: .*amazon.*debian-99-\*/);
   await nothingNew();
 });
 
-test('an image whose own test fails is not published, and is gone', async () => {
+test('an image that fails its tests is removed and not published', async () => {
   const contents = new Map([...light.contents, ['test.sh', Buffer.from('echo "opt is empty"; exit 1')]]);
   await expectRefused(bake(testbed, { ...light, contents }), 'image-test', /"test".*opt is empty.*\.log/);
   await nothingNew();
 });
 
-test('whoever admits a network and not one address is refused', async () => {
+test('SSH access for a network instead of one address is refused', async () => {
   await expectRefused(
     bake(testbed, light, { mode: 'force', admit: '0.0.0.0/0' }),
     'launch',
@@ -94,11 +94,11 @@ test('whoever admits a network and not one address is refused', async () => {
   );
 });
 
-test('what was kept after a failure is removed by the next build, which in test mode leaves nothing itself', async () => {
+test('the next build removes resources kept after a failure, and in test mode leaves none itself', async () => {
   const failing = bake(testbed, withScript('exit 1'), {
     mode: 'force',
     keepOnFailure: true,
-    // A builder that has ended since: the boot it ran under is over.
+    // The owner is a builder process that no longer runs.
     owner: { host: 'gone', machine: 'scrapped', boot: 'earlier', pid: 1, started: '1' },
     now: () => new Date(Date.now() - 24 * 60 * 60 * 1000),
   });
@@ -109,14 +109,14 @@ test('what was kept after a failure is removed by the next build, which in test 
   await nothingNew();
 });
 
-test('a build’s group admits the builder’s one address at port 22 and nobody else', () => {
+test('a build’s security group allows only port 22 from the builder’s address', () => {
   const rules = testbed.cloud
     .calls({ action: 'AuthorizeSecurityGroupIngress' })
     .map(({ parameters }) => parameters)
-    // The testbed's own group lets its members talk to each other.
+    // The testbed's own security group allows all traffic between members.
     .filter(({ GroupId }) => GroupId !== testbed.groupId);
   expect(rules.length).toBeGreaterThan(1);
-  // How the machines of a VPC see the one that they run on.
+  // The host's address as the instances of the VPC see it.
   const cidr = `${testbed.prefix}.0.1/32`;
   for (const { GroupId, ...rule } of rules) {
     expect(GroupId).toMatch(/^sg-/);

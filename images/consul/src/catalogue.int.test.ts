@@ -46,7 +46,7 @@ afterAll(() => testbed[Symbol.asyncDispose]());
 
 const nth = (index: number): string => old[index] ?? '';
 
-/** What a tag says is shown a moment after it was set. */
+/** Waits for the status, because tags are eventually consistent. */
 const shown = (imageId: string, status: ImageStatus) =>
   eventually(
     `${imageId} as ${status}`,
@@ -54,7 +54,7 @@ const shown = (imageId: string, status: ImageStatus) =>
     ([image]) => image?.status === status,
   );
 
-/** What pruning would do, by image; it decides anew each time. */
+/** The verdict of a pruning dry run for each image. */
 async function verdicts(keep = 1): Promise<Record<string, string>> {
   const { images } = await prune(testbed.ec2, { keep, dryRun: true });
   return Object.fromEntries(images.map(({ image, verdict }) => [image.imageId, verdict]));
@@ -69,7 +69,7 @@ const refusal = (kind: RefusalKind, ...data: readonly string[]): object => ({
   message: expect.stringMatching(data.join('.*')) as unknown,
 });
 
-test('built images are tested ones; they are listed newest first, and asked for by name, version and status', async () => {
+test('built images have the status tested, are listed newest first, and are found by name, version and status', async () => {
   const all = await listImages(testbed.ec2, { name: 'light' });
   expect(all.map(({ imageId }) => imageId)).toEqual([newer, ...[...old].reverse()]);
   expect(all.map(({ status }) => status)).toEqual(all.map(() => 'tested'));
@@ -77,7 +77,7 @@ test('built images are tested ones; they are listed newest first, and asked for 
   expect(await listImages(testbed.ec2, { name: 'dark' })).toEqual([]);
 });
 
-test('a tested image is released once, and goes no way back', async () => {
+test('a tested image is promoted once and cannot be demoted', async () => {
   expect(await changeStatus(testbed.ec2, nth(2), 'released')).toMatchObject({ status: 'released' });
   await shown(nth(2), 'released');
   for (const to of ['released', 'tested', 'candidate'] as const) {
@@ -87,7 +87,7 @@ test('a tested image is released once, and goes no way back', async () => {
   }
 });
 
-test('a candidate cannot be released, however it is asked for', async () => {
+test('a candidate image cannot be promoted', async () => {
   const contents = new Map([...light.contents, ['test.sh', Buffer.from('exit 1')]]);
   const failing = bake(testbed, { ...version('v3'), contents }, { keepOnFailure: true });
   await expect(failing).rejects.toMatchObject(refusal('image-test', '"test"'));
@@ -106,7 +106,7 @@ test('a candidate cannot be released, however it is asked for', async () => {
   });
 });
 
-test('a revoked image is not found by whoever looks for one to roll out, and stays revoked', async () => {
+test('a revoked image is never selected for a rollout, and stays revoked', async () => {
   const wanted = { name: 'light', version: 'v2' };
   expect(await findImage(testbed.ec2, wanted)).toMatchObject({ kind: 'found', image: { id: newer } });
   await changeStatus(testbed.ec2, newer, 'revoked');
@@ -126,7 +126,7 @@ test('a revoked image is not found by whoever looks for one to roll out, and sta
   );
 });
 
-test('what a rollback may need is spared: run, stopped, named by any version of a template, released, newest', async () => {
+test('pruning keeps images that are in use, in any launch template version, promoted or newest', async () => {
   const LaunchTemplateName = 'light';
   const named = (ImageId: string) => ({ LaunchTemplateName, LaunchTemplateData: { ImageId } });
   await testbed.ec2.send(new CreateLaunchTemplateCommand(named(nth(0))));
@@ -138,7 +138,7 @@ test('what a rollback may need is spared: run, stopped, named by any version of 
   await testbed.cloud.idle();
   await testbed.ec2.send(new StopInstancesCommand({ InstanceIds }));
   await testbed.cloud.idle();
-  // The template's first version is the image of the release before this one.
+  // The launch template's first version has the previous image, which a rollback would need.
   await eventuallyPrune(nth(0), 'keep');
   await eventuallyPrune(newer, 'keep');
   // The newest is kept for its template, so the one before it is the single image that `keep` spares.
@@ -168,9 +168,9 @@ test('pruning removes the others with their snapshots, and nothing else', async 
   expect(Object.keys(await verdicts())).toEqual(expect.arrayContaining([nth(0), nth(2), nth(3), nth(4)]));
 });
 
-test('what a pruning that was killed half way left of an image is removed by the next one', async () => {
+test('the next pruning removes what an interrupted pruning left of an image', async () => {
   const before = await inventory(testbed.ec2);
-  // Its two calls are these; whoever is killed between them has made the first one only.
+  // Simulates a process that was killed between DeregisterImage and DeleteSnapshot.
   await testbed.ec2.send(new DeregisterImageCommand({ ImageId: nth(3) }));
   await eventually(
     'the image to be gone',

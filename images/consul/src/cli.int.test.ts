@@ -25,16 +25,16 @@ afterAll(async () => {
 const build = (...args: string[]): Promise<CommandEnd> =>
   command(testbed, [...commandLine, 'build', ...args, '--subnet', testbed.subnetId]);
 
-/** Standard output must be this and nothing else. */
+/** Standard output must contain only the JSON result. */
 const result = ({ stdout }: CommandEnd): BuildResult => JSON.parse(stdout) as BuildResult;
 
-/** The line by which a build names its reason code. */
+/** The output line with a build's reason code. */
 const reasonLine = (kind: RefusalKind): string => `reason: ${kind}`;
 
-/** Describe calls lag behind writes. */
+/** Describe calls are eventually consistent. */
 const settled = { timeout: 2000, interval: 100 };
 
-test('--test builds and tests, says so as JSON, shows plain lines with times, and leaves nothing', async () => {
+test('--test builds and tests, prints JSON and timed progress lines, and leaves no resources', async () => {
   const before = await inventory(testbed.ec2);
   const end = await command(testbed, [
     ...moultImage,
@@ -58,7 +58,7 @@ test('--test builds and tests, says so as JSON, shows plain lines with times, an
   await expect.poll(() => inventory(testbed.ec2), settled).toEqual(before);
 });
 
-/** By Moult’s own program; both programs hand the same interrupts to the same build. */
+/** Runs a build through `moult image`. The standalone image builder handles signals with the same code. */
 const interrupted = (definition: string, onLine: Parameters<typeof command>[2]): Promise<CommandEnd> =>
   command(
     testbed,
@@ -72,7 +72,7 @@ const begun = (line: string, step: string): boolean => {
 };
 const uploading = (line: string): boolean => begun(line, 'upload');
 
-/** A definition of which one script takes longer than anybody waits for, and the others no time. */
+/** An image definition in which one script runs longer than any test, and the others return at once. */
 async function slow(name: string): Promise<string> {
   const definition = {
     name: 'slow',
@@ -96,10 +96,10 @@ async function slow(name: string): Promise<string> {
 test.each([
   ['upload', () => Promise.resolve(folder)],
   ['provision provision.sh', () => slow('provision.sh')],
-  // By then there are two instances and an image.
+  // At this step, two instances and an image exist.
   ['test test', () => slow('test.sh')],
 ] as const)(
-  'Ctrl-C at "%s" stops a build at once and undoes what it made, and the last line says so',
+  'Ctrl-C at "%s" stops a build at once, removes its resources and reports that',
   async (at, made) => {
     const before = await inventory(testbed.ec2);
     const end = await interrupted(await made(), (line, signal) => {
@@ -108,16 +108,16 @@ test.each([
     expect(end).toMatchObject({ code: 130, stdout: '' });
     expect(end.stderr).toMatch(/^interrupted: /m);
     expect(end.stderr.trimEnd().split('\n').at(-1)).toBe(reasonLine('interrupted'));
-    // Undoing is seen as it goes, with its times.
+    // The cleanup steps are reported with their durations.
     expect(end.stderr).toMatch(/"step-done","step":"terminate build instance","ms":\d/);
     await testbed.cloud.idle();
     await expect.poll(() => inventory(testbed.ec2), settled).toEqual(before);
   },
 );
 
-test('a second Ctrl-C leaves it to the next build, which removes it', async () => {
+test('a second Ctrl-C skips the cleanup, and the next build does it', async () => {
   const before = await inventory(testbed.ec2);
-  // An undo that is done before the second one comes leaves it nothing to interrupt.
+  // Slows the cleanup down, so that it is still running at the second Ctrl-C.
   const name = 'slow-undo';
   testbed.cloud.faults.add({
     kind: 'latency',
@@ -128,7 +128,7 @@ test('a second Ctrl-C leaves it to the next build, which removes it', async () =
   });
   const end = await interrupted(folder, (line, signal) => {
     if (uploading(line)) signal('SIGINT');
-    // Later than what one Ctrl-C may be heard again.
+    // Waits past the interval in which a repeated signal counts as the same Ctrl-C.
     if (line.startsWith('interrupted: ')) setTimeout(() => signal('SIGINT'), 600);
   });
   expect(end).toMatchObject({ code: 130, stdout: '' });
@@ -140,7 +140,7 @@ test('a second Ctrl-C leaves it to the next build, which removes it', async () =
   await expect.poll(() => inventory(testbed.ec2), settled).toEqual(before);
 });
 
-test('an unchanged definition is found, and --force builds it all the same', async () => {
+test('an unchanged definition reuses its image, unless --force is given', async () => {
   const built = result(await build(folder));
   expect(built.outcome).toBe('built');
   expect(result(await build(folder))).toMatchObject({ outcome: 'found', imageId: built.imageId });
@@ -149,7 +149,7 @@ test('an unchanged definition is found, and --force builds it all the same', asy
   expect(forced.imageId).not.toBe(built.imageId);
 });
 
-test('--keep-on-failure leaves what was made for a look, and the next build removes it', async () => {
+test('--keep-on-failure keeps the resources for inspection, and the next build removes them', async () => {
   const definition = {
     name: 'broken',
     version: 'v1',
@@ -176,10 +176,10 @@ test('--keep-on-failure leaves what was made for a look, and the next build remo
   await expect.poll(() => inventory(testbed.ec2), settled).toEqual(before);
 });
 
-test('on a terminal the time of a step is seen running, and standard output is JSON even then', async () => {
+test('on a terminal the duration of a step updates live, and standard output is still JSON', async () => {
   const out = join(scratch, 'result.json');
   const words = [...commandLine, 'build', folder, '--test', '--subnet', testbed.subnetId];
-  // script gives the command a terminal of its own and writes what appears there.
+  // `script` runs the command in a pseudo-terminal and records the output.
   const end = await command(testbed, [
     'script',
     '-qec',

@@ -15,19 +15,19 @@ interface RaftConfiguration {
   readonly Servers: readonly { readonly Node: string; readonly Address: string; readonly Voter: boolean }[];
 }
 
-/** What the agent itself says it runs with; field names as Consul 1.8 has them. */
+/** The runtime configuration that an agent reports, with the field names of Consul 1.8. */
 interface AgentSelf {
   readonly DebugConfig: Readonly<Record<string, unknown>>;
 }
 
-/** Starts another resolver on the node, which knows one name, and announces it as a DHCP lease would. */
+/** Starts another DNS resolver on the node, with one name, and configures it as a DHCP lease would. */
 async function resolveElsewhere(node: TestNode): Promise<void> {
   const alone =
     '--conf-file=/dev/null --no-resolv --no-hosts --bind-interfaces --pid-file=/run/elsewhere.pid';
   await node.root(
     `dnsmasq ${alone} --listen-address=127.0.0.2 --address=/shed.example/192.0.2.77\necho 'nameserver 127.0.0.2' >/etc/resolv.conf`,
   );
-  // Until the node has put itself before it, the name would be found without dnsmasq of the node having been asked.
+  // Wait until the node's dnsmasq is first in resolv.conf. Otherwise the lookup would bypass it.
   const resolvers = () => node.root('grep ^nameserver /etc/resolv.conf');
   await eventually(
     'the node to be its own resolver again',
@@ -75,7 +75,7 @@ describe.each(['v1', 'v2'])('a cluster of image %s', (version) => {
     return node;
   };
 
-  test('the image was tested before it was published, and says where its Consul is from', () => {
+  test('the image was tested before it was published, and records the source of its Consul', () => {
     expect(result).toMatchObject({ status: 'tested', version });
     expect(result.sources).toMatchObject([{ name: 'consul', kind: 'debian', version: '1.8.7' }]);
   });
@@ -100,12 +100,12 @@ describe.each(['v1', 'v2'])('a cluster of image %s', (version) => {
     expect(await server(1).root('findmnt -no FSTYPE -T /run/consul/secrets')).toBe('tmpfs');
   });
 
-  test('an agent that runs has the timing of a multiplier of one, and does not leave when it is stopped', async () => {
+  test('a running agent has raft_multiplier 1 and does not leave the cluster when it stops', async () => {
     for (const node of [server(0), client]) {
       const asked = () => ask<AgentSelf>(node, 'agent/self');
       const { DebugConfig } = await eventually('an agent that answers', asked, () => true);
       expect(DebugConfig).toMatchObject({
-        // A second times the multiplier, whose default is five.
+        // The timeout is one second times raft_multiplier, whose default is five.
         ConsulRaftElectionTimeout: '1s',
         ConsulRaftHeartbeatTimeout: '1s',
         ConsulRaftLeaderLeaseTimeout: '500ms',
@@ -135,7 +135,7 @@ describe.each(['v1', 'v2'])('a cluster of image %s', (version) => {
       const answer = await node.root('getent ahostsv4 consul.service.consul');
       for (const address of cluster.addresses) expect(answer).toContain(address);
       expect(await node.root('cat /etc/resolv.conf')).toContain('nameserver 127.0.0.1');
-      // Any other name goes to whoever resolved names before the node took itself for its resolver.
+      // Other names are forwarded to the resolver that the node used before dnsmasq.
       await resolveElsewhere(node);
       const asked = () => node.root('getent ahostsv4 shed.example || :');
       await eventually('a name of another resolver', asked, (found) => found.includes('192.0.2.77'));
@@ -156,33 +156,33 @@ describe.each(['v1', 'v2'])('a cluster of image %s', (version) => {
     expect(await server(0).root('ip route get 192.0.2.1')).not.toContain(`src ${cluster.addresses[0] ?? ''}`);
   });
 
-  test('a stopped server does not leave: its place among the peers is kept', async () => {
-    // Autopilot takes a failed server from the peers within seconds, unless it is told not to: it must not be what is seen.
+  test('a stopped server stays in the Raft configuration', async () => {
+    // Disable autopilot's cleanup, which would remove the failed server within seconds and hide the behaviour under test.
     // not-a-message: a command of Consul.
     await server(0).root('consul operator autopilot set-config -cleanup-dead-servers=false');
     await server(2).root('systemctl stop consul.service moult-data.service');
     await eventually(
       'the stopped server to be missed',
       () => ask<Member[]>(server(0), 'agent/members'),
-      // 4 is failed, 3 would be left.
+      // Serf status 4 is "failed"; 3 would be "left".
       (all) => all.some(({ Name, Status }) => Name === 'consul-3' && Status === 4),
     );
     const { Servers } = await ask<RaftConfiguration>(server(0), 'operator/raft/configuration');
     expect(Servers).toHaveLength(3);
     expect(await server(2).root('mountpoint /var/lib/moult/data || :')).toContain('is not a mountpoint');
-    // Silence is for a machine whose Consul has not run yet: this one says that nobody listens.
+    // The firewall drops packets only until Consul has first run. On this instance the connection is refused.
     const knock = await server(2).root('exec 2>&1; bash -c "exec 3<>/dev/tcp/127.0.0.1/8300" || :');
     expect(knock).toContain('Connection refused');
   });
 
-  test('it comes back as itself when it is started again', async () => {
+  test('a restarted server rejoins with the same identity', async () => {
     await server(2).root('systemctl start consul.service');
     await eventually(
       'the server to be back',
       () => ask<Member[]>(server(0), 'agent/members'),
       (all) => all.some(({ Name, Status }) => Name === 'consul-3' && Status === 1),
     );
-    // It is seen by the others before it has heard of a leader itself.
+    // Its peers can see the server before it knows the leader, so the read is polled.
     const value = () => server(2).root('consul kv get moult/test');
     await eventually('the value on the server that is back', value, (found) => found === 'shed');
   });

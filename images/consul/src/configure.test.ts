@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 const script = join(import.meta.dirname, '../shared-1/files/lib/consul-configure');
 let folder: string;
 
-/** What a server is told, and its secrets; the files beside the script, as far as it asks them. */
+/** Stubs for the shell functions that give consul-configure a server's settings and secrets. */
 const told = `say() { echo "$*" >&2; }
 die() { say "$*"; exit 1; }
 await_imds() { :; }
@@ -49,19 +49,19 @@ const secrets = (...names: readonly string[]): void => {
   for (const name of names) writeFileSync(join(folder, 'ssm', name), name);
 };
 
-// Safety rule: without it no server of a cluster that was destroyed with its data kept comes back after a week.
+// Safety rule: Consul refuses to start if server_metadata.json is over a week old, as after a destroy that kept the data.
 test.each([
   ['of a server that was away for eight days', 8 * 86_400, false],
   ['of one that was away for a night', 12 * 3_600, false],
   ['of one that ran an hour ago', 3_600, true],
-])('the note in the data %s is kept: %s', (_of, agoSeconds, kept) => {
+])('server_metadata.json %s is kept: %s', (_of, agoSeconds, kept) => {
   const note = join(folder, 'data/consul/server_metadata.json');
   writeFileSync(note, JSON.stringify({ last_seen_unix: Math.floor(Date.now() / 1000) - agoSeconds }));
   configured();
   expect(existsSync(note)).toBe(kept);
 });
 
-test('an empty note, as a crash leaves it, goes, and nothing else of the data', () => {
+test('an empty server_metadata.json, as a crash leaves it, is removed, and no other data', () => {
   const note = join(folder, 'data/consul/server_metadata.json');
   writeFileSync(note, '');
   writeFileSync(join(folder, 'data/consul/node-id'), 'x');
@@ -69,7 +69,7 @@ test('an empty note, as a crash leaves it, goes, and nothing else of the data', 
   expect([existsSync(note), existsSync(join(folder, 'data/consul/node-id'))]).toEqual([false, true]);
 });
 
-test('Consul is told in the words of its version', () => {
+test('the configuration uses the option names of the Consul version', () => {
   secrets('tls-ca', 'tls-cert', 'tls-key');
   const pair = { verify_incoming: true, verify_outgoing: true };
   expect(configured('1.10.1')).toMatchObject({ ui: true, ...pair, verify_server_hostname: true });
@@ -84,7 +84,7 @@ test('Consul is told in the words of its version', () => {
   }
 });
 
-test('a licence among the secrets is where Consul Enterprise looks for it', () => {
+test('a licence secret is written where Consul Enterprise reads it', () => {
   expect(configured()).not.toHaveProperty('license_path');
   secrets('license');
   expect(configured('1.21.7+ent')['license_path']).toBe(join(folder, 'run/secrets/license'));

@@ -19,7 +19,7 @@ const mine = { environment: 'test', cluster: 'demo', node: 'demo-1' };
 let folder: string;
 let disk: string;
 
-/** Answers for the metadata service, as the images' own functions ask it; the volume is a loop device. */
+/** Shell functions that replace the image's calls to the instance metadata service. The volume is a loop device. */
 const metadata = (): string => `say() { echo "$*" >&2; }
 die() { say "$*"; exit 1; }
 await_imds() { :; }
@@ -28,17 +28,17 @@ required() { cat "${folder}/setting-$1"; }
 volume_device() { printf %s "$device"; }
 `;
 
-/** Its mounts end with the namespace, its loop device with the script. */
+/** Mounts disappear with the mount namespace, and the script detaches the loop device when it exits. */
 const onDisk = `set -u
 export device=$(losetup --find --show "$1/disk")
 trap 'umount "$1/data" 2>/dev/null; losetup --detach "$device"' EXIT
 `;
 
-/** Runs shell text where the disk is `$device`. */
+/** Runs a shell script with the disk attached as `$device`. */
 const run = (text: string): { readonly status: number | null; readonly stderr: string } =>
   spawnSync('unshare', ['--mount', 'sh', '-c', onDisk + text, 'sh', folder], { encoding: 'utf8' });
 
-/** How the script of the images takes the disk, told these settings; it ends unmounted, or says so. */
+/** Runs the image's data-volume script with these settings and returns the outcome. */
 const mounted = (settings: Readonly<Record<string, string>>): string => {
   for (const [name, value] of Object.entries({ initialise: '', volume, ...settings })) {
     writeFileSync(join(folder, `setting-${name}`), value);
@@ -68,24 +68,21 @@ afterEach(() => {
 
 const refused = (why: string): string => `1: ${volume} ${why}`;
 
-// Safety rule: a volume is one node's, and three names together say which.
+// Safety rule: a volume belongs to one node, identified by environment, cluster and node name.
 test.each([
   ['environment', 'live', 'test'],
   ['cluster', 'other', 'demo'],
   ['node', 'demo-2', 'demo-1'],
-])(
-  'a volume of another %s is refused in its own sentence, also where it may be initialised',
-  (name, told, says) => {
-    expect(mounted({ ...mine, initialise: volume })).toBe(`0: mounted ${volume} of demo demo-1`);
-    const another = { ...mine, [name]: told };
-    const sentence = refused(`belongs to another node: expected ${name}=${told}, it says ${name}=${says}`);
-    expect(mounted(another)).toBe(sentence);
-    expect(mounted({ ...another, initialise: volume })).toBe(sentence);
-    expect(mounted(mine)).toBe(`0: mounted ${volume} of demo demo-1`);
-  },
-);
+])('a volume of another %s is refused, even if it may be initialised', (name, told, says) => {
+  expect(mounted({ ...mine, initialise: volume })).toBe(`0: mounted ${volume} of demo demo-1`);
+  const another = { ...mine, [name]: told };
+  const sentence = refused(`belongs to another node: expected ${name}=${told}, it says ${name}=${says}`);
+  expect(mounted(another)).toBe(sentence);
+  expect(mounted({ ...another, initialise: volume })).toBe(sentence);
+  expect(mounted(mine)).toBe(`0: mounted ${volume} of demo demo-1`);
+});
 
-test('data of a machine on which the service had another number is given to this machine’s', () => {
+test('data written under another user id is given to this instance’s service user', () => {
   mounted({ ...mine, initialise: volume });
   const plant =
     'mkdir -p "$1/data"; mount "$device" "$1/data"; cd "$1/data/root"; echo raft >db; chmod 600 db; chown -R 4321:4321 .';
@@ -96,13 +93,13 @@ test('data of a machine on which the service had another number is given to this
   expect(run(owner).status).toBe(0);
 });
 
-test('an identity that lacks a name is nobody’s', () => {
+test('an incomplete volume identity is refused', () => {
   mounted({ ...mine, initialise: volume });
   run('mkdir -p "$1/data"; mount "$device" "$1/data"; sed -i /^cluster=/d "$1/data/identity"');
   expect(mounted(mine)).toBe(refused('belongs to another node: expected cluster=demo, it says nothing'));
 });
 
-test('an ext4 file system with somebody’s data and no identity is refused, and the data stays', () => {
+test('an ext4 file system with data and no identity is refused and left unchanged', () => {
   run('mkfs.ext4 -q "$device"; mkdir -p "$1/data"; mount "$device" "$1/data"; echo precious >"$1/data/db"');
   expect(mounted({ ...mine, initialise: volume })).toBe(refused('holds data of nobody we know'));
   expect(mounted(mine)).toBe(refused('holds no identity of a node and is not named as one to initialise'));
@@ -113,7 +110,7 @@ test.each([
   ['another file system', 'mkfs.ext3 -q "$device"', 'ext3'],
   ['swap space', 'mkswap "$device" >/dev/null', 'swap'],
   ['bytes that nobody knows', 'echo something | dd of="$device" bs=1M seek=8 status=none', 'unknown content'],
-])('%s is refused and left as it is, also where it may be initialised', (_, make, kind) => {
+])('%s is refused and left unchanged, even if it may be initialised', (_, make, kind) => {
   run(make);
   const before = readFileSync(disk);
   expect(mounted({ ...mine, initialise: volume })).toBe(

@@ -23,12 +23,12 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** What consul-configure has written. */
+/** Writes the base configuration, as consul-configure would. */
 function configure(base: object): void {
   writeFileSync(join(folder, 'run/config/consul.json'), JSON.stringify(base));
 }
 
-/** What is configured beside the rest for these secrets; undefined for nothing. */
+/** The additional configuration that consul-doors writes for these secrets, or undefined if it writes none. */
 function doors(secrets: Readonly<Record<string, string>>, version = '1.8.7'): unknown {
   for (const [name, text] of Object.entries(secrets)) writeFileSync(join(folder, 'run/secrets', name), text);
   writeFileSync(join(folder, 'consul-version'), `${version}\n`);
@@ -46,11 +46,11 @@ function doors(secrets: Readonly<Record<string, string>>, version = '1.8.7'): un
 
 const own = { 'https-consul-1': 'pair', 'https-ca': 'ca', 'agent-token': 'agent', 'first-token': 'first' };
 
-test('a cluster whose instances are told of no certificate stays as it is', () => {
+test('without a certificate, no additional configuration is written', () => {
   expect(doors({ 'gossip-key': 'key', 'https-consul-2': 'of another' })).toBeUndefined();
 });
 
-test('clients come by TLS to the service address, and need a certificate where nobody needs a token', () => {
+test('clients connect to the service address over TLS, and need a certificate if ACLs are disabled', () => {
   const open = doors({ ...own, 'acl-mode': 'off' });
   expect(open).toMatchObject({
     ports: { https: 8501, grpc: 8503 },
@@ -61,11 +61,11 @@ test('clients come by TLS to the service address, and need a certificate where n
   expect(open).not.toHaveProperty('verify_outgoing');
 });
 
-// Safety rule: while servers read the change one after the other, none may refuse what the others do.
+// Safety rule: servers apply the change one at a time, so none may refuse a client that the others accept.
 test.each([
   ['allow', true],
   ['deny', false],
-])('where tokens count (%s), a certificate is needed: %s', (mode, needed) => {
+])('with ACL mode %s, a client certificate is required: %s', (mode, needed) => {
   expect(doors({ ...own, 'acl-mode': mode })).toMatchObject({
     verify_incoming_https: needed,
     acl: {
@@ -76,28 +76,25 @@ test.each([
   });
 });
 
-/** What members are brought together with. */
+/** The agent recovery token, which is used to join members. */
 const recovery = (): string => readFileSync(join(folder, 'run/recovery-token'), 'utf8');
 
-// Safety rule: a leader takes its own recovery token for nothing else, and that may register no node (hashicorp/consul#20711).
-test.each(['1.8.7', '2.1.0'])(
-  'the agents of Consul %s have a token that no agent recovers with',
-  (version) => {
-    const told = { ...own, 'acl-mode': 'deny' };
-    const { acl } = doors(told, version) as { readonly acl: { readonly tokens: Record<string, string> } };
-    const { agent, agent_recovery, agent_master = agent_recovery } = acl.tokens;
-    expect(agent).toBe('agent');
-    expect(agent_master).toBe(recovery());
-    expect(agent_master).toMatch(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/);
-    expect(statSync(join(folder, 'run/recovery-token')).mode & 0o777).toBe(0o600);
-    // Another machine has another one.
-    const before = recovery();
-    doors(told, version);
-    expect(recovery()).not.toBe(before);
-  },
-);
+// Safety rule: a leader treats its own recovery token as only that, and it cannot register a node (hashicorp/consul#20711).
+test.each(['1.8.7', '2.1.0'])('the agent token of Consul %s differs from the recovery token', (version) => {
+  const told = { ...own, 'acl-mode': 'deny' };
+  const { acl } = doors(told, version) as { readonly acl: { readonly tokens: Record<string, string> } };
+  const { agent, agent_recovery, agent_master = agent_recovery } = acl.tokens;
+  expect(agent).toBe('agent');
+  expect(agent_master).toBe(recovery());
+  expect(agent_master).toMatch(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/);
+  expect(statSync(join(folder, 'run/recovery-token')).mode & 0o777).toBe(0o600);
+  // Each instance generates its own recovery token.
+  const before = recovery();
+  doors(told, version);
+  expect(recovery()).not.toBe(before);
+});
 
-// Safety rule: with a `default` token the API would let in whoever has none.
+// Safety rule: a `default` token would also authorize API requests that have no token.
 test.each([
   ['1.16.6', false],
   ['1.17.0', true],
@@ -115,12 +112,12 @@ const files = (): Record<string, string> => {
   return { ca_file: join(folder, 'run/secrets/https-ca'), cert_file: pair, key_file: pair };
 };
 
-// Safety rule: servers change one after the other, so each stage must understand the one before it.
+// Safety rule: servers change one at a time, so each stage must be compatible with the previous one.
 test.each([
   ['accept', {}, false],
   ['use', { verify_outgoing: true }, false],
   ['require', { verify_outgoing: true, verify_server_hostname: true }, true],
-])('other servers and agents are called and answered by TLS in stages: %s', (stage, calls, refuses) => {
+])('TLS for RPC is enabled in stages: %s', (stage, calls, refuses) => {
   const told = { ...own, 'acl-mode': 'deny', 'rpc-tls': stage };
   const older = doors(told);
   expect(older).toMatchObject({ ...files(), ...calls, verify_incoming_rpc: refuses });
@@ -128,14 +125,14 @@ test.each([
   expect(newer.tls.internal_rpc).toEqual({ ...files(), ...calls, verify_incoming: refuses });
   if (stage !== 'accept') return;
   expect(older).not.toHaveProperty('verify_outgoing');
-  // Whoever was told nothing of it has the first stage.
+  // Without the rpc-tls secret, the first stage applies.
   rmSync(join(folder, 'run/secrets/rpc-tls'));
   const untold = doors({ ...own, 'acl-mode': 'deny' });
   expect(untold).toMatchObject({ ...files(), verify_incoming_rpc: false });
   expect(untold).not.toHaveProperty('verify_outgoing');
 });
 
-test('Consul is told in the words of its version', () => {
+test('the configuration uses the option names of the Consul version', () => {
   const door = { cert_file: join(folder, 'run/secrets/https-consul-1'), verify_incoming: false };
   for (const version of ['1.14.0', '2.1.0', '2.0.1+ent']) {
     const configured = doors({ ...own, 'acl-mode': 'deny' }, version);
@@ -148,15 +145,15 @@ test('Consul is told in the words of its version', () => {
   }
 });
 
-test('servers that talk by TLS to each other keep their certificate, where there can be one only', () => {
+test('if Consul supports only one certificate, servers with RPC over TLS keep theirs', () => {
   const configured = doors({ ...own, 'acl-mode': 'off', 'tls-ca': 'ca' });
   expect(configured).not.toHaveProperty('cert_file');
   expect(configured).toMatchObject({ verify_incoming_https: true });
   expect(doors({ 'rpc-tls': 'use' }, '2.1.0')).not.toHaveProperty('tls.internal_rpc');
 });
 
-// Safety rule: in an older cluster somebody may have been certified by Consul under the name of a server, and would be taken for one.
-test('servers certify agents in a cluster that begins with tokens and TLS, and in no other', () => {
+// Safety rule: in an older cluster, Consul's CA may have issued a client a certificate with a server's name, which would pass as a server.
+test('servers issue agent certificates only in a cluster that was created with ACLs and TLS', () => {
   const told = { ...own, 'acl-mode': 'deny', 'rpc-tls': 'require' };
   const certifies = { auto_encrypt: { allow_tls: true } };
   const data = join(folder, 'data/consul/raft');
@@ -167,7 +164,7 @@ test('servers certify agents in a cluster that begins with tokens and TLS, and i
   expect(doors(told)).not.toHaveProperty('auto_encrypt');
   rmSync(data, { recursive: true });
   expect(doors(told)).toMatchObject(certifies);
-  // Every machine after the first finds the same volume.
+  // Replacement instances see the same data volume.
   configure({});
   mkdirSync(data, { recursive: true });
   expect(doors(told, '2.1.0')).toMatchObject(certifies);

@@ -8,16 +8,16 @@ import { consulImage, hashicorpRelease } from '../shared-2/index.js';
 /** https://www.hashicorp.com/security */
 const fingerprint = 'c874011f0ab405110d02105534365d9472d7468f';
 
-test('a release is held to the key that HashiCorp names', () => {
+test('downloads are verified with the key that HashiCorp publishes', () => {
   const { signature } = hashicorpRelease('consul', '2.1.0+ent');
   const [, armoured = ''] = (signature?.key ?? '').split('\n\n');
   const packets = Buffer.from(armoured, 'base64');
-  // The first packet is the primary key, and its SHA-1 with its head the fingerprint (RFC 4880, 12.2).
+  // The first packet is the primary key. The fingerprint is the SHA-1 of that packet with its header (RFC 4880, 12.2).
   const primary = packets.subarray(0, 3 + packets.readUInt16BE(1));
   expect(createHash('sha1').update(primary).digest('hex')).toBe(fingerprint);
 });
 
-test('the files of a release are where HashiCorp has them', () => {
+test('the download URLs follow HashiCorp’s layout', () => {
   const at = 'https://releases.hashicorp.com/consul/2.1.0+ent/consul_2.1.0+ent';
   expect(hashicorpRelease('consul', '2.1.0+ent')).toMatchObject({
     version: '2.1.0+ent',
@@ -27,7 +27,7 @@ test('the files of a release are where HashiCorp has them', () => {
   });
 });
 
-test('a version is known by its tag, too', () => {
+test('a version may be given as its Git tag', () => {
   expect(hashicorpRelease('consul', 'v2.1.0')).toEqual(hashicorpRelease('consul', '2.1.0'));
 });
 
@@ -41,7 +41,7 @@ test('image v3 is locked to the archive of the Consul that it names', async () =
   );
 });
 
-test('nothing stands in for Consul Enterprise', () => {
+test('Consul Enterprise has no fallback', () => {
   const variantsOf = (consul: string): number | undefined =>
     consulImage({ version: 'v3', base: 'debian-12-amd64-*', consul }).sources?.[0]?.variants.length;
   expect([variantsOf('2.1.0'), variantsOf('2.1.0+ent')]).toEqual([1, 0]);

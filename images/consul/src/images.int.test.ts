@@ -13,7 +13,7 @@ import { faults } from './testing/faults.js';
 import { mountAs } from './testing/mount-as.js';
 import { picked, seed } from './testing/seed.js';
 
-// Its reaper is an image that not every machine can pull; the test removes its container itself.
+// The Testcontainers reaper needs an image that not every host can pull. The test removes its own container.
 process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true';
 
 let testbed: Testbed;
@@ -31,7 +31,7 @@ test('an unchanged definition is found and not built again', async () => {
   expect(await bake(testbed, loaded)).toMatchObject({ outcome: 'found', imageId, status: 'tested' });
 });
 
-/** Two of the planted faults: one found before an image is made at all, one after. */
+/** Injected faults are found at two points: before the image is created, or by its tests afterwards. */
 const early = faults.filter(({ found }) => found === 'residue');
 const late = faults.filter(({ found }) => found !== 'residue');
 
@@ -69,11 +69,11 @@ test('twenty secrets planted in a build are nowhere in the bytes of the finished
   expect(tag).not.toBe('');
   const control = Buffer.from('moult-await.service');
   const found = await search(tag, [...secrets.map((secret) => Buffer.from(secret)), control]);
-  // The control is a text of the image: a search that finds nothing at all would prove nothing.
+  // The control string is known to be in the image. It proves that the search works.
   expect(found).toEqual([control.toString()]);
 });
 
-/** Which of these byte strings occur in an image as the engine keeps it. */
+/** Returns the byte strings that occur in the output of `docker save` for an image. */
 async function search(tag: string, needles: readonly Buffer[]): Promise<string[]> {
   const child = spawn('docker', ['save', tag], { stdio: ['ignore', 'pipe', 'inherit'] });
   const found = new Set<string>();
@@ -113,19 +113,19 @@ describe('a data volume is used only when it is known to be this node’s', () =
   });
   afterAll(() => node[Symbol.asyncDispose]());
 
-  test('a blank one that is not named for it is not formatted', async () => {
+  test('a blank volume is not formatted without the initialise tag', async () => {
     await expect(mount(settings('consul-1'))).rejects.toThrow(
       'is blank, but it is not named as one to initialise',
     );
     expect(await node.root(`head -c 65536 /dev/xvdf | tr -d '\\000' | wc -c`)).toBe('0');
   });
 
-  test('one that is not attached is not guessed at', async () => {
+  test('a volume that is not attached is reported as missing', async () => {
     const missing = settings('consul-1', { volume: 'vol-0123456789abcdef0' });
     await expect(mount(missing)).rejects.toThrow('vol-0123456789abcdef0 is not attached');
   });
 
-  test('a blank one that is named for it gets a file system and the identity of its node', async () => {
+  test('a blank volume with the initialise tag gets a file system and its node’s identity', async () => {
     await mount(settings('consul-1', { initialise: blank }));
     expect(await node.root('cat /var/lib/moult/data/identity')).toMatch(
       /^environment=test\ncluster=consul\nnode=consul-1\nuuid=[0-9a-f-]{36}$/,
@@ -133,7 +133,7 @@ describe('a data volume is used only when it is known to be this node’s', () =
     await unmount();
   });
 
-  test('a start that was killed before the identity had its name is made good, where the volume is named for it', async () => {
+  test('an initialisation that was killed before it renamed the identity file is completed', async () => {
     const half = 'mount /dev/xvdf /mnt; mv /mnt/identity /mnt/identity.new; rm -rf /mnt/consul; umount /mnt';
     await node.root(half);
     await expect(mount(settings('consul-1'))).rejects.toThrow('holds no identity of a node');
@@ -151,7 +151,7 @@ describe('a data volume is used only when it is known to be this node’s', () =
     expect(await node.root('mountpoint /var/lib/moult/data || :')).toContain('is not a mountpoint');
   });
 
-  test('one whose superblock is lost is not blank, and is not formatted even when named for it', async () => {
+  test('a volume with a lost superblock is not formatted, even with the initialise tag', async () => {
     const before = await node.root('head -c 33554432 /dev/xvdf | sha256sum');
     await node.root('dd if=/dev/zero of=/dev/xvdf bs=1024 count=4 conv=notrunc status=none; sync');
     const after = await node.root('head -c 33554432 /dev/xvdf | sha256sum');
@@ -163,8 +163,8 @@ describe('a data volume is used only when it is known to be this node’s', () =
   });
 });
 
-test('the same definition makes a container image in which Consul runs', async () => {
-  // The release that `v2` is on.
+test('the same definition builds a container image in which Consul runs', async () => {
+  // Image `v2` is based on Debian 12.
   const base = baseOfRelease(12);
   const tag = `moult-test-consul:${randomUUID()}`;
   try {

@@ -13,10 +13,10 @@ beforeAll(async () => {
 });
 afterAll(() => testbed[Symbol.asyncDispose]());
 
-/** Describe calls lag behind writes, so this is asked until it is so; two seconds are eight times the lag. */
+/** Polls, because Describe calls are eventually consistent. Two seconds is eight times the simulated lag. */
 const settled = { timeout: 2000, interval: 100 };
 
-/** A build of the light definition that hears Ctrl-C when this step is announced. */
+/** Builds the minimal test image and sends SIGINT when the given step starts. */
 function interruptedAt(at: string, flag: '--force' | '--test' | '--verbose'): Promise<CommandEnd> {
   const args = ['build', folder, '--json', flag, '--subnet', testbed.subnetId];
   return command(testbed, [...commandLine, ...args], (line, signal) => {
@@ -26,7 +26,7 @@ function interruptedAt(at: string, flag: '--force' | '--test' | '--verbose'): Pr
   });
 }
 
-/** The line by which a build names its reason code. */
+/** The output line with a build's reason code. */
 const reasonLine = (kind: RefusalKind): string => `reason: ${kind}`;
 
 const heard = /^interrupted: /m;
@@ -38,9 +38,9 @@ const nothingNew = async (before: Record<string, string[]>): Promise<void> => {
 
 test.each([
   ...stepsBeforePublishing.map((step) => [step, '--force'] as const),
-  // Only a build that may find what it would make looks for it.
+  // --force and --test skip this step, so the build runs with a neutral flag.
   ['look for an unchanged image', '--verbose'] as const,
-])('Ctrl-C at "%s" undoes what was made, and the last line says so', async (at, flag) => {
+])('Ctrl-C at "%s" removes the build’s resources and reports that', async (at, flag) => {
   const before = await inventory(testbed.ec2);
   const end = await interruptedAt(at, flag);
   expect(end.stderr).toMatch(heard);
@@ -49,7 +49,7 @@ test.each([
   await nothingNew(before);
 });
 
-/** From here on the image is there and good: a build that is interrupted takes back what it needed, and says what it has made. */
+/** From these steps on, the image has passed its tests. An interrupted build removes its temporary resources and reports the image. */
 const afterwards = [
   'publish',
   'terminate test instance',
@@ -58,7 +58,7 @@ const afterwards = [
   'delete key pair',
 ];
 
-test.each(afterwards)('Ctrl-C at "%s" leaves the image that was made, and nothing else', async (at) => {
+test.each(afterwards)('Ctrl-C at "%s" leaves only the finished image', async (at) => {
   const before = await inventory(testbed.ec2);
   const end = await interruptedAt(at, '--force');
   expect(end.stderr).toMatch(heard);
@@ -71,7 +71,7 @@ test.each(afterwards)('Ctrl-C at "%s" leaves the image that was made, and nothin
     .toEqual({
       ...before,
       images: [...(before['images'] ?? []), imageId],
-      // One more, of the image; that it is one, its removal shows below.
+      // There is one more snapshot, the image's. Removing the image below proves that it is the only one.
       snapshots: expect.arrayContaining(before['snapshots'] ?? []) as unknown,
     });
   await changeStatus(testbed.ec2, imageId, 'revoked');
@@ -84,7 +84,7 @@ test.each(afterwards)('Ctrl-C at "%s" leaves the image that was made, and nothin
   await nothingNew(before);
 });
 
-test('Ctrl-C at "remove image" of a build that only tests leaves nothing, and the result is said', async () => {
+test('Ctrl-C at "remove image" of a --test build leaves nothing and prints the result', async () => {
   const before = await inventory(testbed.ec2);
   const end = await interruptedAt('remove image', '--test');
   expect(end.stderr).toMatch(heard);

@@ -12,7 +12,7 @@ import { loadDefinition } from '@moult/image-builder';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from './testing/cluster.js';
 
-/** As a server from 1.15.3 on writes it: https://github.com/hashicorp/consul, agent/consul/server_metadata.go */
+/** The file that a server writes since Consul 1.15.3: https://github.com/hashicorp/consul, agent/consul/server_metadata.go */
 const note = '/var/lib/moult/data/consul/server_metadata.json';
 const eightDays = 8 * 86_400;
 
@@ -46,7 +46,7 @@ afterAll(async () => {
   await testbed[Symbol.asyncDispose]();
 });
 
-/** Stops the server, leaves what another Consul would have left, and starts it again. */
+/** Stops the server, writes the metadata file as a newer Consul would, and starts the server again. */
 async function restartedWith(left: string): Promise<void> {
   await server.root(`systemctl stop consul.service
 ${left}
@@ -60,15 +60,15 @@ const ranAgo = (seconds: number): string =>
   `printf '{"last_seen_unix":%s}' "$(($(date +%s) - ${String(seconds)}))" >${note}`;
 const isNoteThere = (): Promise<string> => server.root(`[ -e ${note} ] && echo there || echo gone`);
 
-// Consul 1.8.7 has no such check: what can be seen here is what a newer one would find when it starts.
-test('a server that comes back after eight days, or after a crash, finds nothing that would keep it from starting', async () => {
+// Consul 1.8.7 does not check the file, so the test inspects what a newer version would find at startup.
+test('a stale or empty server_metadata.json is removed before the server starts', async () => {
   await restartedWith(ranAgo(eightDays));
   expect(await isNoteThere()).toBe('gone');
   await restartedWith(`: >${note}`);
   expect(await isNoteThere()).toBe('gone');
 });
 
-test('what a server wrote a minute ago stays', async () => {
+test('a recent server_metadata.json is kept', async () => {
   await restartedWith(ranAgo(60));
   expect(await isNoteThere()).toBe('there');
 });

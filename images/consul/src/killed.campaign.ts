@@ -11,6 +11,6 @@ beforeAll(async () => {
 });
 afterAll(() => testbed[Symbol.asyncDispose]());
 
-test.each(killPoints)('killed at "$name", it leaves nothing that the next build does not remove', (at) =>
+test.each(killPoints)('after a build is killed at "$name", the next build removes all its leftovers', (at) =>
   expectNothingLeft(testbed, folder, at),
 );

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 
 const root = join(import.meta.dirname, '..');
 
-/** The names of the secrets that a server with this Consul fetches, told these. */
+/** The secrets that a server with this Consul version fetches, given the list in its `secrets` setting. */
 function fetched(version: string, named: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'licence-'));
   try {
@@ -23,13 +23,13 @@ function fetched(version: string, named: string): string {
   }
 }
 
-test('a server of Consul Enterprise fetches its licence, named or not', () => {
+test('a Consul Enterprise server fetches its licence, even if it is not listed', () => {
   expect(fetched('2.1.0+ent', 'gossip-key')).toBe('gossip-key license');
   expect(fetched('2.1.0+ent', 'gossip-key,license')).toBe('gossip-key license');
   expect(fetched('2.1.0+ent', 'license,gossip-key')).toBe('license gossip-key');
 });
 
-test('others need none, and neither does the machine on which the image is tested', () => {
+test('the Community Edition and the image test instance need no licence', () => {
   expect(fetched('2.1.0', 'gossip-key')).toBe('gossip-key');
   expect(fetched('2.1.0+ent', '')).toBe('');
 });

@@ -5,7 +5,7 @@ import { metadataService, type Answer } from './testing/metadata-service.js';
 const tag = (name: string): string => `meta-data/tags/instance/${name}`;
 const testbed = { 'meta-data/instance-id': [[200, 'i-1'] as const] };
 
-/** What `x=$(setting initialise)` becomes, and how a script that relies on it ends. */
+/** Runs `x=$(setting initialise)` against these metadata responses, and returns the value and the exit code. */
 async function setting(answers: Readonly<Record<string, readonly Answer[]>>) {
   await using service = await metadataService(answers);
   const end = await service.shell('set -eu; value=$(setting initialise); echo "value=$value"');
@@ -22,14 +22,14 @@ test('a setting is the tag, else the last line of the user data that names it, e
   expect((await setting({})).stdout).toBe('value=\n');
 });
 
-// Safety rule: silence is not "not set". A server that takes it for that comes up without encryption.
+// Safety rule: a failed request does not mean "not set". A server that assumed so would start without encryption.
 test.each<[string, Answer]>([
   ['an error', [500]],
   ['throttling', [503]],
   ['a token that is refused', [401]],
   ['an answer that is cut short', 'cut'],
   ['no answer', 'hang up'],
-])('%s is asked again, of the tag and of the user data', async (_, answer) => {
+])('%s is retried, for the tag and for the user data', async (_, answer) => {
   const tags = await setting({ [tag('moult:initialise')]: [answer, answer, [200, 'vol-0']] });
   expect(tags).toMatchObject({ code: 0, stdout: 'value=vol-0\n' });
   const userData = await setting({ 'user-data': [answer, [200, '# moult initialise=vol-2\n']] });
@@ -37,7 +37,7 @@ test.each<[string, Answer]>([
   expect(userData.asked.filter((one) => one === 'token').length).toBeGreaterThan(1);
 });
 
-test('a metadata service that never says whether there is a setting ends the script, after ten tries', async () => {
+test('the script fails after ten attempts to read a setting from the metadata service', async () => {
   for (const [path, answer] of [
     [tag('moult:initialise'), [503]],
     ['user-data', 'hang up'],
@@ -51,7 +51,7 @@ test('a metadata service that never says whether there is a setting ends the scr
   }
 });
 
-test('secrets that nobody can say whether they are configured are refused, not left out', async () => {
+test('the script fails if it cannot read which secrets are configured', async () => {
   const none = await metadataService(testbed);
   expect(await none.shell('service_secrets ./nowhere')).toMatchObject({ code: 0 });
   await none[Symbol.asyncDispose]();
@@ -59,13 +59,13 @@ test('secrets that nobody can say whether they are configured are refused, not l
   expect(await silent.shell('service_secrets ./nowhere')).toMatchObject({ code: 1 });
 });
 
-test('a node of which nobody can say whether it is a server is neither server nor client', async () => {
+test('a node whose type cannot be read starts as neither server nor client', async () => {
   await using silent = await metadataService({ ...testbed, [tag('consul-type')]: ['hang up'] });
   expect(await silent.shell('type=$(consul_type) || exit 7; echo "type=$type"')).toMatchObject({
     code: 7,
     stdout: '',
   });
-  // Taken for a client, it would start without waiting for its volume.
+  // If the node were treated as a client, it would start without waiting for its volume.
   expect(await silent.shell('bash ./await-ground')).toMatchObject({ code: 1, stdout: '' });
   await using client = await metadataService({ ...testbed, [tag('consul-type')]: [[200, 'client']] });
   expect((await client.shell('bash ./await-ground')).stdout).toBe(
@@ -73,10 +73,10 @@ test('a node of which nobody can say whether it is a server is neither server no
   );
 });
 
-test('the user data that the guide for applications has makes a client agent, without any tag', async () => {
+test('the documented user data configures a client agent without any tag', async () => {
   const guide = new URL('../../../docs/guides/connect-applications.md', import.meta.url);
   const [, written = ''] = /user_data += <<-END\n(.*?)\n +END\n/s.exec(await readFile(guide, 'utf8')) ?? [];
-  // As Terraform gives it to the machine.
+  // Fills in the template as Terraform would.
   const filledIn = written
     .replaceAll(/^ +/gm, '')
     .replace('${var.environment}', 'prod')
@@ -91,7 +91,7 @@ test('the user data that the guide for applications has makes a client agent, wi
   );
 });
 
-test('tags that a script names beforehand are read in one go, and only those without a clear answer are asked for again', async () => {
+test('prefetched tags are read in one batch, and only failed ones are requested again', async () => {
   await using service = await metadataService({
     ...testbed,
     [tag('moult:node')]: [[200, 'consul-1']],
@@ -105,7 +105,7 @@ for name in node volume peers node; do printf '%s;' "$(setting "$name")"; done`)
   expect(['node', 'volume', 'peers'].map((name) => times(tag(`moult:${name}`)))).toEqual([1, 2, 1]);
 });
 
-test('what was cut short while tags were read in one go is believed of none of them', async () => {
+test('a truncated batch of tags is discarded entirely', async () => {
   await using service = await metadataService({
     ...testbed,
     [tag('moult:node')]: ['cut', [200, 'consul-1']],
@@ -113,7 +113,7 @@ test('what was cut short while tags were read in one go is believed of none of t
   expect((await service.shell('await_imds moult:node; setting node')).stdout).toBe('consul-1');
 });
 
-test('a token that was fetched in the script itself serves every question after it', async () => {
+test('an IMDS token that the script has fetched is reused for later requests', async () => {
   await using service = await metadataService(testbed);
   const { code } = await service.shell(
     'set -eu; await_imds; imds_login; for name in a b c; do x=$(setting "$name"); done',

@@ -13,11 +13,11 @@ beforeAll(async () => {
 });
 afterAll(() => testbed[Symbol.asyncDispose]());
 
-test('the target of an image builds its definition: what is there already is found, and said as JSON', async () => {
+test('the Nx target of an image reuses an existing build and prints it as JSON', async () => {
   const target = ['npx', 'nx', 'run', 'consul-image-v2:build', '--'];
   const end = await command(testbed, [...target, '--source', 'debian', '--subnet', testbed.subnetId]);
   expect(end).toMatchObject({ code: 0 });
-  // Nx has lines of its own before and after.
+  // Nx prints its own lines before and after the JSON.
   const json = end.stdout.slice(end.stdout.indexOf('\n{') + 1, end.stdout.lastIndexOf('\n}') + 2);
   expect(JSON.parse(json)).toMatchObject({
     outcome: 'found',

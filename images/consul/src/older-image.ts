@@ -1,8 +1,8 @@
 import type { LoadedDefinition, SourceVariant } from '@moult/image-builder';
 
 /**
- * The Consul to start from, by the version that the target image has. Each has one source and no fallback: 1.9.17 to 1.8.7 would be a
- * downgrade, and 1.7.3 to 1.10.1 more than the two minor versions that Consul supports.
+ * The Consul version to upgrade from, by the target image's version. Each has one source and no fallback: 1.9.17 to 1.8.7 would be a
+ * downgrade, and 1.7.3 to 1.10.1 would exceed the two minor versions that Consul supports.
  */
 const predecessors: Readonly<Record<string, SourceVariant>> = {
   '1.10.1': {
@@ -21,7 +21,7 @@ const predecessors: Readonly<Record<string, SourceVariant>> = {
   },
 };
 
-/** The released script has a `case` on the kind of source and must not change, so the copy of it gets one more branch. */
+/** The original script has a `case` on the kind of source and must not change, so a copy gets one more branch. */
 const installScript = '../shared-1/provision/20-consul.sh';
 const condaBranch =
   'conda) tar -xjf "$MOULT_SOURCE_CONSUL_FILE" -C "$work" bin/consul && binary=$work/bin/consul ;;';

@@ -28,7 +28,7 @@ let cacheDir: string;
 beforeAll(async () => {
   testbed = await startTestbed();
   loaded = await loadDefinition(join(import.meta.dirname, '../v3'));
-  // Gets Debian's package into the cache of verified downloads, if it is not there yet.
+  // Downloads Debian's package into the cache, unless it is there already.
   const { sources } = await bake(testbed, loaded, { mode: 'test' });
   expect(sources).toMatchObject([{ kind: 'debian', version: '1.8.7' }]);
   const zip = await zippedConsul(join(testbed.cacheDir, debianConsul.sha256));
@@ -46,14 +46,14 @@ afterAll(async () => {
 
 type Source = LoadedDefinition['definition']['sources'][number];
 
-/** The definition with another Consul. */
+/** The image definition with another source for Consul. */
 function having(source: Omit<Source, 'name'>): LoadedDefinition {
   const sources = [{ name: 'consul', ...source }];
   const lock = { path: join(folder, 'sources.lock.json'), files: {} };
   return { ...loaded, lock, definition: { ...loaded.definition, sources } };
 }
 
-/** A file of the server that is pinned, Debian's package still behind it. */
+/** The definition with a pinned file on the test server as its source, and Debian's package as the fallback. */
 function pinned(variant: Partial<Extract<SourceVariant, { kind: 'url' }>>): LoadedDefinition {
   const url = `${server.url}/${archive}`;
   return having({
@@ -61,7 +61,7 @@ function pinned(variant: Partial<Extract<SourceVariant, { kind: 'url' }>>): Load
   });
 }
 
-test('an image takes the Consul that it is asked for from its publisher’s release, says so and is locked to it', async () => {
+test('an image downloads the requested Consul from its publisher, reports it and locks its checksum', async () => {
   const url = `${server.url}/${archive}`;
   const own = (of: string): string => of.replace('1.8.7', '2.1.0');
   const release = { version: '2.1.0', url: own(url), checksums: own(`${server.url}/${list}`) };
@@ -72,14 +72,14 @@ test('an image takes the Consul that it is asked for from its publisher’s rele
     status: 'tested',
     sources: [{ name: 'consul', kind: 'url', version: '1.8.7', sha256: pin, from: url }],
   });
-  // The image's own test has found this version in the binary that was unzipped there.
+  // The image's binary test has confirmed the version of the unzipped program.
   expect(result.tests).toContain('binary');
   expect(await readdir(cacheDir)).toEqual([pin]);
   const lock: unknown = JSON.parse(await readFile(join(folder, 'sources.lock.json'), 'utf8'));
   expect(lock).toMatchObject({ files: { [url]: { sha256: pin } } });
 });
 
-test('a file that is not the pinned one ends it with both checksums; nothing else is taken and nothing made', async () => {
+test('a checksum mismatch fails the build with both checksums, without a fallback and without creating resources', async () => {
   const before = await inventory(testbed.ec2);
   const other = 'a'.repeat(64);
   const building = bake(testbed, pinned({ sha256: other }), { cacheDir, sourceKind: undefined });
@@ -91,7 +91,7 @@ test('a file that is not the pinned one ends it with both checksums; nothing els
   expect(await inventory(testbed.ec2)).toEqual(before);
 });
 
-test('a file that is out of reach is refused where it must be it, and otherwise what the cache has is taken, and said', async () => {
+test('an unreachable file fails the build if it is required, and otherwise the cached fallback is used and reported', async () => {
   const gone = pinned({ url: `${server.url}/gone.zip`, sha256: 'b'.repeat(64) });
   const building = bake(testbed, gone, { cacheDir, sourceKind: 'url' });
   await expect(building).rejects.toMatchObject({ kind: 'source' });

@@ -3,11 +3,8 @@ import { definitionDigest, loadDefinition } from '@moult/image-builder';
 import { expect, test } from 'vitest';
 
 /**
- * What the released versions are, to the byte. Red here means that a file of a released image was edited: nodes of the same
- * version would then differ. Take the edit back and make it in a new version (and a new edition of what is shared).
- *
- * Nothing is released yet: until the first release of this workspace v1 and v2 may be changed in place, and their pins here
- * with them, in the same commit.
+ * The digests of the frozen image versions. A failure means that a file of such an image was edited, so nodes of the same version would
+ * differ. Revert the edit and make it in a new image version, with a new edition of the shared files.
  */
 const released: Readonly<Record<string, string>> = {
   v1: '03fbc29a08096398e7e538efc8cc9e123abb6a68bf49db9c2d77eb1684d57ee3',
@@ -15,7 +12,7 @@ const released: Readonly<Record<string, string>> = {
   v3: 'e78236e6fa0d42ed33a342aef3fec06deab51f708a8f9560d1609301406dcddc',
 };
 
-test.each(Object.entries(released))('consul %s is what was released', async (version, digest) => {
+test.each(Object.entries(released))('consul %s has its pinned digest', async (version, digest) => {
   const loaded = await loadDefinition(join(import.meta.dirname, '..', version));
   expect(definitionDigest(loaded)).toBe(digest);
 });

@@ -10,7 +10,7 @@ const scripts = [...folders, 'shared-2/files/lib']
   .filter((name) => !/\.(conf|nft)$/.test(name));
 
 test.each([...scripts, 'cluster/apply-settings', 'cluster/test-settings.sh'])(
-  '%s has none of the sins of a shell script',
+  '%s follows the rules for shell scripts',
   (script) => {
     expect(shellSins(join(root, script), ['consul_type'])).toEqual([]);
   },

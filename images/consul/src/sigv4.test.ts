@@ -14,7 +14,7 @@ const shell = (script: string, ...args: string[]): string =>
     { encoding: 'utf8' },
   );
 
-test('HMAC in shell is HMAC, whatever bytes the key has', () => {
+test('the shell HMAC is correct for any key bytes', () => {
   for (const length of [1, 20, 32, 44, 64]) {
     const key = Buffer.concat([randomBytes(length - 1), Buffer.from([0])]);
     const expected = createHmac('sha256', key).update('a message with % and \\ in it').digest('hex');
@@ -33,7 +33,7 @@ test('the signing key is the one of the example in the AWS documentation', () =>
   );
 });
 
-/** The endpoint that a machine with this /etc/environment would ask; the words it says when it refuses one. */
+/** The endpoint that an instance with this /etc/environment would call, or the error message if it refuses the endpoint. */
 function endpoint(environment: string, service = 'ssm', domain = 'amazonaws.com'): string {
   const folder = mkdtempSync(join(tmpdir(), 'environment-'));
   try {
@@ -47,7 +47,7 @@ function endpoint(environment: string, service = 'ssm', domain = 'amazonaws.com'
   }
 }
 
-test('AWS is asked at its regional endpoint where the environment of the machine names no other', () => {
+test('the regional AWS endpoint is the default', () => {
   expect(endpoint('')).toBe('https://ssm.eu-south-1.amazonaws.com');
   expect(endpoint('LANG=C\n#AWS_ENDPOINT_URL=http://10.0.0.9:1\n', 'ec2')).toBe(
     'https://ec2.eu-south-1.amazonaws.com',
@@ -61,7 +61,7 @@ test.each(['amazonaws.com.cn', 'amazonaws.eu'])(
   },
 );
 
-test('another endpoint is found as the SDKs find it: the service’s own first, the last line wins', () => {
+test('an endpoint override is resolved as in the SDKs: the service-specific one first, and the last line wins', () => {
   const all = 'AWS_ENDPOINT_URL=http://10.0.0.1:1\nAWS_ENDPOINT_URL="http://10.77.0.1:4566/"\n';
   expect(endpoint(all)).toBe('http://10.77.0.1:4566');
   const own = `${all}export AWS_ENDPOINT_URL_SSM=https://vpce-1.ssm.eu-south-1.vpce.amazonaws.com\n`;
@@ -69,7 +69,7 @@ test('another endpoint is found as the SDKs find it: the service’s own first, 
   expect(endpoint(own, 'ec2')).toBe('http://10.77.0.1:4566');
 });
 
-test('what is no plain URL is refused and not executed', () => {
+test('an endpoint that is not a plain URL is refused and not executed', () => {
   for (const url of ['$(reboot)', 'http://a b', 'http://a/x?y=1', 'ftp://a', 'http://']) {
     expect(endpoint(`AWS_ENDPOINT_URL=${url}\n`)).toMatch(/^refused: .*AWS_ENDPOINT_URL=/);
   }

@@ -51,7 +51,7 @@ afterAll(async () => {
   await testbed[Symbol.asyncDispose]();
 });
 
-/** Starts the agent's Consul anew, as a machine that knows nothing yet, with these secrets. */
+/** Restarts the client agent with an empty data directory and these secrets. */
 async function restartAgent(secrets: string): Promise<void> {
   await agent.root('systemctl stop consul.service moult-data.service; rm -rf /var/lib/moult/data/consul');
   await retag(testbed, agent, { 'moult:secrets': secrets });
@@ -63,7 +63,7 @@ async function restartAgent(secrets: string): Promise<void> {
   await agent.root('systemctl start consul.service');
 }
 
-/** What reading a value on the agent ends with: the value or the reason. */
+/** Reads a key on the client agent, and returns the value or the error message. */
 const reading = (): Promise<string> => agent.root('consul kv get moult/test 2>&1 || :');
 
 const journal = (node: TestNode): Promise<string> =>
@@ -92,7 +92,7 @@ test('three servers with certificates form a cluster that speaks TLS only', asyn
   });
 });
 
-test('the keys are in memory only, and nobody but root and Consul reads them', async () => {
+test('the keys are in memory only, and only root and Consul can read them', async () => {
   const places = '/etc /home /opt /root /run /srv /tmp /usr/local /var';
   const keys = await first().root(
     `grep -rlsE -e '-----BEGIN ([A-Z]+ )?PRIVATE KEY' ${places} | grep -v ^/etc/ssh/ssh_host_ || :`,
@@ -105,11 +105,11 @@ test('the keys are in memory only, and nobody but root and Consul reads them', a
   expect(other.stderr).toContain('Permission denied');
 });
 
-test('a client agent with a certificate of its own is let in', async () => {
+test('a client agent with its own certificate is accepted', async () => {
   expect(await eventually('the value', reading, (value) => value === 'shed')).toBe('shed');
 });
 
-test('one without a certificate is refused, though it has the gossip key', async () => {
+test('an agent without a certificate is refused, though it has the gossip key', async () => {
   await restartAgent('gossip-key');
   await eventually('a refusal', reading, (text) => text.includes('Unexpected response code: 500'));
   await eventually(
@@ -119,7 +119,7 @@ test('one without a certificate is refused, though it has the gossip key', async
   );
 });
 
-test('one with a certificate of another authority is refused', async () => {
+test('an agent with a certificate from another CA is refused', async () => {
   const forged = stranger.issue(`server.${environment}.consul`);
   await secret('tls-client-cert', forged.certificate);
   await secret('tls-client-key', forged.key);
@@ -133,7 +133,7 @@ test('one with a certificate of another authority is refused', async () => {
   await expect(agent.root('/usr/lib/moult/boot-test')).rejects.toThrow('FAILED the certificate fits');
 });
 
-test('one with a certificate that ends within a day takes no node over', async () => {
+test('an instance whose certificate expires within a day cannot take over a node', async () => {
   const testedWith = async (days: number): Promise<string> => {
     const { certificate, key } = authority.issue(`client.${environment}.consul`, days);
     await secret('tls-client-cert', certificate);
@@ -144,7 +144,7 @@ test('one with a certificate that ends within a day takes no node over', async (
   await expect(testedWith(2)).resolves.not.toContain('FAILED');
 });
 
-test('a client that comes back as a server with its own certificate gets no vote', async () => {
+test('a client that restarts as a server with its client certificate does not become a voter', async () => {
   await secret('tls-client-cert', client.certificate);
   await secret('tls-client-key', client.key);
   await restartAgent(clientSecrets);
@@ -178,7 +178,7 @@ test('a secret that is configured and absent fails the boot test by name, and Co
   expect(await agent.root('systemctl is-active consul.service || :')).not.toBe('active');
 });
 
-test('half of TLS is not taken for all of it, and a client is not given the servers’ key', async () => {
+test('an incomplete TLS configuration is refused, and a client does not get the servers’ key', async () => {
   await expect(restartAgent('gossip-key,tls-ca')).rejects.toThrow();
   // not-a-message: the image's script logs this.
   await untilLogged('tls-client-cert is not there');

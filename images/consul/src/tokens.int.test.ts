@@ -20,7 +20,7 @@ const server = (): TestNode => {
   return node;
 };
 
-/** What a command of Consul says to whoever has the first token. */
+/** Runs a Consul command with the initial management token. */
 const withToken = (command: string): Promise<string> =>
   server().root(`export CONSUL_HTTP_TOKEN=${firstToken}\n${command}`);
 
@@ -48,12 +48,12 @@ afterAll(async () => {
   await testbed[Symbol.asyncDispose]();
 });
 
-test('servers are brought together before there is a leader who knows a token', async () => {
+test('servers join each other before a leader exists to resolve tokens', async () => {
   const peers = () => withToken('consul operator raft list-peers 2>&1 || :');
   await eventually('three voters', peers, (said) => said.match(/ true /g)?.length === 3);
 });
 
-test('their agents register themselves with a token of their own, and complain of nothing', async () => {
+test('the agents register themselves with their own token and log no ACL errors', async () => {
   // Consul before 1.11 starts with legacy ACLs, and switches a moment after the election.
   const policies = () => withToken('consul acl policy list 2>&1 || :');
   await eventually('the built-in policy', policies, (said) => said.includes('global-management'));
@@ -74,8 +74,8 @@ consul acl token create -policy-name agents -secret ${agentToken} >/dev/null`);
   expect(await withToken('consul catalog nodes')).toContain('consul-3');
 });
 
-// Consul answers names with a token of the agent since 1.17; Debian's is older.
-test('an older Consul resolves no names for whoever has no token, and its API lists nothing either', async () => {
+// Since 1.17, Consul can answer DNS queries with a dedicated token. Debian's Consul is older.
+test('without a token, an older Consul resolves no names and its API lists nothing', async () => {
   expect(await server().root('getent ahostsv4 consul.service.consul || :')).toBe('');
   expect(await server().root('curl -s http://127.0.0.1:8500/v1/catalog/nodes')).toBe('[]');
   const found = await withToken(

@@ -4,6 +4,6 @@ import type { ImageDefinitionInput } from '@moult/image-builder';
 /** Consul 2.1 on Debian 12. */
 export const image: ImageDefinitionInput = {
   ...consulImage({ version: 'v3', base: 'debian-12-amd64-*', consul: '2.1.0' }),
-  // Its scripts write the configuration in the words of each of them.
+  // The image's scripts can write the configuration for each of these Consul versions.
   serves: { from: '1.8', to: '2.1' },
 };

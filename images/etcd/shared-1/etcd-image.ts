@@ -8,7 +8,7 @@ import {
 import { defineImage, type ImageDefinitionInput, recipeFolder } from '@moult/image-builder';
 import type { EtcdSources } from './etcd-sources.js';
 
-/** What of an etcd image differs from version to version. */
+/** The values that differ between versions of the etcd image. */
 export interface EtcdImageOptions {
   readonly version: string;
   /** Name pattern of the Debian base, for example `debian-12-amd64-*`. */
@@ -19,13 +19,10 @@ export interface EtcdImageOptions {
 /** The folder with the files of this edition, for recipes that run etcd beside another service. */
 export const etcdFolder: string = recipeFolder(import.meta.dirname);
 
-/** Debian's own account on AWS (https://wiki.debian.org/Cloud/AmazonEC2Image), and the local cloud's. */
+/** Debian's AWS account (https://wiki.debian.org/Cloud/AmazonEC2Image), and the local cloud's. */
 const debianOwners = ['136693071363', 'amazon'];
 
-/**
- * The first edition of what all etcd images have in common. Released versions refer to it by its number, and their
- * digests are pinned: whoever changes a file here finds that test red and starts `shared-2` instead.
- */
+/** Edition 1 of the shared etcd image recipe. A test pins the digests of the images that use it, so make changes in a new edition. */
 export function etcdImage({ version, base, etcd }: EtcdImageOptions): ImageDefinitionInput {
   const from = (path: string): string => `../shared-1/${path}`;
   return defineImage({

@@ -1,12 +1,12 @@
 import type { SourceVariant } from '@moult/image-builder';
 
-/** The server and its command-line client, which Debian packs apart. */
+/** The sources of the etcd server and of etcdctl, which Debian packages separately. */
 export interface EtcdSources {
   readonly server: SourceVariant;
   readonly client: SourceVariant;
 }
 
-/** What one Debian release has of etcd, pinned to the byte. */
+/** The etcd packages of one Debian suite, with their SHA-256. */
 interface DebianRelease {
   readonly version: string;
   readonly suite: string;
@@ -28,7 +28,7 @@ function debian({ version, suite, packageVersion, ...sums }: DebianRelease): Etc
   return { server: from('server'), client: from('client') };
 }
 
-/** etcd as Debian 12, 13 and 14 have it. All need no more of the system than its C library, from 2.34 on. */
+/** The etcd packages of Debian 12, 13 and 14. They depend only on glibc 2.34 or later. */
 export const debianEtcd: Readonly<Record<'3.4.23' | '3.5.16' | '3.5.30', EtcdSources>> = {
   '3.4.23': debian({
     version: '3.4.23',

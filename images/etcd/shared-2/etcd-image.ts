@@ -1,18 +1,18 @@
 import { type ImageDefinitionInput, type PublishedRelease, recipeFolder } from '@moult/image-builder';
 import { debianEtcd, etcdImage as firstEdition } from '../shared-1/index.js';
 
-/** What of an etcd image differs from version to version. */
+/** The values that differ between versions of the etcd image. */
 export interface EtcdImageOptions {
   readonly version: string;
   /** Name pattern of the Debian base, for example `debian-12-amd64-*`. */
   readonly base: string;
   /** Version of etcd, for example `3.5.36`. */
   readonly etcd: string;
-  /** Debian's packages that stand in where GitHub is out of reach; the build says so. Default: none. */
+  /** The Debian packages to fall back to if GitHub is unreachable; the build reports the fallback. Default: none. */
   readonly standIn?: keyof typeof debianEtcd;
 }
 
-/** The second edition of what etcd images have in common: the first one, with etcd from its own releases. */
+/** Edition 2 of the shared etcd image recipe, which downloads etcd from GitHub. */
 export function etcdImage({ version, base, etcd, standIn }: EtcdImageOptions): ImageDefinitionInput {
   const release = etcdRelease(etcd);
   const debian = standIn === undefined ? undefined : debianEtcd[standIn];
@@ -30,7 +30,7 @@ export function etcdImage({ version, base, etcd, standIn }: EtcdImageOptions): I
   };
 }
 
-/** The release of etcd on GitHub for x86-64. Its list of checksums is not signed: the first build trusts it and locks the file. */
+/** The etcd download for x86-64 on GitHub. Its checksum list is unsigned, so the first build trusts it and locks the checksum. */
 function etcdRelease(tag: string): PublishedRelease {
   const version = tag.replace(/^v/, '');
   const at = `https://github.com/etcd-io/etcd/releases/download/v${version}`;

@@ -18,7 +18,7 @@ afterAll(async () => {
   await testbed[Symbol.asyncDispose]();
 });
 
-test('the images were tested before they were published, and say where their etcd is from', () => {
+test('the images were tested before they were published, and record the source of their etcd', () => {
   const source = { kind: 'debian' };
   expect(images.v1).toMatchObject({ status: 'tested', version: 'v1' });
   expect(images.v1.sources).toMatchObject([
@@ -49,7 +49,7 @@ describe('a cluster of image v1', () => {
     expect(urls).toEqual(cluster.places.map(({ address }) => `https://${address}:2380`).sort());
   });
 
-  test('says on every machine that it is fit, its certificates included', async () => {
+  test('passes the boot test on every instance, including the certificate checks', async () => {
     const said = await cluster.place('etcd-1').machine.root('/usr/lib/moult/boot-test');
     expect(said).toContain('ok the certificates fit');
     expect(said).not.toContain('FAILED');
@@ -66,7 +66,7 @@ describe('a cluster of image v1', () => {
     expect(await machine.root(`ls ${secrets}`)).toBe('client-ca\npeer-ca\npeer-etcd-1\nserver-etcd-1');
   });
 
-  test('answers nobody without a certificate, and tells its health and its metrics on loopback', async () => {
+  test('requires a client certificate, and serves health and metrics on loopback', async () => {
     const { machine, address } = cluster.place('etcd-1');
     const bare = `curl -sk -m 5 https://${address}:2379/version`;
     await expect(cluster.place('etcd-2').machine.root(bare)).rejects.toThrow();
@@ -78,7 +78,7 @@ describe('a cluster of image v1', () => {
     await expect(elsewhere).rejects.toThrow();
   });
 
-  test('has its member back as itself after a stop and a start', async () => {
+  test('keeps a member’s identity across a restart', async () => {
     const before = await (await cluster.client('etcd-3')).status();
     await (await cluster.client('etcd-1')).writeKey({ key: 'moult/test', value: 'shed' });
     const { machine } = cluster.place('etcd-3');
@@ -92,11 +92,11 @@ describe('a cluster of image v1', () => {
     expect(Buffer.from(entry?.value ?? '').toString()).toBe('shed');
   });
 
-  test('knows from its first start on that it was founded, and is told so by nobody else', async () => {
+  test('records on the data volume at its first start that it was bootstrapped', async () => {
     expect(await cluster.place('etcd-2').machine.root('ls /var/lib/moult/data')).toContain('founded');
   });
 
-  test('does not take a member back that has forgotten everything', async () => {
+  test('refuses a member that has lost its data', async () => {
     const { machine } = cluster.place('etcd-3');
     const data = '/var/lib/moult/data/etcd';
     await machine.root(`systemctl stop etcd.service && mv ${data}/member ${data}/aside`);
@@ -111,7 +111,7 @@ describe('a cluster of image v1', () => {
     await cluster.healthy();
   });
 
-  test('with one node on image v2 is mixed and healthy, on the same data, and speaks the old version', async () => {
+  test('with one node on image v2 is healthy, keeps its data and keeps the old cluster version', async () => {
     const before = await cluster.healthy();
     const follower = before.voters.find((name) => name !== before.leader) ?? '';
     const { memberId } = await (await cluster.client(follower)).status();
@@ -124,7 +124,7 @@ describe('a cluster of image v1', () => {
     expect((await (await cluster.client(follower)).versions()).cluster).toBe('3.4.0');
   });
 
-  test('with all nodes on image v2 has risen', async () => {
+  test('with all nodes on image v2 raises its cluster version', async () => {
     for (const { name } of cluster.places) {
       if ((await (await cluster.client(name)).status()).version !== '3.5.16') {
         await cluster.replace(name, images.v2.imageId);

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 
 const script = join(import.meta.dirname, '../shared-1/files/lib/etcd-configure');
 
-/** What a member that founds its cluster is told. */
+/** Stubs for the shell functions that give etcd-configure the settings of a member of a new cluster. */
 const told = `die() { echo "$*" >&2; exit 1; }
 await_imds() { :; }
 setting() { echo vol-1; }
@@ -47,12 +47,12 @@ function configured(version: string, volume: readonly string[] = []): unknown {
   }
 }
 
-// Safety rule: etcd says nothing about a name that it has forgotten, and a damaged volume would join.
-test.each(['3.4.23', '3.5.16'])('etcd %s looks for damage before it joins', (version) => {
+// Safety rule: etcd silently ignores an option that it no longer knows, so a member with corrupt data would join.
+test.each(['3.4.23', '3.5.16'])('etcd %s checks for corruption before it joins', (version) => {
   expect(configured(version)).toMatchObject({ 'experimental-initial-corrupt-check': true });
 });
 
-test.each(['3.6.12', '3.7.1'])('etcd %s does so too, where the check has another name', (version) => {
+test.each(['3.6.12', '3.7.1'])('etcd %s checks for corruption under the option’s new name', (version) => {
   const configuration = configured(version);
   expect(configuration).toMatchObject({ name: 'kv-1', 'feature-gates': 'InitialCorruptCheck=true' });
   expect(configuration).not.toHaveProperty('experimental-initial-corrupt-check');

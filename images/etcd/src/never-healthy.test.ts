@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { loadDefinition } from '@moult/image-builder';
 import { expect, test } from 'vitest';
 
-test('the image that is never healthy is v2 but for one file, and nobody finds it in place of v2', async () => {
+test('the never-healthy image differs from v2 by one file, and cannot be selected as v2', async () => {
   const [good, bad] = await Promise.all(
     ['../v2', 'testing/never-healthy'].map((folder) => loadDefinition(join(import.meta.dirname, folder))),
   );

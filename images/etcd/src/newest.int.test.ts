@@ -26,7 +26,7 @@ afterAll(async () => {
   await testbed[Symbol.asyncDispose]();
 });
 
-test('where GitHub is not asked, image v3 has Debian’s etcd', () => {
+test('without GitHub, image v3 has Debian’s etcd', () => {
   expect(images.v3).toMatchObject({ status: 'tested', version: 'v3' });
   expect(images.v3.sources).toMatchObject([
     { name: 'etcd', kind: 'debian', version },
@@ -34,7 +34,7 @@ test('where GitHub is not asked, image v3 has Debian’s etcd', () => {
   ]);
 });
 
-test('a cluster of image v2 goes to v3 node by node, keeps its members and what was written', async () => {
+test('a cluster upgrades from image v2 to v3 node by node and keeps its members and data', async () => {
   const options = { environment: 'test-newest', firstAddress: 60 };
   await using cluster = await EtcdCluster.create(testbed, images.v2.imageId, options);
   await cluster.healthy();
@@ -57,7 +57,7 @@ test('a cluster of image v2 goes to v3 node by node, keeps its members and what 
   }
 });
 
-test('an image takes server and client from one archive of a release, and is locked to it', async () => {
+test('an image takes server and client from one upstream archive and locks its checksum', async () => {
   const { server, client } = debianEtcd[version];
   const packages = [server, client].map(({ sha256 }) => join(testbed.cacheDir, sha256));
   const archive = `etcd-v${version}-linux-amd64.tar.gz`;

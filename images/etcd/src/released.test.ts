@@ -3,12 +3,8 @@ import { definitionDigest, loadDefinition } from '@moult/image-builder';
 import { expect, test } from 'vitest';
 
 /**
- * What the released versions are, to the byte. Red here means that a file of a released image was edited, here or in the guest
- * files it is made of: nodes of the same version would then differ. Take the edit back and make it in a new version (and a new
- * edition of what is shared).
- *
- * Nothing is released yet: until the first release of this workspace v1 and v2 may be changed in place, and their pins here
- * with them, in the same commit.
+ * The digests of the frozen image versions. A failure means that a file of such an image was edited, here or in images/guest, so nodes of
+ * the same version would differ. Revert the edit and make it in a new image version, with a new edition of the shared files.
  */
 const released: Readonly<Record<string, string>> = {
   v1: '62ddaf9c594f4e5bf35fda2437ed3a62a66bb59c497631346f964406b4df969c',
@@ -16,7 +12,7 @@ const released: Readonly<Record<string, string>> = {
   v3: '2d1447a5c8ea1d5749198025623414cf688d6f8929294ee9158ebac1847269d9',
 };
 
-test.each(Object.entries(released))('etcd %s is what was released', async (version, digest) => {
+test.each(Object.entries(released))('etcd %s has its pinned digest', async (version, digest) => {
   const loaded = await loadDefinition(join(import.meta.dirname, '..', version));
   expect(definitionDigest(loaded)).toBe(digest);
 });
@@ -24,14 +20,14 @@ test.each(Object.entries(released))('etcd %s is what was released', async (versi
 test.each([
   ['v1', '3.4.23'],
   ['v2', '3.5.16'],
-])('etcd %s is etcd %s, server and client, from Debian, pinned to the byte', async (version, etcd) => {
+])('etcd %s is etcd %s, server and client, from pinned Debian packages', async (version, etcd) => {
   const { definition } = await loadDefinition(join(import.meta.dirname, '..', version));
   const variants = definition.sources.flatMap((source) => source.variants);
   expect(variants).toHaveLength(2);
   for (const variant of variants) expect(variant).toMatchObject({ kind: 'debian', version: etcd });
 });
 
-test('etcd v3 is the newest 3.5 from GitHub, server and client of one archive, and 3.5.30 from Debian in its place', async () => {
+test('etcd v3 is the newest 3.5 from GitHub, with Debian’s 3.5.30 as the fallback', async () => {
   const { definition } = await loadDefinition(join(import.meta.dirname, '../v3'));
   const at = 'https://github.com/etcd-io/etcd/releases/download/v3.5.36';
   const release = {

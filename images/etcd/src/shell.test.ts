@@ -10,7 +10,7 @@ const scripts = [...folders, 'shared-2/provision'].flatMap((folder) =>
 );
 
 test.each([...scripts, 'cluster/apply-settings', 'cluster/test-settings.sh'])(
-  '%s has none of the sins of a shell script',
+  '%s follows the rules for shell scripts',
   (script) => {
     expect(shellSins(join(root, script))).toEqual([]);
   },

@@ -8,7 +8,7 @@ import {
 /** The SHA-256 of Debian's arm64 packages, by `PACKAGE VERSION`. `all` marks a package that is the same file on every architecture. */
 export type Arm64Packages = Readonly<Record<string, string>>;
 
-/** The name pattern of the requested base image, by default that of a Debian release. */
+/** The name pattern of the requested base image, by default that of the given Debian version. */
 export function baseName({ base, architecture }: ServiceImageRequest, debian: number): string {
   return base?.name ?? `debian-${String(debian)}-${architecture === 'arm64' ? 'arm64' : 'amd64'}-*`;
 }

@@ -2,23 +2,25 @@ import { type Folders, type ImageDefinitionInput, recipeFolder } from '@moult/im
 
 type Files = NonNullable<ImageDefinitionInput['files']>;
 
-// The digests of released images include these paths.
+// The pinned image digests include these paths.
 const own = '../../guest/edition-1/files';
 
 /** The `folders` of a definition that uses {@link guestFiles}. */
 export const guestFolders: Folders = { '../../guest/edition-1': recipeFolder(import.meta.dirname) };
 
 /**
- * What a machine needs to be a node, whatever service it runs: its settings, its secrets, its volume, its address, and the
- * patience to wait for them; and the right time, where an image installs `/usr/lib/moult/chrony.conf` as chrony's own. Add
- * {@link guestFolders} to the definition's `folders`. `base`: name pattern of the Debian below.
+ * The files that every node needs: scripts and units that read its settings and secrets, mount its volume, configure its service address,
+ * and wait for them. An image that installs `/usr/lib/moult/chrony.conf` as chrony's configuration also gets time synchronization. Add
+ * {@link guestFolders} to the definition's `folders`. `base` is the name pattern of the Debian base image.
  *
- * An image adds `/usr/lib/moult/service.sh`, which sets `service` (its systemd unit, its user and its folder on the
- * volume) and defines `ask_keeps_data`, which sets `keeps_data` to yes or no, `service_secrets`, which fetches the secrets of
- * this node into a new directory, and `service_checks`, called by the boot test with `check` at hand.
+ * The image must add `/usr/lib/moult/service.sh`, which sets `service` (the name of the systemd unit, the user and the folder on the
+ * volume) and defines:
+ * - `ask_keeps_data`, which sets `keeps_data` to yes or no;
+ * - `service_secrets`, which fetches the node's secrets into a new directory;
+ * - `service_checks`, which the boot test calls and which may use `check`.
  */
 export function guestFiles({ base }: { readonly base: string }): Files {
-  // Its curl cannot sign calls to AWS.
+  // Debian 11's curl cannot sign AWS requests.
   const signing = base.startsWith('debian-11') ? ['signing.sh'] : [];
   return [
     ...['address', 'await-ground', 'boot-test', 'data-volume', 'keep-addresses', 'secrets'].map(program),
@@ -39,7 +41,7 @@ export function guestFiles({ base }: { readonly base: string }): Files {
   ];
 }
 
-/** Units that an image switches on; the service itself is not among them. */
+/** The systemd units that every image enables. The service itself is not among them. */
 export const guestUnits: readonly string[] = [
   'chrony.service',
   'moult-address.service',
@@ -47,8 +49,8 @@ export const guestUnits: readonly string[] = [
 ];
 
 /**
- * What an image switches off for good: Debian's own upgrades, with which nodes of one image would drift apart, and which restart what a
- * node lives by on all of them within the same hour. A node gets newer packages with a newer image.
+ * The systemd units that every image masks. Debian's unattended upgrades would make nodes of one image drift apart, and could restart
+ * services on all nodes within the same hour. Nodes get newer packages with a newer image.
  */
 export const guestMasked: readonly string[] = [
   'apt-daily.timer',
@@ -56,7 +58,7 @@ export const guestMasked: readonly string[] = [
   'unattended-upgrades.service',
 ];
 
-/** Debian packages that the files above call. */
+/** The Debian packages that the scripts of {@link guestFiles} need. */
 export const guestPackages: readonly string[] = [
   'ca-certificates',
   'chrony',

@@ -15,7 +15,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Runs shell text after ahead.sh, in which the cluster's secret is what `secret` says. Gives what it prints. */
+/** Runs a shell script after sourcing ahead.sh, and returns its output. `$secret` is the value of the cluster's secret. */
 function shell(script: string): string {
   const service = `service_secrets() { echo asked; [ "$secret" != none ] || exit 1; mkdir "$1"; echo "$secret" >"$1/key"; }`;
   return execFileSync('sh', ['-euc', `cd "$1"; . ./ahead.sh; ${service}\n${script}`, 'sh', folder], {
@@ -23,11 +23,11 @@ function shell(script: string): string {
   });
 }
 
-test('what was fetched ahead is taken without a question', () => {
+test('prefetched secrets are used without another request', () => {
   expect(shell('secret=1; fetch_ahead; secret=2; take_secrets "$PWD/now"; cat now/key')).toBe('asked\n1\n');
 });
 
-test('what was fetched more than a minute ago is not, nor what was taken once', () => {
+test('prefetched secrets are not used after a minute, or twice', () => {
   const late = 'touch -d "-61 seconds" ahead';
   const take = 'take_secrets "$PWD/now"; cat now/key; rm -r now';
   expect(shell(`secret=1; fetch_ahead; ${late}; secret=2; ${take}; secret=3; ${take}`)).toBe(
@@ -35,7 +35,7 @@ test('what was fetched more than a minute ago is not, nor what was taken once', 
   );
 });
 
-test('secrets that are not there ahead are asked for again, and their absence is an end then', () => {
+test('secrets that the prefetch missed are requested again, and only then is their absence an error', () => {
   const script = 'secret=none; fetch_ahead || echo no; (take_secrets "$PWD/now") || echo "no again"; ls';
   expect(shell(script)).toBe('asked\nno\nasked\nno again\nahead.sh\n');
 });

@@ -11,7 +11,7 @@ let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'await-ground-'));
   const text = readFileSync(script, 'utf8').replaceAll(/\/(usr\/lib|run)\/moult/g, folder);
-  // No test makes a block device.
+  // The test uses a regular file in place of the block device.
   put('await-ground', text.replace('-b "$device"', '-e "$device"'));
   put('service.sh', 'service=kv; ask_keeps_data() { keeps_data=yes; }');
   put('metadata.bash', 'pause() { [ "$looks" -lt 3 ] || touch volume; }');
@@ -25,7 +25,7 @@ function put(name: string, text: string): void {
   writeFileSync(join(folder, name), `${text}\n`, { mode: 0o755 });
 }
 
-/** What a machine does whose volume comes after three looks. `blkid`: how that ends; `initialise`: the setting. */
+/** Runs await-ground with a volume that appears after three polls. `blkid` is that command's exit code, `initialise` the setting. */
 function awaited({ blkid, initialise }: { readonly blkid: number; readonly initialise: string }): string {
   put('blkid', `#!/bin/sh\nexit ${String(blkid)}`);
   const setting = `case $1 in volume) echo vol-1 ;; initialise) echo "${initialise}" ;; esac`;
@@ -38,11 +38,11 @@ function awaited({ blkid, initialise }: { readonly blkid: number; readonly initi
 const waits = 'waiting for the data volume and the service address\nfetched ahead\n';
 const starts = 'start --no-block kv.service\n';
 
-test('a service starts when its volume is there, and its secrets are fetched meanwhile, once', () => {
+test('a service starts when its volume is attached, and its secrets are prefetched once', () => {
   expect(awaited({ blkid: 0, initialise: '' })).toBe(waits + starts);
 });
 
-test('on an empty volume it starts only when that is named as one to initialise', () => {
+test('on an empty volume the service starts only with the initialise tag', () => {
   expect(awaited({ blkid: 2, initialise: 'vol-1' })).toBe(waits + starts);
   rmSync(join(folder, 'volume'));
   expect(awaited({ blkid: 2, initialise: 'vol-2' })).toBe(
@@ -50,6 +50,6 @@ test('on an empty volume it starts only when that is named as one to initialise'
   );
 });
 
-test('a volume that nobody can read is no empty one: the data volume’s own unit says what is wrong with it', () => {
+test('an unreadable volume is not treated as empty, so that moult-data.service reports the error', () => {
   expect(awaited({ blkid: 4, initialise: '' })).toBe(waits + starts);
 });

@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** What the instance says of itself, and of its role. What is amiss with it passes, a line of `amiss` with each time it is waited for. */
+/** Stubs for the instance metadata and the role's credentials. Each line of the file `amiss` is a fault that lasts for one retry. */
 const metadata = `say() { echo "$*" >&2; }
 imds() { case $(head -n 1 "$folder/amiss"):$1 in
 silent:* | no-role:*credentials/ | no-credentials:*credentials/node | no-domain:*domain) return 22 ;;
@@ -23,12 +23,12 @@ refused:*) echo '{"Code":"AssumeRoleUnauthorizedAccess","Message":"EC2 cannot as
 esac; }
 `;
 
-/** A call to AWS, which answers with these in order, the last one for ever: how it ends, and how often it was asked. */
+/** Calls a fake AWS that gives these responses in order and repeats the last. Returns the outcome and the number of requests. */
 function called(answers: readonly string[], patience = 75, amiss: readonly string[] = []) {
   writeFileSync(join(folder, 'amiss'), amiss.map((one) => `${one}\n`).join(''));
   writeFileSync(join(folder, 'answers'), answers.map((one) => `${one}\n`).join(''));
   const programs = {
-    // The body and the status, as curl writes them when it is asked for both; whoever refuses the connection has none.
+    // A fake curl that prints the body and the HTTP status. A refused connection has no status.
     curl: `cat >/dev/null; echo x >>${folder}/asked
 line=$(head -n 1 ${folder}/answers)
 [ "$(wc -l <${folder}/answers)" -eq 1 ] || sed -i 1d ${folder}/answers
@@ -55,7 +55,7 @@ printf '%s\\n%s' "\${line#* }" "\${line%% *}"`,
 const throttled = '400 {"__type":"ThrottlingException","message":"Rate exceeded"}';
 const denied = '400 {"__type":"com.amazonaws.ssm#AccessDeniedException","Message":"no policy allows it"}';
 
-// Safety rule: without it one busy moment of the account makes a new machine unfit.
+// Safety rule: without retries, brief throttling of the account would fail a new instance's boot test.
 test.each([
   ['the account is busy', throttled],
   ['the role’s policy is not known there yet', denied],
@@ -65,7 +65,7 @@ test.each([
     '503 <Response><Errors><Error><Code>RequestLimitExceeded</Code></Error></Errors></Response>',
   ],
   ['no member answers', 'silence'],
-])('a call is repeated ever more slowly when %s', (_why, answer) => {
+])('a call is retried with backoff when %s', (_why, answer) => {
   expect(called([answer, answer, answer, '200 {"Parameters":[]}'])).toMatchObject({
     status: 0,
     stdout: '{"Parameters":[]}',
@@ -73,7 +73,7 @@ test.each([
   });
 });
 
-test('it is given up in about a minute, with what AWS said last', () => {
+test('a call fails after about a minute with the last error from AWS', () => {
   const { status, stdout, last, slept } = called([denied]);
   expect([status, stdout, last]).toEqual([1, '', 'ssm answers 400 AccessDeniedException to a signed call']);
   const waited = slept.reduce((sum, one) => sum + Number(one), 0);
@@ -81,21 +81,21 @@ test('it is given up in about a minute, with what AWS said last', () => {
   expect(waited).toBeLessThan(120);
 });
 
-test('what will not pass is told at once, and whoever cannot wait does not', () => {
+test('a permanent error fails at once, and so does a call without time to retry', () => {
   const wrong = '400 {"__type":"ValidationException"}';
   expect(called([wrong])).toMatchObject({ status: 1, asked: 1, slept: [] });
   rmSync(join(folder, 'asked'));
   expect(called([throttled], 0)).toMatchObject({ status: 1, asked: 1, slept: [] });
 });
 
-// Safety rule: without it a role that was made a moment ago makes a new machine unfit.
+// Safety rule: without retries, a newly created IAM role would fail a new instance's boot test.
 test.each([
   ['the metadata is silent', 'silent', 'does not answer'],
   ['the metadata names no role yet', 'no-role', 'names no role'],
   ['the metadata has no credentials yet', 'no-credentials', 'has no credentials of the role node'],
   ['EC2 may not assume the role yet', 'refused', 'says AssumeRoleUnauthorizedAccess instead of credentials'],
   ['the metadata does not tell the domain yet', 'no-domain', 'does not answer'],
-])('a call is repeated when %s, and the reason is said in the end', (_why, amiss, reason) => {
+])('a call is retried when %s, and the final error gives the reason', (_why, amiss, reason) => {
   const answer = '200 {"Parameters":[]}';
   expect(called([answer], 75, [amiss, amiss])).toMatchObject({ status: 0, asked: 1, slept: ['1', '2'] });
   rmSync(join(folder, 'slept'));

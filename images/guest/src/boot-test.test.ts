@@ -16,20 +16,20 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** What a machine is like that is tested. */
+/** The simulated state of the instance under test. */
 interface Machine {
-  /** What the metadata service answers without a token. */
+  /** The metadata service's response to a request without a token. */
   readonly metadata: string;
-  /** State of the unit that follows the address. */
+  /** The state of moult-address.service. */
   readonly address: string;
   readonly chrony: 'enabled' | 'disabled';
-  /** `host`: it is not the machine's to set. */
+  /** `host`: the instance is a container and cannot set the clock. */
   readonly clock: 'right' | 'wrong' | 'host';
 }
 
 const fit: Machine = { metadata: '401', address: 'active', chrony: 'enabled', clock: 'right' };
 
-/** What the boot test says of a fit machine that differs in this. */
+/** Runs the boot test on a healthy instance with these differences. */
 function tested(but: Partial<Machine> = {}): { readonly status: number | null; readonly stdout: string } {
   const { metadata, address, chrony, clock } = { ...fit, ...but };
   const programs = {
@@ -54,12 +54,12 @@ ok the clock is right
 ok the service is there
 `;
 
-test('a machine that is fit says so, check by check', () => {
+test('a healthy instance passes and lists each check', () => {
   expect(tested()).toEqual({ status: 0, stdout: well });
 });
 
-// Safety rule: without a token, whoever can make the machine ask for an address gets the role of the machine.
-test('metadata without a token makes a machine unfit, and the check says what was answered', () => {
+// Safety rule: with IMDSv1, a server-side request forgery could obtain the instance role's credentials.
+test('the boot test fails if IMDSv1 is enabled, and reports the response', () => {
   const { status, stdout } = tested({ metadata: '200' });
   expect(status).toBe(1);
   expect(stdout).toMatch(
@@ -67,7 +67,7 @@ test('metadata without a token makes a machine unfit, and the check says what wa
   );
 });
 
-test('an address that nobody follows makes a machine unfit, and the other checks are still made', () => {
+test('the boot test fails if moult-address is not running, and still runs the other checks', () => {
   const { status, stdout } = tested({ address: 'failed' });
   expect(status).toBe(1);
   expect(stdout).toMatch(
@@ -75,7 +75,7 @@ test('an address that nobody follows makes a machine unfit, and the other checks
   );
 });
 
-test('a clock that is wrong, or that nobody will set, makes a machine unfit', () => {
+test('the boot test fails if the clock is wrong or chrony is disabled', () => {
   expect(tested({ clock: 'wrong' }).stdout).toMatch(/^FAILED the clock is right/m);
   expect(tested({ clock: 'wrong' }).status).toBe(1);
   expect(tested({ chrony: 'disabled' }).stdout).toMatch(
@@ -83,6 +83,6 @@ test('a clock that is wrong, or that nobody will set, makes a machine unfit', ()
   );
 });
 
-test('a clock that is the host’s is the host’s business', () => {
+test('the clock is not checked if it belongs to the host', () => {
   expect(tested({ clock: 'host' })).toEqual({ status: 0, stdout: well });
 });

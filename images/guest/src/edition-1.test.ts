@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { guestFiles } from '../edition-1/index.js';
 import { shellSins } from './testing/shell-rules.js';
 
-/** Where an image definition stands. */
+/** The folder of an image definition, against which relative paths are resolved. */
 const definition = join(import.meta.dirname, '../../etcd/v1');
 const files = guestFiles({ base: 'debian-11-amd64-*' }).map(({ from, to, mode }) => ({
   path: join(definition, from),
@@ -12,7 +12,7 @@ const files = guestFiles({ base: 'debian-11-amd64-*' }).map(({ from, to, mode })
   mode,
 }));
 
-test('only Debian 11, whose curl cannot, signs calls to AWS in shell', () => {
+test('only Debian 11, whose curl cannot sign AWS requests, gets signing.sh', () => {
   const signs = (base: string): boolean => guestFiles({ base }).some(({ to }) => to.endsWith('/signing.sh'));
   expect(['debian-11-amd64-*', 'debian-12-amd64-*', 'debian-13-amd64-*'].map(signs)).toEqual([
     true,
@@ -21,7 +21,7 @@ test('only Debian 11, whose curl cannot, signs calls to AWS in shell', () => {
   ]);
 });
 
-test('every file is there, and goes to a place of its own', () => {
+test('every file exists and has its own destination', () => {
   for (const { path } of files) expect(existsSync(path)).toBe(true);
   expect(new Set(files.map(({ to }) => to)).size).toBe(files.length);
 });
@@ -29,10 +29,10 @@ test('every file is there, and goes to a place of its own', () => {
 const scripts = files.filter(({ to, mode }) => mode === 0o755 || /\.(ba)?sh$/.test(to));
 
 test.each(scripts)(
-  '$to has none of the sins of a shell script, and what is run names its shell',
+  '$to follows the rules for shell scripts, and has a shebang if it is executable',
   ({ path, mode }) => {
     expect(shellSins(path)).toEqual([]);
-    // What is sourced says so in its first line.
+    // Sourced files are not executable and have no shebang.
     expect(/^#!\/bin\/(ba)?sh\n/.test(readFileSync(path, 'utf8'))).toBe(mode === 0o755);
   },
 );

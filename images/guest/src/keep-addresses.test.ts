@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 
 const script = join(import.meta.dirname, '../edition-1/files/lib/keep-addresses');
 
-test('every network that systemd-networkd configures keeps the addresses that others have set', () => {
+test('every systemd-networkd network keeps addresses that were added externally', () => {
   const root = mkdtempSync(join(tmpdir(), 'networkd-'));
   try {
     const [own, written] = [join(root, 'etc/systemd/network'), join(root, 'run/systemd/network')];
@@ -14,7 +14,7 @@ test('every network that systemd-networkd configures keeps the addresses that ot
     writeFileSync(join(own, 'lan.network'), '');
     writeFileSync(join(written, '10-netplan-ens5.network'), '');
     const text = readFileSync(script, 'utf8').replaceAll(/(?=\/(?:etc|run|usr\/lib)\/systemd)/g, root);
-    // Again at each start of networkd.
+    // The script runs at every start of networkd, so it must be idempotent.
     for (let start = 0; start < 2; start += 1) execFileSync('sh', ['-c', text]);
     for (const network of ['lan', '10-netplan-ens5'])
       expect(readFileSync(join(written, `${network}.network.d/moult.conf`), 'utf8')).toBe(

@@ -16,7 +16,7 @@ const sins = (text: string, ...alsoAsking: string[]): string[] => {
   return shellSins(path, alsoAsking);
 };
 
-test('a script that says why it exists and asks in assignments has no sins', () => {
+test('a script with a header comment that reads settings in assignments has no violations', () => {
   expect(sins('#!/bin/sh\n# Says hello.\nname=$(setting name) || exit 1\necho "$name"\n')).toEqual([]);
   expect(sins('# Sourced.\nuntil type=$(kind_of); do sleep 1; done\n', 'kind_of')).toEqual([]);
 });
@@ -28,7 +28,7 @@ test.each([
   ['# Tells.\ncurl -H "$key" url\n', /^a secret is an argument: curl -H "\$key" url$/],
   ['# Asks.\n[ "$(setting name)" = x ]\n', /^silence counts as an empty value: /],
   ['# Asks.\necho "$(kind_of)"\n', /^silence counts as an empty value: /],
-])('a planted sin is found (%#)', (text, found) => {
+])('a violation is detected (%#)', (text, found) => {
   const all = sins(text, 'kind_of');
   expect(all).toHaveLength(1);
   expect(all[0]).toMatch(found);

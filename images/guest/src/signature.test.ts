@@ -11,7 +11,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 
 const library = join(import.meta.dirname, '../edition-1/files/lib');
 const secret = 'wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY';
-/** As long as those of roles. */
+/** The length of a real IAM role's session token. */
 const token = randomBytes(900).toString('base64');
 
 let folder: string;
@@ -24,7 +24,7 @@ const hash = (data: string): string => createHash('sha256').update(data).digest(
 const hmac = (key: string | Buffer, data: string): Buffer => createHmac('sha256', key).update(data).digest();
 
 /**
- * The signature that AWS computes for a request, of the headers that it says are signed
+ * The signature that AWS computes for a request from its signed headers
  * (https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_sigv-create-signed-request.html).
  */
 function signatureOf(
@@ -45,7 +45,7 @@ function signatureOf(
 
 const ways = { curl: '', 'shell, for Debian 11': `. ${library}/signing.sh;` };
 
-/** Calls as nodes make them: of SSM, and of EC2, which has no target. */
+/** The requests that nodes send: one to SSM, and one to EC2, which has no X-Amz-Target header. */
 const calls = [
   ['ssm', 'application/x-amz-json-1.1', 'AmazonSSM.GetParameters', '{"Names":["/moult/a \\ b"]}'],
   [
@@ -84,7 +84,7 @@ aws_call "$@"`;
   expect(request?.headers['x-amz-security-token']).toBe(token);
   const [, names = '', signature] =
     /SignedHeaders=([^,]+), Signature=(\w+)$/.exec(request?.headers.authorization ?? '') ?? [];
-  // AWS wants these signed, and every header that begins with x-amz-.
+  // AWS requires these headers to be signed, including every one that begins with x-amz-.
   const wanted = 'content-type;host;x-amz-date;x-amz-security-token';
   expect(names).toBe(target === '' ? wanted : `${wanted};x-amz-target`);
   expect(request && signatureOf(request, { body, names: names.split(';'), service })).toBe(signature);

@@ -10,7 +10,7 @@ import { folder, mongodbImage } from './recipe.js';
 
 const defaultVersion = '8.0.23';
 
-/** MongoDB did not release 8.1 for self-managed servers. */
+/** MongoDB did not publish 8.1 for self-managed servers. */
 const supportedSeries = ['7.0', '8.0', '8.2', '8.3'];
 
 const reserved: readonly ReservedSettings[] = [
@@ -95,7 +95,7 @@ export const images: ServiceImages = {
   ],
   image: (request) => {
     const recipe = mongodbImage(request.version, baseName(request, 12));
-    // The trial start also shows that mongod runs on the base's kernel, so it runs even without settings.
+    // This test starts mongod, which also proves that it runs on the base image's kernel, so it is included even without settings.
     const image = clusterImage(recipe, request, { folder, arm64: {} });
     return { ...image, tests: [...recipe.tests, { script: 'service/test-settings.sh' }] };
   },

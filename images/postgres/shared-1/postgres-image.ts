@@ -9,7 +9,7 @@ import {
 import { defineImage, type ImageDefinitionInput, recipeFolder } from '@moult/image-builder';
 import type { PostgresSources } from './postgres-sources.js';
 
-/** What of a PostgreSQL image differs from version to version. */
+/** The values that differ between versions of the PostgreSQL image. */
 export interface PostgresImageOptions {
   readonly version: string;
   /** Name pattern of the Debian base, for example `debian-12-amd64-*`. */
@@ -17,16 +17,15 @@ export interface PostgresImageOptions {
   readonly sources: PostgresSources;
 }
 
-/** Debian's own account on AWS (https://wiki.debian.org/Cloud/AmazonEC2Image), and the local cloud's. */
+/** Debian's AWS account (https://wiki.debian.org/Cloud/AmazonEC2Image), and the local cloud's. */
 const debianOwners = ['136693071363', 'amazon'];
 
 const from = (path: string): string => `../shared-1/${path}`;
 const fromEtcd = (path: string): string => `../../etcd/shared-1/${path}`;
 
 /**
- * The first edition of what all PostgreSQL images have in common: PostgreSQL, run by Patroni, and etcd beside it, which holds the leader's lock
- * and is the one of the etcd images. Released versions refer to it by its number, and their digests are pinned: whoever changes a file here
- * finds that test red and starts `shared-2` instead.
+ * Edition 1 of the shared PostgreSQL image recipe: PostgreSQL managed by Patroni, and etcd, from the etcd images, for the leader lock. A
+ * test pins the digests of the images that use it, so make changes in a new edition.
  */
 export function postgresImage({ version, base, sources }: PostgresImageOptions): ImageDefinitionInput {
   const hasTwo = sources.sources.some(({ name }) => name === 'postgres-before');

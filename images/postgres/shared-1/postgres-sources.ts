@@ -1,27 +1,24 @@
 import type { Source, SourceVariant } from '@moult/image-builder';
 import { debianEtcd } from '@moult/etcd-images/shared-1';
 
-/** PostgreSQL, its clients, Patroni and etcd for the vote, and the libraries that they need. */
+/** The sources of PostgreSQL, its clients, Patroni and etcd, and the libraries that they need. */
 export interface PostgresSources {
   readonly sources: readonly Source[];
-  /** Debian packages of the base. */
+  /** Packages to install from the base image's Debian version. */
   readonly packages: readonly string[];
-  /** Packages of Debian 12, where the base is newer and has them no more. */
+  /** Packages to install from Debian 12, because the newer base image no longer has them. */
   readonly olderPackages: readonly string[];
 }
 
 type Pin = readonly [suite: string, name: string, packageVersion: string, sha256: string];
 
-/** The version without what Debian adds to it. */
+/** A pinned Debian package as a source. Its version omits Debian's suffix. */
 function debian([suite, name, packageVersion, sha256]: Pin): SourceVariant {
   const [version = packageVersion] = packageVersion.split(/[+-]/);
   return { kind: 'debian', version, suite, package: name, packageVersion, architecture: 'amd64', sha256 };
 }
 
-/**
- * One version for all: once every member of a cluster runs a newer etcd, none of an older one can join, and the way back to an older image
- * would be closed.
- */
+/** All images use the same etcd version. Once every member runs a newer etcd, an older one cannot join, which would prevent a rollback. */
 const { server, client } = debianEtcd['3.5.16'];
 
 function sourcesOf(pins: Readonly<Record<string, Pin>>): readonly Source[] {
@@ -33,8 +30,8 @@ function sourcesOf(pins: Readonly<Record<string, Pin>>): readonly Source[] {
 }
 
 /**
- * Patroni is Python alone and runs on both. The one of Debian 12 takes the leader's lock back after a partition, and may part the data:
- * https://github.com/patroni/patroni/pull/2693
+ * Debian 13's Patroni is pure Python and also runs on Debian 12, whose own version can reacquire the leader lock after a partition and
+ * cause split brain: https://github.com/patroni/patroni/pull/2693
  */
 const patroni: Pin = [
   'trixie',
@@ -43,7 +40,7 @@ const patroni: Pin = [
   'b8a6d276d3adb0c9b8a6d6198575c6081134bd2038b4780d08a6c34375972931',
 ];
 
-/** Of both releases: libraries of PostgreSQL, and of Patroni. */
+/** The libraries of PostgreSQL and Patroni that have the same name in Debian 12 and 13. */
 const packages: readonly string[] = [
   ...['libgssapi-krb5-2', 'liblz4-1', 'libpam0g', 'libpq5', 'libreadline8', 'libxml2', 'libxslt1.1'],
   ...['libzstd1', 'locales', 'tzdata'],
@@ -51,10 +48,10 @@ const packages: readonly string[] = [
   ...['python3-psutil', 'python3-psycopg2', 'python3-urllib3', 'python3-yaml'],
 ];
 
-/** Libraries of PostgreSQL 15, by the names that they have in Debian 12 alone. */
+/** The libraries of PostgreSQL 15 that only Debian 12 has. */
 const of15: readonly string[] = ['libicu72', 'libldap-2.5-0'];
 
-/** In one place: the image that converts data reads it with the very version that wrote it. */
+/** Shared by 15.20 and 17.12, so that a major upgrade reads the old data with the exact version that wrote it. */
 const server15: Pin = [
   'bookworm-security',
   'postgresql-15',
@@ -68,7 +65,10 @@ const client15: Pin = [
   '779332f35a5adc7c97376a7bb6dd8a6a6b48f594953f01eecfaead2eab09dab1',
 ];
 
-/** By the version of PostgreSQL: 15.18 for Debian 12, the others for Debian 13. 17.12 has 15.20 beside it, as `postgres-before` and `psql-before`. */
+/**
+ * The sources by PostgreSQL version: 15.18 for Debian 12, the others for Debian 13. 17.12 also includes 15.20, as `postgres-before` and
+ * `psql-before`.
+ */
 export const debianPostgres: Readonly<Record<'15.18' | '15.20' | '17.12', PostgresSources>> = {
   '15.18': {
     packages: [...packages, ...of15],

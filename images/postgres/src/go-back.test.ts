@@ -4,13 +4,13 @@ import { Member } from './testing/member.js';
 const noted = '/service/orders-17/initialize';
 const system = '7587700000000000000';
 const givenUp = '0000000000';
-/** Nobody leads with PostgreSQL 15, which waits for the member that converts. */
+/** PostgreSQL 15 is paused and has no leader, while it waits for the member that converts its data. */
 const waiting = {
   '/service/orders/config': '{"pause":true}',
   '/service/orders/members/pg-1': '{"pause":true}',
 };
 const standby = { major: '15', '15/global/pg_control': 'shut down in recovery' };
-/** Standbys whose whole copy of 15 has run since, without a new start of the service. */
+/** Standbys with a complete PostgreSQL 15 copy that has run again since the conversion, without a restart of the service. */
 const copiedAnew = Object.entries<Record<string, string>>({
   'a conversion that was cut off': {},
   'a conversion that failed': { before: '15' },
@@ -20,7 +20,7 @@ const copiedAnew = Object.entries<Record<string, string>>({
   { ...standby, ...notes, copying: '15', '15/postmaster.opts': '' },
 ]);
 
-test('before PostgreSQL 17 has led, a standby goes on with 15, and 17 can never lead', () => {
+test('before PostgreSQL 17 has led, a standby rolls back to 15, and 17 can never lead', () => {
   using member = new Member(standby, waiting);
   expect(member.run('convert-data', 'undo')).toMatchObject({ status: 0 });
   expect(member.etcd).toMatchObject({ [noted]: givenUp });
@@ -43,7 +43,7 @@ test.each<[string, Record<string, string>]>([
     },
   ],
   ...copiedAnew,
-])('once PostgreSQL 17 has led, %s does not go on without its writes, unless told to', (_, data) => {
+])('once PostgreSQL 17 has led, %s does not discard its writes unless told to', (_, data) => {
   const etcd = { ...waiting, [noted]: system };
   using member = new Member(data, etcd);
   const refused = member.run('convert-data', 'undo');
@@ -57,7 +57,7 @@ test.each<[string, Record<string, string>]>([
   expect(member.read('major')).toBe('15');
 });
 
-// Safety rule: the only version that has the data is never given up.
+// Safety rule: the only version that has the data is never abandoned.
 test.each<[string, Record<string, string>]>([
   ...copiedAnew,
   [
@@ -73,11 +73,11 @@ test.each<[string, Record<string, string>]>([
   expect([member.etcd, member.asked]).toEqual([etcd, '']);
 });
 
-// Safety rule: two versions never take writes at a time.
+// Safety rule: two major versions never accept writes at the same time.
 test.each([
   ['leads', { '/service/orders-17/leader': 'pg-2' }, 'pg-2 takes writes with PostgreSQL 17'],
   ['may lead unseen', { '/service/orders-17/config': '{"pause":true}' }, 'its Patroni is paused'],
-])('while a member %s with PostgreSQL 17, nobody goes on with 15', (_, keys, said) => {
+])('while a member %s with PostgreSQL 17, no member rolls back to 15', (_, keys, said) => {
   const etcd = { ...waiting, [noted]: system, ...keys };
   using member = new Member(standby, etcd);
   const refused = member.run('convert-data', 'undo', '17');
@@ -85,7 +85,7 @@ test.each([
   expect([member.etcd, member.asked]).toEqual([etcd, '']);
 });
 
-// Safety rule: Patroni starts a member that has led as a standby first, and its control file then says so.
+// Safety rule: Patroni first starts a former leader as a standby, so the control file does not show that it has led.
 test.each([
   [
     'has led before is not given up by mistake',
@@ -109,7 +109,7 @@ test.each([
   expect(member.read('major')).toBe(status === 0 ? '15' : '17');
 });
 
-// Safety rule: beside data that another member has, an empty cluster would take writes.
+// Safety rule: a new, empty cluster would accept writes while another member has the data.
 test.each([
   ['has had data of another version founds no cluster', { before: '15' }, false],
   ['is new may found one', {}, true],
@@ -120,7 +120,7 @@ test.each([
   expect('bootstrap' in patroni).toBe(founds);
 });
 
-test('who ends a conversion by hand ends what is at work on this member first', () => {
+test('a manual rollback first stops the conversion that runs on this member', () => {
   using member = new Member(
     { major: '15', converting: '15', '15/global/pg_control.old': 'shut down' },
     waiting,
@@ -137,7 +137,7 @@ test('a cluster that waits for no conversion has nothing to undo', () => {
   expect(refused).toMatchObject({ status: 1, said: expect.stringContaining('nothing to undo') as string });
 });
 
-// Safety rule: data that was given up takes no writes when its volume comes back.
+// Safety rule: abandoned data must not accept writes when its volume returns.
 test.each([
   [
     'that had converted copies another one’s data',
@@ -158,7 +158,7 @@ test.each([
     { '17/global/pg_control': 'in archive recovery', '15/global/pg_control': 'shut down in recovery' },
     { copying: null, '15/global/pg_control': 'shut down in recovery', '17/global/pg_control': null },
   ],
-])('after the others have gone on with 15, a member %s', (_, data, expected) => {
+])('after the others have rolled back to 15, a member %s', (_, data, expected) => {
   using member = new Member({ major: '17', before: '15', ...data }, { [noted]: givenUp });
   expect(member.run('convert-data', 'settle')).toMatchObject({ status: 0 });
   expect(member.read('major')).toBe('15');
@@ -166,7 +166,7 @@ test.each([
     expect([path, member.read(path)]).toEqual([path, text]);
 });
 
-test('converted data that was not given up stays', () => {
+test('converted data that was not abandoned is kept', () => {
   using member = new Member(
     { major: '17', before: '15', '17/global/pg_control': 'in production' },
     { [noted]: system },
@@ -175,7 +175,7 @@ test('converted data that was not given up stays', () => {
   expect(member.read('major')).toBe('17');
 });
 
-// Safety rule: a power failure may leave a control file beside data that never reached the disk.
+// Safety rule: after a power failure, a control file may exist although the data never reached the disk.
 test.each([
   ['has no list of its files is begun anew', {}, null],
   ['has the list is whole', { '15/backup_manifest': '{}' }, 'in archive recovery'],

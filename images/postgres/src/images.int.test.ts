@@ -13,7 +13,7 @@ test.each([
   ['v1', { postgres: '15.18', psql: '15.18', patroni: '4.0.7', etcd: '3.5.16' }],
   ['v2', { postgres: '15.20', psql: '15.20', patroni: '4.0.7', etcd: '3.5.16' }],
   ['v3', { postgres: '17.12', 'postgres-before': '15.20', patroni: '4.0.7', etcd: '3.5.16' }],
-])('image %s is made, passes its tests and says what is in it', async (version, expected) => {
+])('image %s is built, passes its tests and reports its sources', async (version, expected) => {
   const baked = await bake(testbed, await loadDefinition(join(import.meta.dirname, '..', version)));
   expect(baked).toMatchObject({ status: 'tested', version });
   const versions = Object.fromEntries(baked.sources.map(({ name, version: of }) => [name, of]));

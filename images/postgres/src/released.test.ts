@@ -3,11 +3,9 @@ import { definitionDigest, loadDefinition } from '@moult/image-builder';
 import { expect, test } from 'vitest';
 
 /**
- * What the released versions are, to the byte. Red here means that a file of a released image was edited, here or among those that it is made
- * of: nodes of the same version would then differ. Take the edit back and make it in a new version (and a new edition of what is shared).
- *
- * Nothing is released yet: until the first release of this workspace versions may be changed in place, and their pins here with them, in the
- * same commit.
+ * The digests of the frozen image versions. A failure means that a file of such an image was edited, here or in images/etcd or
+ * images/guest, so nodes of the same version would differ. Revert the edit and make it in a new image version, with a new edition of the
+ * shared files.
  */
 const released: Readonly<Record<string, string>> = {
   v1: '4cb8bfc6ecb2aa4dacf9efaecb8b7f85c438bc6f9e035d320ef477515c19f3ca',
@@ -15,12 +13,12 @@ const released: Readonly<Record<string, string>> = {
   v3: 'a35609b8a4d3344a6dfcabf24e113daa5b17482ba6432caf3dbe216d76f1c6a1',
 };
 
-test.each(Object.entries(released))('postgres %s is what was released', async (version, digest) => {
+test.each(Object.entries(released))('postgres %s has its pinned digest', async (version, digest) => {
   const loaded = await loadDefinition(join(import.meta.dirname, '..', version));
   expect(definitionDigest(loaded)).toBe(digest);
 });
 
-// Safety rule: an older Patroni may take the leader's lock back after a partition, and part the data.
+// Safety rule: an older Patroni can reacquire the leader lock after a partition and cause split brain.
 test.each(['v1', 'v2', 'v3'])(
   'postgres %s has the Patroni of Debian 13, whatever its base',
   async (version) => {
@@ -30,7 +28,7 @@ test.each(['v1', 'v2', 'v3'])(
   },
 );
 
-// Safety rule: members with a newer etcd take none with an older one back, so a rollback would never end.
+// Safety rule: members with a newer etcd refuse one with an older version, so a rollback would never finish.
 test('all versions have the same etcd', async () => {
   const versions = Object.keys(released).map(async (version) => {
     const { definition } = await loadDefinition(join(import.meta.dirname, '..', version));
@@ -41,7 +39,7 @@ test('all versions have the same etcd', async () => {
   for (const other of others) expect(other).toEqual(first);
 });
 
-// Safety rule: the members that begin an upgrade to 17 must read the data of v2, and an older minor version may lack repairs that it relies on.
+// Safety rule: an upgrade to 17 starts by reading v2's data, and an older minor version may lack fixes that this data relies on.
 test('beside PostgreSQL 17, v3 has the PostgreSQL of v2', async () => {
   const [v2, v3] = await Promise.all(
     ['v2', 'v3'].map((version) => loadDefinition(join(import.meta.dirname, '..', version))),

@@ -9,7 +9,7 @@ const scripts = ['files/lib', 'provision', 'tests'].flatMap((folder) =>
 );
 
 test.each([...scripts, 'cluster/apply-settings', 'cluster/test-settings.sh'])(
-  '%s has none of the sins of a shell script',
+  '%s follows the rules for shell scripts',
   (script) => {
     expect(shellSins(join(root, script))).toEqual([]);
   },

@@ -49,7 +49,7 @@ export function describedDriver(
           return because === null ? { kind: 'good', index: atLeast } : { kind: 'bad', because };
         },
       }),
-      // A description cannot tell which errors pass, so all but a rejected request are repeated, up to the engine's limit.
+      // A description does not say which errors are transient, so all but a rejected request are retried, up to the engine's limit.
       isTransient: (refusal) =>
         !(refusal instanceof CallRefused && [400, 401, 403, 404, 405].includes(refusal.status ?? 0)),
     },
@@ -61,7 +61,7 @@ function observerOf(
   context: QueryContext,
   plannedDigest: string | undefined,
 ): Observer<DescribedMember, MemberState, string | undefined> {
-  // Safety rule: the plan was approved with another file's checks, so no further member is stopped.
+  // Safety rule: if the description has changed since the plan was approved, no further member is stopped.
   const changed: UnsafeSetting = {
     node: basename(loaded.path),
     setting: 'digest',
@@ -88,7 +88,7 @@ function observerOf(
   };
 }
 
-/** A marker is the hash of a plan and the name of a node. */
+/** Converts a member's state for the engine. A marker has the form `PLAN_HASH NODE`. */
 function answerOf(
   { problems, version, leader, voters, position, member, same }: MemberState,
   marker: string | undefined,
@@ -116,7 +116,7 @@ function leadershipOf(context: QueryContext): Leadership<DescribedMember, Leader
     return leader === member.node && problems.length === 0;
   };
   return {
-    // A description has no terms, so all claims rank the same.
+    // A description does not report election terms, so all leadership claims rank the same.
     claim: async (member, limits) => ((await leads(member, limits)) ? { name: member.node, term: 0 } : null),
     confirmedBy: 'old-leader',
     transfer: async ({ client }, to, limits) => {

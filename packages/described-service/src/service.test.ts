@@ -76,7 +76,7 @@ describe('observing', () => {
     [{ index: '12 kB' }, 'not a whole number'],
     [{ id: '' }, 'member: status.id has no value'],
     [{ cluster: undefined }, 'same: status.cluster has no value'],
-  ])('a member that reports %j is silent', async (fields, because) => {
+  ])('a member that reports %j counts as unreachable', async (fields, because) => {
     cluster.second = fields;
     expect(await secondAnswer()).toEqual({
       kind: 'silent',
@@ -89,7 +89,7 @@ describe('observing', () => {
     ['HTTP 503', (response) => response.writeHead(503).end('{}')],
     ['not JSON', (response) => response.end('<html>')],
     ['socket hang up', (response) => response.destroy()],
-  ])('a member is silent after %s', async (because, intercept) => {
+  ])('a member counts as unreachable after %s', async (because, intercept) => {
     cluster.intercept = intercept;
     expect(await secondAnswer()).toEqual({
       kind: 'silent',
@@ -181,7 +181,7 @@ describe('secrets and commands', () => {
   });
   const shown = () => traces.flatMap((trace) => explainMember(trace, Infinity)).join('\n');
 
-  test('without its token a member is silent, and adoption names the variable', async () => {
+  test('without its token a member counts as unreachable, and adoption names the variable', async () => {
     cluster.secrets.clear();
     expect(await secondAnswer()).toMatchObject({ kind: 'silent', heard: 'no-rights' });
     expect(adoption()?.secrets).toEqual({ LEDGER_TOKEN: 'LEDGER_TOKEN' });

@@ -2,8 +2,8 @@ import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
 
 /**
- * The first three numbers of a /24 of the loopback network where nobody listens on this port: other runs of these tests may
- * have theirs at the same time. Members have the addresses from 11 on.
+ * The first three octets of a loopback /24 in which this port is free, so that parallel test runs do not collide. Members use the addresses
+ * from .11 on.
  */
 export async function freeNetwork(port: number): Promise<string> {
   for (let tries = 0; tries < 20; tries += 1) {

@@ -5,19 +5,19 @@ import { join } from 'node:path';
 import { GenericContainer, getContainerRuntimeClient } from 'testcontainers';
 import { fetchPackages, packageTar, type PinnedPackage } from './packages.js';
 
-/** An image of nothing but a service and what it needs: no registry is asked, not even for a base. */
+/** A container image built from Debian packages alone. It needs no registry, not even for a base image. */
 export interface FixtureImage {
-  /** `etcd-probe-fixture`: names the image, and the folder that keeps its packages. */
+  /** The name of the image and of its package cache folder, such as `etcd-probe-fixture`. */
   readonly name: string;
   readonly packages: readonly PinnedPackage[];
-  /** Path of the program in it. */
+  /** The path of the entry point in the image. */
   readonly program: string;
 }
 
 const kept = join(import.meta.dirname, '../../../.moult');
 const found = new Map<string, Promise<string>>();
 
-/** The image's tag; built when the engine does not have it, once however many members ask for it at the same time. */
+/** Returns the image's tag, and builds the image if Docker does not have it. Concurrent calls share one build. */
 export function fixtureImage(image: FixtureImage): Promise<string> {
   const digest = createHash('sha256').update(JSON.stringify(image)).digest('hex').slice(0, 12);
   const tag = `${image.name}:${digest}`;
@@ -45,7 +45,7 @@ async function build({ name, packages, program }: FixtureImage, tag: string): Pr
       await writeFile(join(context, part), await packageTar(path));
       parts.push(part);
     }
-    // ADD unpacks archives; all in one layer, for an image cannot have more than 127.
+    // ADD unpacks archives. One instruction adds them all, because an image can have at most 127 layers.
     const lines = ['FROM scratch', `ADD ${parts.join(' ')} /`, `ENTRYPOINT ${JSON.stringify([program])}`];
     await writeFile(join(context, 'Dockerfile'), `${lines.join('\n')}\n`);
     await GenericContainer.fromDockerfile(context).build(tag, { deleteOnExit: false });

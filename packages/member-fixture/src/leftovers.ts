@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { getContainerRuntimeClient } from 'testcontainers';
 
-/** Names for what one kind of fixture makes, and the removal of what a killed run left behind. */
+/** Names a fixture's containers and volumes, and removes those that a killed test run left behind. */
 export class Leftovers {
   readonly #prefix: string;
 
@@ -9,12 +9,12 @@ export class Leftovers {
     this.#prefix = prefix;
   }
 
-  /** A name that says which process it belongs to, so that a later run can tell what a killed one left behind. */
+  /** A unique name that includes the process id, so that a later run can recognize orphans. */
   name(what: string): string {
     return `${this.#prefix}-${String(process.pid)}-${randomBytes(4).toString('hex')}-${what}`;
   }
 
-  /** Removes containers and volumes whose process is gone. Others may be using theirs right now. */
+  /** Removes the containers and volumes of processes that no longer run. Those of parallel runs are kept. */
   async sweep(): Promise<void> {
     const { container } = await getContainerRuntimeClient();
     const engine = container.dockerode;
@@ -33,7 +33,7 @@ export class Leftovers {
   }
 }
 
-/** Removes a volume; one that is gone is gone. */
+/** Removes a volume if it exists. */
 export async function removeVolume(name: string): Promise<void> {
   const { container } = await getContainerRuntimeClient();
   await container.dockerode.getVolume(name).remove({ force: true }).catch(ignore);
@@ -44,7 +44,7 @@ function isAlive(pid: number): boolean {
     process.kill(pid, 0);
     return true;
   } catch (cause) {
-    // A process of another user lives too.
+    // EPERM means that the process exists and belongs to another user.
     return cause instanceof Error && 'code' in cause && cause.code === 'EPERM';
   }
 }

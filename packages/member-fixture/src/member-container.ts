@@ -3,7 +3,7 @@ import { getContainerRuntimeClient, type StartedTestContainer } from 'testcontai
 type Engine = Awaited<ReturnType<typeof getContainerRuntimeClient>>['container']['dockerode'];
 type EngineContainer = ReturnType<Engine['getContainer']>;
 
-/** The machine of a member, and what can happen to it. Its data lies on a volume that stays. */
+/** A member's container, with methods to stop, kill, freeze and replace it. Its data is on a volume that outlives it. */
 export class MemberContainer {
   #started: StartedTestContainer;
 
@@ -11,13 +11,13 @@ export class MemberContainer {
     this.#started = started;
   }
 
-  /** SIGKILL: no goodbye. The data stays. */
+  /** Kills the member with SIGKILL. The data is kept. */
   async kill(): Promise<void> {
     await (await this.engine()).kill({ signal: 'SIGKILL' });
     await (await this.engine()).wait();
   }
 
-  /** SIGTERM and the end of it: an orderly stop. */
+  /** Stops the member with SIGTERM and waits for it to exit. */
   async stop(): Promise<void> {
     await (await this.engine()).stop({ t: 10 });
   }
@@ -36,24 +36,24 @@ export class MemberContainer {
     await (await this.engine()).unpause();
   }
 
-  /** Ends the container, whatever state it is in; its volume stays. */
+  /** Removes the container in any state, and keeps its volume. */
   async remove(): Promise<void> {
     await (await this.engine()).remove({ force: true }).catch(() => undefined);
   }
 
-  /** A new machine with the old data and the old address, as a roll does it. */
+  /** Replaces the container and keeps the data and the address, as an upgrade does. */
   async replaceBy(start: () => Promise<StartedTestContainer>): Promise<void> {
     await this.stop();
     await this.remove();
     this.#started = await start();
   }
 
-  /** As testcontainers gives it: files and commands inside. */
+  /** The Testcontainers handle, for copying files and running commands. */
   get started(): StartedTestContainer {
     return this.#started;
   }
 
-  /** As the container engine gives it. */
+  /** The Docker API handle of the container. */
   async engine(): Promise<EngineContainer> {
     const { container } = await getContainerRuntimeClient();
     return container.dockerode.getContainer(this.#started.getId());

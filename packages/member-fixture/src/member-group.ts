@@ -1,6 +1,6 @@
 import { removeVolume } from './leftovers.js';
 
-/** A member that was started: what a cluster needs to end it. */
+/** A started member, reduced to what its cleanup needs. */
 interface Started {
   readonly spec: { readonly volume: string };
   remove(): Promise<void>;
@@ -12,7 +12,7 @@ export async function removeMembers(members: readonly Started[]): Promise<void> 
   await Promise.all(members.map(({ spec }) => removeVolume(spec.volume)));
 }
 
-/** Starts members side by side and waits until they are a cluster; of a start that fails nothing is left. */
+/** Starts members in parallel and waits until they form a cluster. If that fails, it removes all containers and volumes. */
 export async function startMembers<Spec extends { readonly volume: string }, Member extends Started>(
   specs: readonly Spec[],
   start: (spec: Spec) => Promise<Member>,

@@ -7,9 +7,9 @@ import { promisify } from 'node:util';
 
 const run = promisify(execFile);
 
-/** A Debian package that an image of a fixture is made of, pinned to the byte. */
+/** A Debian package for a fixture image, pinned by its SHA-256. */
 export interface PinnedPackage {
-  /** Debian's name of the release it is in: `bookworm`. */
+  /** The Debian suite that has the package, such as `bookworm`. */
   readonly suite: string;
   readonly name: string;
   readonly version: string;
@@ -18,7 +18,7 @@ export interface PinnedPackage {
 
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
-/** Paths of the packages, downloaded unless they are in the cache already. What does not match its pin is refused. */
+/** Returns the paths of the packages, and downloads those that are not cached. Rejects on a checksum mismatch. */
 export async function fetchPackages(
   packages: readonly PinnedPackage[],
   cache: string,
@@ -54,13 +54,13 @@ async function isGood(one: PinnedPackage, cache: string): Promise<boolean> {
   return bytes !== null && createHash('sha256').update(bytes).digest('hex') === one.sha256;
 }
 
-/** An apt state of its own: neither the machine's sources nor its lists are read or changed. */
+/** Downloads packages with a temporary apt state, so that the host's sources and lists are neither read nor changed. */
 async function download(suite: string, missing: readonly PinnedPackage[], cache: string): Promise<void> {
   const state = await mkdtemp(join(tmpdir(), 'member-fixture-apt-'));
   try {
     const trust = await access(keyring).then(
       () => `signed-by=${keyring}`,
-      // Without Debian's keys the pinned SHA-256 is the proof, as it is with them.
+      // Debian's keyring is optional, because the pinned SHA-256 verifies each package anyway.
       () => 'trusted=yes',
     );
     await mkdir(join(state, 'lists/partial'), { recursive: true });
@@ -77,7 +77,7 @@ async function download(suite: string, missing: readonly PinnedPackage[], cache:
   }
 }
 
-/** Debian's archive as apt has it on this machine, or as `MOULT_DEBIAN_MIRROR` names it. */
+/** The Debian mirror: `MOULT_DEBIAN_MIRROR`, or else the one that the host's apt uses. */
 async function mirror(): Promise<string> {
   const named = process.env['MOULT_DEBIAN_MIRROR'];
   if (named !== undefined && named !== '') return named;
@@ -102,13 +102,13 @@ function aptOptions(state: string): readonly string[] {
 }
 
 async function keep(state: string, one: PinnedPackage, cache: string): Promise<void> {
-  // Some are for all architectures, and their names say so.
+  // Match the file by prefix, because architecture-independent packages end in `_all.deb`.
   const begins = `${one.name}_${one.version.replace(':', '%3a')}_`;
   const file = (await readdir(state)).find((name) => name.startsWith(begins)) ?? `${begins}amd64.deb`;
   const bytes = await readFile(join(state, file));
   const sha256 = createHash('sha256').update(bytes).digest('hex');
   if (sha256 !== one.sha256) throw new Error(`${file}: SHA-256 ${sha256}, pinned is ${one.sha256}`);
-  // A name of its own first: two runs may fill the cache at the same time.
+  // Write under a temporary name, because two runs may fill the cache at the same time.
   const partial = `${cached(one, cache)}.${String(process.pid)}`;
   await writeFile(partial, bytes);
   await rename(partial, cached(one, cache));

@@ -1,21 +1,21 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 
-/** What a command said and how it ended. */
+/** A command's exit code and output. */
 export interface Ended {
   readonly code: number | null;
   readonly out: string;
   readonly err: string;
 }
 
-/** A program of this workspace as a process of its own, as it is published. */
+/** A compiled program of this workspace, running as a child process. */
 export class RunningCommand implements AsyncDisposable {
   readonly #child: ChildProcess;
   readonly #ended: Promise<Ended>;
   #out = '';
   #err = '';
 
-  /** `main`: path of the program's first file, built. */
+  /** Starts the program. `main` is the path of its compiled entry point. */
   constructor(main: string, args: readonly string[]) {
     this.#child = spawn(process.execPath, [main, ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
     this.#child.stdout?.on('data', (chunk: Buffer) => (this.#out += chunk.toString()));
@@ -36,7 +36,7 @@ export class RunningCommand implements AsyncDisposable {
     return this.#out.split('\n').slice(0, -1);
   }
 
-  /** Ctrl-C. */
+  /** Sends SIGINT, like Ctrl-C, and waits for the exit. */
   interrupt(): Promise<Ended> {
     this.#child.kill('SIGINT');
     return this.#ended;
@@ -52,7 +52,7 @@ export class RunningCommand implements AsyncDisposable {
   }
 }
 
-/** Runs a program to its end. */
+/** Runs a program until it exits. */
 export async function runToEnd(main: string, args: readonly string[]): Promise<Ended> {
   await using running = new RunningCommand(main, args);
   return await running.ended();

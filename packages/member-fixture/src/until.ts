@@ -1,4 +1,4 @@
-/** Asks every 100 ms until the answer is not null; a minute is far more than anything here needs. */
+/** Polls every 100 ms until the result is not null. Throws after one minute. */
 export async function until<T>(what: string, look: () => Promise<T | null>): Promise<T> {
   const end = performance.now() + 60_000;
   while (performance.now() < end) {

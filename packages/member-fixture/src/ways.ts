@@ -1,25 +1,25 @@
-/** The ways to the members of a cluster, as a test has them be: to the wrong member, or with an answer changed on it. */
+/** Fault injection for connections to members: a test can route a node to the wrong member, or make a member appear to lag. */
 export class Ways {
   readonly #wrong = new Map<string, string>();
   readonly #behind = new Map<string, number>();
 
-  /** Has the way to `node` lead to the member of `to`; null takes that back. */
+  /** Routes connections for `node` to the member of `to`. Null restores the route. */
   misroute(node: string, to: string | null): void {
     if (to === null) this.#wrong.delete(node);
     else this.#wrong.set(node, to);
   }
 
-  /** The node whose member is reached by the way to `node`. */
+  /** The node whose member a connection for `node` actually reaches. */
   endOf(node: string): string {
     return this.#wrong.get(node) ?? node;
   }
 
-  /** Has a member say that it is so many entries behind; a real one cannot be held back while it still answers. */
+  /** Makes a member report that it is this many entries behind. A real member cannot be delayed while it still responds. */
   holdBack(node: string, entries: number): void {
     this.#behind.set(node, entries);
   }
 
-  /** An index as the member of `node` is to say it. */
+  /** The applied index that the member of `node` should report, given its real one. */
   indexOf(node: string, own: number): number {
     return own - (this.#behind.get(node) ?? 0);
   }

@@ -1,4 +1,4 @@
-// Names of earlier versions. Programs that use them go on working.
+// Deprecated aliases, kept for compatibility.
 
 export {
   /** @deprecated Use `ConnectionOptions`. */

@@ -1,4 +1,4 @@
-// Prints what a build of `v2` costs on a fresh local cloud, and what Packer needs for the same image: rounds of all, medians.
+// Benchmarks the build of image `v2` with Moult and with Packer on a new local cloud, and prints the medians of several rounds.
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { startTestbed } from '@moult/guest-files/testbed';
@@ -12,7 +12,7 @@ const folder = join(import.meta.dirname, '../../v2');
 
 interface Measured {
   readonly seconds: number;
-  /** Seconds by step, in the order of the steps. */
+  /** The duration of each step in seconds, in order. */
   readonly steps: ReadonlyMap<string, number>;
   readonly result: BuildResult;
 }

@@ -1,24 +1,24 @@
 import type { BuildResult, ImageDefinition } from '@moult/image-builder';
 
-/** Where the image is built, as Packer's builder `amazon-ebs` is told. */
+/** The endpoint, region and subnet for Packer's `amazon-ebs` builder. */
 export interface PackerPlace {
   readonly endpoint: string;
   readonly region: string;
   readonly subnetId: string;
-  /** The base image that Moult's build took. */
+  /** The base image that Moult's build used. */
   readonly baseId: string;
 }
 
-/** Folder that Packer uploads, and what it is called on the machine. */
+/** The folder that Packer uploads: its local name and its path on the instance. */
 export const uploaded = { here: 'files', there: '/tmp/files' } as const;
 
-/** Names in the uploaded folder. */
+/** The name of a file in the uploaded folder. */
 export const fileName = (index: number): string => `file-${String(index)}`;
 export const sourceName = (name: string): string => `source-${name}`;
 
 /**
- * The template that builds the same image: Moult's base and sources, the files and provisioning scripts of the definition in
- * their order, and what is cleaned away in the end. `scripts` are paths by the name that the definition has for them. Pure.
+ * A Packer template for the same image as Moult builds: the same base, sources, files, provisioning scripts and final cleanup. `scripts`
+ * maps a script's name in the definition to its path. Pure.
  */
 export function packerTemplate(
   definition: Pick<
@@ -58,7 +58,7 @@ export function packerTemplate(
   };
 }
 
-/** A script that waits for the end of the first boot, as Moult does, and puts the uploaded files in their places. Pure. */
+/** A script that waits for cloud-init, as Moult does, and installs the uploaded files. Pure. */
 export function placingScript({ files }: Pick<ImageDefinition, 'files'>): string {
   const installs = files.map(({ to, mode, owner }, index) => {
     const [user = '', group = ''] = owner.split(':');

@@ -15,10 +15,10 @@ import {
 
 const run = promisify(execFile);
 
-/** A build with Packer's own pauses takes more than a minute on a quiet machine (ms). */
+/** The timeout of a Packer build (ms). With its default polling, a build takes over a minute on an idle host. */
 const buildMs = 900_000;
 
-/** Throws a sentence if Packer is not installed. */
+/** Throws an error with installation instructions if Packer is not installed. */
 export async function requirePacker(): Promise<void> {
   await run('packer', ['version'], { env: { ...process.env, CHECKPOINT_DISABLE: '1' } }).catch(
     (cause: unknown) => {
@@ -30,13 +30,13 @@ export async function requirePacker(): Promise<void> {
   );
 }
 
-/** A folder with a template of Packer's for the image that Moult has built. */
+/** A temporary folder with a Packer template for the image that Moult has built. */
 export interface PackerFolder extends AsyncDisposable {
-  /** Builds the image and returns how long that took, in seconds. `pollSeconds` replaces the 15 s between Packer's questions to EC2. */
+  /** Builds the image and returns the duration in seconds. `pollSeconds` overrides Packer's 15 s interval for polling EC2. */
   build(pollSeconds?: number): Promise<number>;
 }
 
-/** Writes the template and everything that it uploads. `cacheDir` has the sources by their checksum. */
+/** Writes the template and the files that it uploads. `cacheDir` holds the downloaded sources, named by checksum. */
 export async function packerFolder(
   { definition, contents }: LoadedDefinition,
   { sources, base }: Pick<BuildResult, 'sources' | 'base'>,
@@ -66,7 +66,7 @@ export async function packerFolder(
       const env: NodeJS.ProcessEnv = {
         ...given.environment,
         HOME: folder,
-        // It would ask its publisher for a newer version.
+        // Disables Packer's online check for a newer version.
         CHECKPOINT_DISABLE: '1',
         ...(pollSeconds === undefined
           ? {}
@@ -78,7 +78,7 @@ export async function packerFolder(
         env,
         timeout: buildMs,
       }).catch((error: unknown) => {
-        // It says on standard output what went wrong.
+        // Packer prints its errors to standard output.
         const said = (error as { readonly stdout?: string }).stdout ?? '';
         throw new Error(`Packer could not build the image:\n${said}`, { cause: error });
       });

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 
 const docker = (...args: string[]): string => execFileSync('docker', args, { encoding: 'utf8' });
 
-/** The container image of this Debian release that local clouds start their machines from; there is one of each release. */
+/** The local cloud's base container image for a Debian version. */
 export function baseOfRelease(release: number): string {
   const bases = docker('images', '--quiet', 'local-cloud-base').split('\n').filter(Boolean);
   const found = bases.find((base) =>

@@ -3,21 +3,24 @@ import { createServer, request, type IncomingMessage, type ServerResponse } from
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 
-/** A call of an action, the first unless another is meant, before it reaches the cloud or after it was carried out and before its answer is heard. */
+/**
+ * A point in the `nth` call (default: the first) of an API action: before the cloud receives it, or after it has taken effect and before
+ * the caller gets the response.
+ */
 export interface CallPoint {
   readonly action: string;
   readonly when: 'before' | 'after';
   readonly nth?: number;
 }
 
-/** A way to the cloud that pulls somebody's plug at one call. */
+/** A proxy for the cloud's API that kills the caller at one call. */
 export interface CallKiller extends AsyncDisposable {
   readonly endpoint: string;
 }
 
 /**
- * Stands between a program and the cloud and passes every call on unchanged, except at one point: there it calls `kill`
- * and answers nothing. A signal sent when a step is announced may arrive anywhere in the step; this one cannot.
+ * Starts a proxy that forwards every call, except at `point`, where it calls `kill` and sends no response. This is exact, whereas a signal
+ * sent at the start of a step may arrive anywhere in that step.
  */
 export async function callKiller(cloud: string, point: CallPoint, kill: () => void): Promise<CallKiller> {
   let seen = 0;

@@ -9,13 +9,13 @@ interface Certified {
   readonly key: string;
 }
 
-/** A certificate authority that exists as long as a test. */
+/** A temporary certificate authority (CA) for tests. */
 export interface Authority {
   readonly certificate: string;
   issue(name: string, days?: number): Certified;
 }
 
-/** Makes an authority with the host's openssl; nothing of it stays on the disk. */
+/** Creates a CA with the host's openssl and leaves no files on disk. */
 export function newAuthority(name: string): Authority {
   const root = inFolder((folder) => {
     const subject = ['-subj', `/CN=${name}`, '-days', '30'];
@@ -38,7 +38,7 @@ export function newAuthority(name: string): Authority {
 
 const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', 'key.pem'];
 
-/** The host's; Debian has it wherever there are certificates. */
+/** Debian installs openssl as a dependency of ca-certificates. */
 const tool = 'openssl';
 
 function openssl(folder: string, ...args: string[]): void {

@@ -9,7 +9,7 @@ import {
   type TestNode,
 } from '@moult/guest-files/node';
 
-/** A cluster as it is born: three servers on data volumes of their own, each with its service address. */
+/** A new Consul cluster of three servers, each with a data volume and a service address. */
 export interface TestCluster extends AsyncDisposable {
   readonly servers: readonly TestNode[];
   readonly addresses: readonly string[];
@@ -17,16 +17,16 @@ export interface TestCluster extends AsyncDisposable {
   readonly tags: (node: string) => Record<string, string>;
 }
 
-/** What one cluster has that another has not. */
+/** The values that distinguish one test cluster from another. */
 export interface ClusterIdentity {
   readonly environment: string;
-  /** Last number of the first service address, less one. */
+  /** The last octet of the first service address, minus one. */
   readonly firstAddress: number;
-  /** What its servers find in the parameter store beside a gossip key. */
+  /** Secrets for the servers in Parameter Store, in addition to the gossip key. */
   readonly secrets?: Readonly<Record<string, string>>;
 }
 
-/** Creates volumes first, then all instances at once, then brings volume and address to each. */
+/** Creates a cluster: for all three nodes in parallel, creates the volume, launches the instance, and attaches volume and address. */
 export async function createCluster(
   testbed: Testbed,
   imageId: string,
@@ -71,12 +71,12 @@ export async function createCluster(
   };
 }
 
-/** A question to a member's own API, as JSON. */
+/** Queries a member's local HTTP API and parses the JSON response. */
 export async function ask<T>(node: TestNode, path: string): Promise<T> {
   return JSON.parse(await node.root(`curl -sf -m 5 http://127.0.0.1:8500/v1/${path}`)) as T;
 }
 
-/** Waits until a member's answer satisfies the test. */
+/** Polls until the observed value satisfies the predicate. */
 export async function eventually<T>(
   what: string,
   look: () => Promise<T>,

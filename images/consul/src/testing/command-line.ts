@@ -5,7 +5,7 @@ import type { Testbed } from '@moult/guest-files/testbed';
 
 const root = join(import.meta.dirname, '../../../..');
 
-/** How a command ended and what it said. */
+/** A command's exit code and output. */
 export interface CommandEnd {
   readonly code: number | null;
   readonly stdout: string;
@@ -14,13 +14,13 @@ export interface CommandEnd {
 
 const started = (main: string): readonly string[] => [process.execPath, join(root, 'packages', main)];
 
-/** What starts the command line of the image builder as it is published. */
+/** The command that starts the compiled image builder. */
 export const commandLine: readonly string[] = started('image-builder/dist/main.js');
 
-/** The same commands as a part of Moult's own. */
+/** The command that starts `moult image`. */
 export const moultImage: readonly string[] = [...started('cli/dist/main.js'), 'image'];
 
-/** The same as users install them, in one bundle. */
+/** The command that starts Moult's bundle, as users install it. */
 export const installedMoult: readonly string[] = started('moult/dist/main.js');
 
 /** Runs a program against the testbed's cloud. `onLine` sees each line on standard error and may send a signal. */
@@ -35,7 +35,7 @@ export async function command(
     XDG_CACHE_HOME: testbed.cacheDir,
     NO_COLOR: '1',
   };
-  // A runner that colours its own output would colour this one too.
+  // The test runner's FORCE_COLOR would add colour codes to the child's output.
   delete env['FORCE_COLOR'];
   const child = spawn(program, args, {
     cwd: root,

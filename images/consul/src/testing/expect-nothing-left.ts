@@ -4,12 +4,12 @@ import { expect } from 'vitest';
 import { killedBuild, type KillPoint } from './killed-build.js';
 import { inventory } from './nothing-left.js';
 
-/** Describe calls lag behind writes, so this is asked until it is so; two seconds are eight times the lag. */
+/** Polls, because Describe calls are eventually consistent. Two seconds is eight times the simulated lag. */
 const settled = { timeout: 2000, interval: 100 };
 
 /**
- * Kills a build of this folder at a point, builds again, and expects that nothing is left of the first one. Where it died
- * after its image was published, the second finds that image and takes over nothing but it.
+ * Kills a build at a point, builds again, and expects no leftover resources. If the first build had already published its image, the second
+ * must reuse that image.
  */
 export async function expectNothingLeft(testbed: Testbed, folder: string, at: KillPoint): Promise<void> {
   const before = await inventory(testbed.ec2);

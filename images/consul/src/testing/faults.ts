@@ -1,7 +1,7 @@
 import { faultsOfAnyService } from '@moult/guest-files/faults-of-any-service';
 import type { Fault } from '@moult/guest-files/planted-fault';
 
-/** What is wrong in an image of Consul. */
+/** Faults to inject into a Consul image, which its tests must detect. */
 export const faults: readonly Fault[] = [
   ...faultsOfAnyService('consul'),
   {

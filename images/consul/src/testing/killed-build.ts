@@ -9,26 +9,26 @@ import { commandLine } from './command-line.js';
 const root = join(import.meta.dirname, '../../../..');
 const started = z.object({ kind: z.literal('step-started'), step: z.string() });
 
-/** What was seen of a build that was killed. */
+/** The progress and the exit signal of a killed build. */
 export interface KilledBuild {
-  /** The steps that had begun; a step of a millisecond may be over when the signal arrives. */
+  /** The steps that had started. A very short step may have finished before the signal arrived. */
   readonly steps: readonly string[];
   readonly signal: string | null;
 }
 
-/** Where the plug is pulled: when a step is announced, or at one call that it makes. */
+/** The point at which to kill a build: the start of a step, or one API call in it. */
 export interface KillPoint {
   readonly name: string;
   readonly step: string;
-  /** Without one, the signal answers the announcement of the step. */
+  /** Omit to send the signal when the step starts. */
   readonly call?: CallPoint;
-  /** By then the image is to stay, and the next build finds it. */
+  /** True if the image is already published at this point, so that the next build reuses it. */
   readonly published: boolean;
-  /** How the build that is killed is called; `--force` unless it is said here. */
+  /** The flag of the build to kill. Default: `--force`. */
   readonly flag?: '--test';
 }
 
-/** Everything a build of the light definition does before it publishes, in its order. */
+/** The steps that a build of the minimal test image runs before it publishes, in order. */
 export const stepsBeforePublishing: readonly string[] = [
   'find base',
   'obtain sources',
@@ -49,8 +49,8 @@ export const stepsBeforePublishing: readonly string[] = [
 ];
 
 /**
- * Between what the cloud has done and what the build has heard of it: nothing but its mark says whose it is, and no undo knows
- * it yet. An image that is taken back is two calls, the second one for its snapshot; only a build that tests makes them.
+ * Points at which a call has taken effect but the build has not seen the response, so only the resource's tag identifies its owner.
+ * Removing an image takes two calls, the second for its snapshot; only a `--test` build makes them.
  */
 const unheard: readonly KillPoint[] = (
   [
@@ -68,8 +68,8 @@ const unheard: readonly KillPoint[] = (
 });
 
 /**
- * What is over before a signal that answers its announcement arrives is killed at its calls. Publishing is two: the status, from
- * which on the image is to stay, and the mark that comes off. Everything after it takes back what the build needed.
+ * Steps that finish too quickly for a signal are killed at their API calls. Publishing is two calls: one sets the status, after which the
+ * image must be kept, and one removes the build's tag. The later calls remove temporary resources.
  */
 const calls = [
   ['publish', 'CreateTags', 'before'],
@@ -84,22 +84,22 @@ const calls = [
   ['delete key pair', 'DeleteKeyPair', 'after'],
 ] as const;
 
-/** Every point at which a build of the light definition is killed. */
+/** Every point at which the campaign kills a build of the minimal test image. */
 export const killPoints: readonly KillPoint[] = [
   ...stepsBeforePublishing.map((step): KillPoint => ({ name: step, step, published: false })),
   ...calls.map(([step, action, when], index): KillPoint => {
-    // The first of them comes before the status, all others after it.
+    // Only the first point comes before the image's status is set.
     return { name: `${step}, ${when} ${action}`, step, call: { action, when }, published: index > 0 };
   }),
   ...unheard,
-  // The other instance has gone by then, this one has not.
+  // At this step the test instance is terminated, and the build instance is not.
   { name: 'terminate build instance', step: 'terminate build instance', published: true },
 ];
 
-/** Starts the command line's own build of a folder and pulls the plug at this point. */
+/** Builds a folder's image with the command line and kills the process at the given point. */
 export async function killedBuild(testbed: Testbed, folder: string, at: KillPoint): Promise<KilledBuild> {
   const [program, ...args] = [...commandLine, 'build', folder, '--json', at.flag ?? '--force'];
-  // An object, because the proxy is there before the process that it kills.
+  // A mutable object, because the proxy is created before the process that it kills.
   const victim = { kill: (): void => undefined };
   await using proxy =
     at.call === undefined

@@ -6,30 +6,30 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Where the scripts of an image come from: those of any service, and Consul's own. */
+/** The folders with the image's scripts: those shared by all services, and Consul's own. */
 const libraries = ['../../../guest/edition-1', '../../shared-1'].map((edition) =>
   join(import.meta.dirname, edition, 'files/lib'),
 );
 
-/** What it does with one question: a status with a body, or something worse. */
+/** A response to one request: a status with a body, a truncated body, or a closed connection. */
 export type Answer = readonly [status: number, body?: string] | 'cut' | 'hang up';
 
-/** How a script ended and what it said. */
+/** A script's exit code and output. */
 interface ScriptEnd {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** A metadata service on loopback, as a script of an image sees it. */
+/** A fake instance metadata service on loopback, for testing the image's scripts. */
 export interface MetadataService extends AsyncDisposable {
-  /** Paths that were asked for, in order; `token` for each token that was fetched. */
+  /** The requested paths in order, with `token` for each token request. */
   readonly asked: readonly string[];
-  /** Runs shell text after metadata.sh and service.sh, in a folder that has the scripts of the image; a pause takes no time. */
+  /** Runs a shell script after sourcing metadata.sh and service.sh, in a folder with the image's scripts. `sleep` returns at once. */
   shell(script: string): Promise<ScriptEnd>;
 }
 
-/** Starts it. `answers` are by path; the last one of a list is repeated, and what is not named is not there. */
+/** Starts the service. `answers` lists the responses by path; the last one is repeated, and other paths return 404. */
 export async function metadataService(
   answers: Readonly<Record<string, readonly Answer[]>>,
 ): Promise<MetadataService> {
@@ -51,7 +51,7 @@ export async function metadataService(
     const there = text.replace(/^imds_base=.*$/m, `imds_base=${base}\nsleep() { :; }`);
     await writeFile(join(folder, name), there);
   }
-  // Nothing of this machine is started, whatever a script does.
+  // A fake systemctl, so that no script can start a service on the host.
   await writeFile(join(folder, 'systemctl'), '#!/bin/sh\necho "started $*"\n', { mode: 0o755 });
   return {
     asked,

@@ -1,9 +1,6 @@
 import type { TestNode } from '@moult/guest-files/node';
 
-/**
- * Runs the data volume's script on a machine as if the instance had been told these settings. The script is the image's
- * own; only its source of settings, the metadata service, is replaced.
- */
+/** Runs the image's data-volume script on an instance with these settings in place of those from the metadata service. */
 export async function mountAs(node: TestNode, settings: Readonly<Record<string, string>>): Promise<string> {
   const cases = Object.entries(settings).map(
     ([name, value]) => `meta-data/tags/instance/moult:${name}) printf %s '${value}' ;;`,

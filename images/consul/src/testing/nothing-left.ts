@@ -8,7 +8,7 @@ import {
   type EC2Client,
 } from '@aws-sdk/client-ec2';
 
-/** Everything a build could leave, by kind; asked of EC2 itself and not of the builder's own marks. */
+/** Lists every resource that a build could leave behind, by kind. It does not rely on the builder's tags. */
 export async function inventory(ec2: EC2Client): Promise<Record<string, string[]>> {
   const states = ['pending', 'running', 'stopping', 'stopped', 'shutting-down'];
   const [instances, volumes, images, snapshots, keys, groups] = await Promise.all([

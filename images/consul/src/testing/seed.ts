@@ -1,7 +1,7 @@
-/** What a run picks of many points and faults: always the same, unless `MOULT_SEED` says otherwise; campaigns do every one. */
+/** Selects which kill point or fault a machine test uses; set `MOULT_SEED` to vary it. The campaigns run them all. */
 export const seed = Number(process.env['MOULT_SEED'] ?? 1);
 
-/** One of them. */
+/** The one value that the seed selects, as a list. */
 export function picked<Value>(some: readonly Value[]): readonly Value[] {
   return some.slice(seed % some.length).slice(0, 1);
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 const unpack = 'dpkg-deb';
 
-/** The program of a Debian package in an archive as HashiCorp publishes it: a zip with nothing else in it. */
+/** Repacks the Consul binary of a Debian package as a zip file like HashiCorp's. */
 export async function zippedConsul(debianPackage: string): Promise<Buffer> {
   const folder = await mkdtemp(join(tmpdir(), 'release-'));
   try {

@@ -13,7 +13,7 @@ import { putSecret, type Testbed } from '@moult/guest-files/testbed';
 import { createVolume, launchNode, type TestNode } from '@moult/guest-files/node';
 import { Verbs } from './verbs.js';
 
-/** One node, with the machine that embodies it now. */
+/** A node with its current instance. */
 export interface Place {
   readonly name: string;
   readonly address: string;
@@ -22,16 +22,16 @@ export interface Place {
   machine: TestNode;
 }
 
-/** Where and under which name a cluster of three is made. */
+/** The environment name and the addresses of a three-node test cluster. */
 export interface ClusterIdentity {
   readonly environment: string;
-  /** Last number of the first service address, less one. */
+  /** The last octet of the first service address, minus one. */
   readonly firstAddress: number;
 }
 
 /**
- * A cluster of three on real machines. It is made and changed by the verbs of the engine, and asked as an operator asks:
- * through SSH, with the operator's certificate.
+ * A three-node etcd cluster in the local cloud. It is created and changed with the engine's adapters, and queried through SSH with the
+ * operator's certificate.
  */
 export class EtcdCluster implements AsyncDisposable {
   readonly places: readonly Place[];
@@ -50,7 +50,7 @@ export class EtcdCluster implements AsyncDisposable {
     this.#verbs = new Verbs(testbed, identity.environment, places);
   }
 
-  /** Makes secrets and volumes first, then all machines at once, then brings volume and address to each and founds it. */
+  /** Creates the secrets, volumes and instances, attaches each node's volume and address, and bootstraps the cluster. */
   static async create(testbed: Testbed, imageId: string, identity: ClusterIdentity): Promise<EtcdCluster> {
     const { environment, firstAddress } = identity;
     const nodes = [1, 2, 3].map((number) => ({
@@ -81,7 +81,7 @@ export class EtcdCluster implements AsyncDisposable {
     return found;
   }
 
-  /** The member behind a node, at the end of a tunnel, held to the node's name by its certificate. */
+  /** A client for a node's member, through an SSH tunnel. The member's certificate must have the node's name. */
   client(name: string): Promise<EtcdClient> {
     const reach: EtcdReach = {
       nodes: this.places.map((one) => one.name),
@@ -98,7 +98,7 @@ export class EtcdCluster implements AsyncDisposable {
     return judge(await look(clients, { now: Date.now }));
   }
 
-  /** Looks until the cluster is healthy. */
+  /** Polls until the cluster is healthy. */
   async healthy(): Promise<ClusterHealth> {
     return poll<ClusterHealth>(
       async () => {
@@ -111,7 +111,7 @@ export class EtcdCluster implements AsyncDisposable {
     );
   }
 
-  /** Gives a node a machine of another image, as a swap does: new one first, then volume and address move over. */
+  /** Replaces a node's instance as an upgrade does: launches the new one first, then moves the volume and the address. */
   async replace(name: string, imageId: string): Promise<void> {
     const place = this.place(name);
     const old = place.machine;
@@ -125,14 +125,14 @@ export class EtcdCluster implements AsyncDisposable {
     for (const { machine } of this.places) await this.#end(machine);
   }
 
-  /** The host has room for some twenty machines, of all tests that run on it. */
+  /** Terminates the instance at once, because the host has room for only about twenty across all tests. */
   async #end(machine: TestNode): Promise<void> {
     await machine[Symbol.asyncDispose]();
     await this.#testbed.ec2.send(new TerminateInstancesCommand({ InstanceIds: [machine.instanceId] }));
   }
 }
 
-/** As `create` makes them, and what it made. */
+/** Creates the secrets as `moult create` does, and returns them. */
 async function makeSecrets(
   testbed: Testbed,
   environment: string,

@@ -1,7 +1,7 @@
 import { faultsOfAnyService } from '@moult/guest-files/faults-of-any-service';
 import type { Fault } from '@moult/guest-files/planted-fault';
 
-/** What is wrong in an image of etcd. */
+/** Faults to inject into an etcd image, which its tests must detect. */
 export const faults: readonly Fault[] = [
   ...faultsOfAnyService('etcd'),
   {
@@ -12,7 +12,7 @@ export const faults: readonly Fault[] = [
   },
   {
     name: 'member',
-    // Whoever tries the program out while it is installed leaves a member with an id, which every instance would be.
+    // Running etcd during the build leaves a data directory with a member id, which every instance would then share.
     script: 'timeout 5 etcd --data-dir=/var/lib/etcd >/dev/null 2>&1; [ -d /var/lib/etcd/member/wal ]',
     found: 'no-node',
     because: 'left over from a node: /var/lib/etcd/member',

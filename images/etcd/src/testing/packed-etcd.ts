@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 const unpack = 'dpkg-deb';
 
-/** The programs of Debian packages in an archive as etcd publishes it: a folder with the version in its name. */
+/** Repacks the binaries of Debian packages like etcd's own archive, in a folder named after the version. */
 export async function packedEtcd(debianPackages: readonly string[], version: string): Promise<Buffer> {
   const folder = await mkdtemp(join(tmpdir(), 'release-'));
   const name = `etcd-v${version}-linux-amd64`;

@@ -6,12 +6,12 @@ import type { Place } from './cluster.js';
 type Stopping = Parameters<SshGuests['stopService']>;
 type Outcome = Awaited<ReturnType<SshGuests['stopService']>>;
 
-/** The engine's own adapters, told that the service is called etcd and nothing else about it. */
+/** Runs single steps of a node replacement with the engine's adapters, which know only the service's name. */
 export class Verbs {
   readonly #places: readonly Place[];
   readonly #guests: SshGuests;
   readonly #attachments: Ec2Attachments;
-  /** Machines that are not a place's own any more, or not yet. */
+  /** Instances that are not a node's current instance: old ones and replacements. */
   readonly #others = new Map<string, TestNode>();
 
   constructor(testbed: Testbed, environment: string, places: readonly Place[]) {
@@ -33,7 +33,7 @@ export class Verbs {
     this.#attachments = new Ec2Attachments(parts, { keepSnapshotsMs: 60_000 });
   }
 
-  /** Stops the service on a machine, unmounts the volume and detaches it. */
+  /** Stops the service on an instance, then unmounts and detaches the volume. */
   async giveUp({ volume }: Place, from: TestNode): Promise<void> {
     const instance = from.instanceId;
     this.#others.set(instance, from);
@@ -46,7 +46,7 @@ export class Verbs {
     this.#others.delete(instance);
   }
 
-  /** Brings volume and address to the machine of a place, mounts and starts. */
+  /** Moves a node's address and volume to its current instance, mounts the volume and starts the service. */
   async takeOver(place: Place, mode: 'form' | 'rejoin'): Promise<void> {
     const { name: node, address, volume, machine } = place;
     const instance = machine.instanceId;
@@ -71,7 +71,7 @@ export class Verbs {
   }
 }
 
-/** Repeats a call as a run would, until it is done. */
+/** Retries a step until it is done, as a run would. */
 async function done(what: string, act: (call: Stopping[1]) => Promise<Outcome>): Promise<void> {
   await poll(
     async () => {

@@ -1,6 +1,6 @@
 import type { Fault } from './planted-fault.js';
 
-/** What is wrong in the image of any service, whose unit and program are called as the service is. */
+/** Faults to inject into the image of any service whose systemd unit and binary have the service's name. */
 export function faultsOfAnyService(service: string): readonly Fault[] {
   const program = `/usr/local/bin/${service}`;
   return [
@@ -35,7 +35,7 @@ const faultsOfTheMachine: readonly Fault[] = [
   },
   {
     name: 'same-host-key',
-    // The residue of it is not to be seen: the key is packed, and what makes a machine's keys at its first boot unpacks it.
+    // The check for leftover keys cannot see this one: it is compressed, and a fake ssh-keygen unpacks it at first boot.
     script: `cd /etc/ssh; gzip -c ssh_host_ed25519_key >/opt/key.gz; cp ssh_host_ed25519_key.pub /opt/key.pub
 mv /usr/bin/ssh-keygen /usr/bin/ssh-keygen.real
 cat >/usr/bin/ssh-keygen <<'PLANTED'

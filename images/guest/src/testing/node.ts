@@ -11,15 +11,15 @@ import {
 import { dial, poll, readHostKeys, type SshSession } from '@moult/aws';
 import type { Testbed } from './testbed.js';
 
-/** One instance with its login. */
+/** An instance with an open SSH session. */
 export interface TestNode extends AsyncDisposable {
   readonly instanceId: string;
   readonly session: SshSession;
-  /** Standard output of a command run as root; throws with its errors when it fails. */
+  /** Runs a command as root and returns its standard output. Throws with its error output if it fails. */
   root(command: string): Promise<string>;
 }
 
-/** Where an instance stands, and why: one that did not come up says it there. */
+/** An instance's state with its state reason, which explains a failed launch. */
 function stateOf(instance: Instance | undefined): string {
   return [instance?.State?.Name ?? 'unknown', instance?.StateReason?.Message].filter(Boolean).join(', ');
 }
@@ -101,7 +101,7 @@ export async function createVolume(testbed: Testbed): Promise<string> {
   return VolumeId;
 }
 
-/** Gives an instance other tags while it runs; what it is told of them follows. */
+/** Changes the tags of a running instance. Its metadata service follows the change. */
 export async function retag(
   testbed: Testbed,
   { instanceId }: TestNode,
@@ -117,7 +117,7 @@ export async function attachVolume(testbed: Testbed, volumeId: string, instanceI
   );
 }
 
-/** Gives an instance its service address, whoever had it before. */
+/** Assigns a service address to an instance, taking it from any other instance. */
 export async function assignAddress(testbed: Testbed, address: string, instanceId: string): Promise<void> {
   await testbed.ec2.send(
     new AssignPrivateIpAddressesCommand({

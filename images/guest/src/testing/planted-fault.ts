@@ -2,7 +2,7 @@ import type { ImageDefinition, LoadedDefinition } from '@moult/image-builder';
 import { expect } from 'vitest';
 import { bake, type Testbed } from './testbed.js';
 
-/** Something done to a good image before it is cleaned, and which of its tests is to find it. */
+/** A script that breaks a good image before the cleanup step, with the image test that must detect it and the expected message. */
 export interface Fault {
   readonly name: string;
   readonly script: string;
@@ -10,7 +10,7 @@ export interface Fault {
   readonly because: string;
 }
 
-/** A finished image once more, with one thing done to it before it is cleaned; its own tests decide. */
+/** A definition that rebuilds a finished image with one extra script, and runs the same image tests. */
 export function spoiled(loaded: LoadedDefinition, name: string, script: string): LoadedDefinition {
   const good = loaded.definition;
   const definition: ImageDefinition = {
@@ -18,13 +18,13 @@ export function spoiled(loaded: LoadedDefinition, name: string, script: string):
     name: 'spoiled',
     version: name,
     base: { name: `${good.name}-${good.version}-*`, owners: ['self'] },
-    // Its files stay in the definition, for the builder's own tests of them: they are placed again before the script runs.
+    // The definition keeps its files, because the builder tests them. They are installed again before the script runs.
     provision: [{ script: 'spoil.sh', deadlineSeconds: 60 }],
   };
   return { definition, contents: new Map([...loaded.contents, ['spoil.sh', Buffer.from(script)]]) };
 }
 
-/** Builds it, and expects one sentence that names the test, what it found and the log. The good image is on the testbed already. */
+/** Builds the faulty image and expects an error that names the test, the finding and the log. The good image must already exist. */
 export async function expectRefusal(testbed: Testbed, loaded: LoadedDefinition, fault: Fault): Promise<void> {
   const { name, script, found, because } = fault;
   const building = bake(testbed, spoiled(loaded, name, script), { mode: 'test' });

@@ -3,13 +3,13 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-/** A publisher's folder of one release, on loopback. */
+/** A loopback HTTP server that imitates a publisher's download folder for one version. */
 export interface ReleaseFolder extends AsyncDisposable {
-  /** Without a slash at its end. */
+  /** The folder's URL, without a trailing slash. */
   readonly url: string;
-  /** What is served, by name; a test may replace a file. */
+  /** The served files by name. A test may replace one. */
   readonly files: Map<string, Buffer | string>;
-  /** The names that were asked for. */
+  /** The requested file names. */
   readonly asked: readonly string[];
 }
 

@@ -1,16 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
-/** Functions that ask what a node is told; silence of the metadata service makes them fail. */
+/** Shell functions that read a node's settings. They fail if the metadata service does not respond. */
 const asking = ['setting', 'required'];
 
-/** Variables that hold what nobody else on the machine may see. */
+/** The names of shell variables that hold secrets. */
 const secret = '(secret|key|session|gossip|imds_token)';
 
-/**
- * What is wrong with a shell script of an image, a phrase each; none when nothing is. `alsoAsking` names functions of the image's
- * own that ask what a node is told.
- */
+/** Lists the rule violations in an image's shell script. `alsoAsking` names the image's own functions that read settings. */
 export function shellSins(path: string, alsoAsking: readonly string[] = []): string[] {
   const text = readFileSync(path, 'utf8');
   const code = text.split('\n').filter((line) => !/^\s*#/.test(line));
@@ -30,10 +27,10 @@ function unreadable(path: string): string[] {
   return status === 0 ? [] : [`no shell can read it: ${stderr.trim()}`];
 }
 
-/** What is sourced says why it exists in its first line, what is run after the line with its shell. */
+/** Every script must start with a comment that explains its purpose, after the shebang if it has one. */
 function unexplained(text: string): string[] {
   const [first = '', second = ''] = text.split('\n');
-  // What asks the metadata service without end has a reason for another shell.
+  // Only scripts that poll the metadata service with metadata.bash may use bash.
   const forBash = first === '#!/bin/bash' && text.includes('metadata.bash');
   if (first.startsWith('#!') && first !== '#!/bin/sh' && !forBash) {
     return [`it is not for a POSIX shell: ${first}`];
@@ -41,12 +38,12 @@ function unexplained(text: string): string[] {
   return /^# \w/.test(first.startsWith('#!') ? second : first) ? [] : ['it does not say why it exists'];
 }
 
-/** What knows a key is a shell variable or a pipe: an argument list is read by everybody on the machine. */
+/** Secrets must be passed in shell variables or pipes, because every user of the instance can read argument lists. */
 function givesSecretAway(line: string): boolean {
   return new RegExp(`(curl|openssl|jq|printenv|env)\\b[^|\\n]*"\\$${secret}"`).test(line);
 }
 
-/** Asked in an assignment of its own, the failure is seen; inside a test or a word it would count as an empty value. */
+/** A setting must be read in its own assignment. Inside a test or a word, a failure would look like an empty value. */
 function swallowsSilence(line: string, functions: readonly string[]): boolean {
   const one = `(${functions.join('|')})`;
   if (!new RegExp(`\\$\\(${one}\\b`).test(line)) return false;

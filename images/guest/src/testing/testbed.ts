@@ -29,12 +29,12 @@ import {
 } from '@moult/image-builder';
 import { LocalCloud } from '@moult/local-cloud';
 
-/** A local cloud with what instances of a cluster need: a network, a key, a role that may find peers and read secrets. */
+/** A local cloud with a VPC, a key pair, and an IAM role that can find peers and read secrets. */
 export interface Testbed extends AsyncDisposable {
   readonly cloud: LocalCloud;
   readonly ec2: EC2Client;
   readonly vpcId: string;
-  /** First two numbers of the VPC's block. */
+  /** The first two octets of the VPC's CIDR block. */
   readonly prefix: string;
   readonly subnetId: string;
   readonly groupId: string;
@@ -42,17 +42,17 @@ export interface Testbed extends AsyncDisposable {
   readonly privateKey: string;
   readonly profileName: string;
   readonly events: BuildEvent[];
-  /** Where downloads are kept; shared by runs, verified by checksum. */
+  /** The download cache, shared by test runs and verified by checksum. */
   readonly cacheDir: string;
   readonly logDir: string;
 }
 
-/** Images that tests and rehearsals of this checkout keep, each found again by the digest of its definition. */
+/** The image cache that this checkout's tests and rehearsals share, keyed by the digest of the definition. */
 const checkoutImages = join(import.meta.dirname, '../../../../.moult/images');
 
 /**
- * Starts it. Every cloud takes a block of its own, so that runs on one machine do not meet. With `images: 'kept'` an
- * image is built only if nobody built it before: for tests of what an image does, not of how it is built.
+ * Starts a testbed with its own CIDR block, so that parallel runs do not collide. With `images: 'kept'`, cached images are reused; use it
+ * for tests of an image's behaviour rather than of its build.
  */
 export async function startTestbed({ images = 'new' }: { images?: 'new' | 'kept' } = {}): Promise<Testbed> {
   const cloud = await LocalCloud.start({
@@ -105,7 +105,7 @@ export async function startTestbed({ images = 'new' }: { images?: 'new' | 'kept'
   };
 }
 
-/** Tries blocks until one is not in use on this machine, by another cloud for example. */
+/** Creates a VPC with a CIDR block that no other local cloud on this host uses. */
 async function createFreeVpc(ec2: EC2Client): Promise<{ readonly vpcId: string; readonly prefix: string }> {
   const first = randomInt(39);
   for (let step = 0; step < 39; step += 1) {
@@ -137,7 +137,7 @@ async function createRole(iam: IAMClient): Promise<void> {
   await iam.send(new AddRoleToInstanceProfileCommand({ InstanceProfileName: RoleName, RoleName }));
 }
 
-/** Puts a secret where the instances of this cluster look for it, in place of an earlier one. */
+/** Stores a secret in Parameter Store, overwriting any earlier value. */
 export async function putSecret(testbed: Testbed, name: string, value: string): Promise<void> {
   const { accessKeyId, secretAccessKey } = testbed.cloud.credentials;
   const ssm = new SSMClient({
@@ -150,7 +150,7 @@ export async function putSecret(testbed: Testbed, name: string, value: string): 
   );
 }
 
-/** Builds an image on the testbed; settings given here replace the usual ones. */
+/** Builds an image on the testbed. `settings` overrides the defaults. */
 export async function bake(
   testbed: Testbed,
   loaded: LoadedDefinition,

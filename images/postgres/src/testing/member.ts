@@ -20,7 +20,7 @@ imds_login() { :; }
 required() { case $1 in node) echo pg-1 ;; cluster) echo orders ;; members) echo pg-1=10.0.1.16,pg-2=10.0.2.16 ;; esac; }
 `;
 
-/** Every key is a file; a transaction knows the comparisons and changes that the scripts make. */
+/** A fake etcdctl that stores each key as a file. Its transactions support only what the scripts use. */
 const etcdctl = `#!/bin/sh
 store=FOLDER/etcd prefix='' names='' words=''
 while [ $# -gt 0 ]; do
@@ -63,13 +63,13 @@ txn)
 esac
 `;
 
-/** One machine's files, and programs that only note what they were asked. */
+/** One member's files in a temporary folder, with fake programs that record their arguments. */
 export class Member {
   readonly #folder = mkdtempSync(join(tmpdir(), 'postgres-member-'));
 
   /**
-   * `data` as it lies below the folder of PostgreSQL's data: the text of each file by its path. `postgres`: what happens instead of any command
-   * of its user, in sh.
+   * `data` has the text of each file by its path below PostgreSQL's data folder. `postgres` is shell code that replaces every command run
+   * as the postgres user.
    */
   constructor(
     data: Readonly<Record<string, string>>,
@@ -117,7 +117,7 @@ export class Member {
     return { status: ran.status, said: ran.stderr };
   }
 
-  /** A file of PostgreSQL's data; null where there is none. */
+  /** The content of a file in PostgreSQL's data folder, or null if it does not exist. */
   read(path: string): string | null {
     const whole = join(this.#folder, 'data/postgres', path);
     return existsSync(whole) ? readFileSync(whole, 'utf8').trim() : null;
@@ -135,7 +135,7 @@ export class Member {
     );
   }
 
-  /** What Patroni and systemd were asked for. */
+  /** The recorded calls of patronictl and systemctl. */
   get asked(): string {
     const path = join(this.#folder, 'asked');
     return existsSync(path) ? readFileSync(path, 'utf8') : '';

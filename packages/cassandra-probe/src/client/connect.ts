@@ -2,10 +2,10 @@ import { clientCache, memberRoute, passwordLogin, secretOf } from '@moult/member
 import type { ClusterConnection } from '@moult/service';
 import { CqlMember, type Login, type MemberOptions } from './member.js';
 
-/** The port of applications. */
+/** The CQL client port. */
 export const port = 9042;
 
-/** The roles that Moult creates: for observing and upgrading, and for people. */
+/** The roles that Moult creates: `moult` for observing and upgrading, and `admin` for operators. */
 export const roles = ['moult', 'admin'] as const;
 
 /** One of Moult's roles. */
@@ -26,7 +26,7 @@ const defaultLogin: Login = { username: 'cassandra', password: 'cassandra' };
 
 const cached = clientCache<CqlMember>();
 
-/** The client of a node's member. In an adopted cluster, the operator's own login stands for each of Moult's roles. */
+/** The client of a node's member. In an adopted cluster, the operator's login replaces each of Moult's roles. */
 export function memberOf(
   connection: ClusterConnection,
   node: string,
@@ -39,7 +39,7 @@ export function memberOf(
   return cached(connection, `${role} ${node}`, () => new CqlMember({ node, route, login }));
 }
 
-/** Names the node that has an address. An address outside the cluster stays as it is. */
+/** Maps an IP address to its node's name. An address outside the cluster is returned unchanged. */
 export type NodeNamer = (address: string) => string;
 
 /** Cassandra knows its members only by address, so the nodes of an adopted cluster are named `ip-10-0-1-5`. */

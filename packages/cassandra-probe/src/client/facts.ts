@@ -17,13 +17,13 @@ export interface Identity {
 
 /** One member's view of itself and its peers. */
 export interface MemberFacts extends Identity {
-  /** The release, followed by the storage compatibility mode unless that is `NONE`: `5.0.9+upgrading`. */
+  /** Cassandra's version, followed by the storage compatibility mode unless that is `NONE`: `5.0.9+upgrading`. */
   readonly version: string;
-  /** By node: `NORMAL`, `shutdown`, `BOOT`, `LEAVING` and so on. A member that has crashed stays `NORMAL`. */
+  /** The gossip status of each node: `NORMAL`, `shutdown`, `BOOT`, `LEAVING` and so on. A member that has crashed stays `NORMAL`. */
   readonly statuses: ReadonlyMap<string, string>;
-  /** The nodes that it holds hints for. */
+  /** The nodes for which this member holds hints. */
   readonly hintsFor: readonly string[];
-  /** A file of hints is not listed while it is being sent. */
+  /** Needed because `pending_hints` omits a hint file while it is being sent. */
   readonly isSendingHints: boolean;
   readonly isStreaming: boolean;
   readonly isRepairing: boolean;
@@ -60,7 +60,7 @@ const settingNames = [
 
 const optionalText = z.string().nullable();
 
-/** Selects the columns of a schema. */
+/** Builds a SELECT statement for the columns of a row schema. */
 export function select<Shape extends z.ZodRawShape>(
   table: string,
   row: z.ZodObject<Shape>,
@@ -69,7 +69,7 @@ export function select<Shape extends z.ZodRawShape>(
   return { name: table, cql: `SELECT ${Object.keys(row.shape).join(', ')} FROM ${table} ${where}`, row };
 }
 
-/** Reads who the member is. */
+/** Reads a member's identity from `system.local`. */
 export async function readIdentity(
   member: CqlMember,
   nameOf: NodeNamer,
@@ -100,7 +100,7 @@ export async function readSettings(
   return new Map(rows.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])));
 }
 
-/** Whether clients need no login, in which case `system_auth` is never read. */
+/** Whether authentication is disabled, in which case `system_auth` is never read. */
 export function allowsAnonymous({ settings }: Pick<MemberFacts, 'settings'>): boolean {
   const authenticator = settings.get('authenticator.class_name') ?? settings.get('authenticator') ?? '';
   return authenticator.endsWith('AllowAllAuthenticator');
@@ -114,7 +114,7 @@ export function versionOf(release: string, settings: ReadonlyMap<string, string>
     : `${release}+${mode.toLowerCase().replace('_', '-')}`;
 }
 
-/** Reads everything that health is judged by from one member. */
+/** Reads everything that the health check needs from one member. */
 export async function readFacts(
   member: CqlMember,
   nameOf: NodeNamer,

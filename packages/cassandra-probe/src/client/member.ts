@@ -30,7 +30,7 @@ export const levels = { one: 1, two: 2, three: 3, quorum: 4, all: 5 } as const;
 
 /** A statement, and the schema of its rows. */
 export interface Statement<Row> {
-  /** Shown in messages instead of the text, which may contain a password. */
+  /** Shown in messages instead of the CQL text, which may contain a password. */
   readonly name: string;
   readonly cql: string;
   readonly values?: readonly string[];

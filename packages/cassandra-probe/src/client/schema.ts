@@ -8,7 +8,7 @@ import { anyRow, type CqlMember } from './member.js';
 /** Three replicas in each data centre, in different racks where possible. */
 export const replication = "{'class': 'NetworkTopologyStrategy', 'replication_factor': 3}";
 
-/** The keyspace of the sentinels. It has one replica, so that a node's sentinel is on that node alone. */
+/** The keyspace of the sentinels, the marker rows that prove a node kept its data. It has one replica, so each row is on one node only. */
 export const sentinelKeyspace = 'moult';
 
 /** The keyspace of the write probe and the smoke test. */
@@ -32,7 +32,7 @@ export async function runAll(
     await member.run({ name: cql.split(' ', 2).join(' '), cql, row: anyRow }, limits);
 }
 
-/** The refusal of a schema change. */
+/** The error message for a schema change in a cluster of mixed major versions. */
 export const mixedVersions = 'the schema cannot be changed while the members run different major versions';
 
 /** Safety rule: members of different major versions exchange no schema, so a change would reach only some of them. */

@@ -17,7 +17,7 @@ import { probesOf, seenUpBy } from './liveness.js';
 import { replicaGroups } from './placement.js';
 import { Sentinels } from './sentinels.js';
 
-/** The limit of one query. An observation has up to four rounds, of which a member that hangs delays only the first. */
+/** The deadline of one query. An observation has up to four rounds of queries; a member that hangs delays only the first. */
 const limits: CallOptions = { deadlineMs: 2_000 };
 
 /** The driver of a Cassandra cluster. It uses CQL only, and changes nothing but Moult's own keyspaces. */
@@ -52,7 +52,7 @@ export function cassandraDriver({
   };
 }
 
-/** Observes the members. */
+/** Queries every member for its health, the ring and its sentinel. */
 export async function observe(
   connection: ClusterConnection,
   sentinels: Sentinels,
@@ -94,12 +94,12 @@ export async function observe(
 
 async function queryNode(connection: ClusterConnection, node: string): Promise<MemberFacts> {
   const facts = await readFacts(memberOf(connection, node), await namerOf(connection), limits);
-  // The tunnel leads to the wrong machine, so nothing is known about this node.
+  // The tunnel leads to the wrong instance, so nothing is known about this node.
   if (facts.node !== node) throw new Error(`${facts.node} answers in its place`);
   return facts;
 }
 
-/** The ring as the member with the most peers knows it. The gates compare the members' lists of peers and their schemas. */
+/** Reads the ring from the member that knows the most peers. The health checks detect members that disagree on peers or schema. */
 async function anyRing(connection: ClusterConnection, all: readonly MemberFacts[]): Promise<Ring | null> {
   for (const facts of all.toSorted((one, other) => other.statuses.size - one.statuses.size).slice(0, 2)) {
     const ring = await readRing(

@@ -21,7 +21,7 @@ export const oldFile: string = String.raw`old_file() {
   find -H "$@" -ignore_readdir_race -mindepth 3 \( -name snapshots -o -name backups \) -prune -o -name '[mn][a-z]-*-Data.db' -print -quit
 }`;
 
-/** The server prints a list as `[a, b]`, or as JSON. */
+/** The data directories in a member's settings. The server prints a list as `[a, b]` or as JSON. */
 export function dataDirectories(settings: Settings): readonly string[] {
   const listed = (settings.get('data_file_directories') ?? '').replaceAll(/^\[|"|]$/g, '').split(/, ?/);
   return [...[settings.get('local_system_data_file_directory') ?? []].flat(), ...listed];
@@ -41,8 +41,8 @@ export async function runOnDirectories(
 }
 
 /**
- * Prints why Moult could not keep the directories in its arguments. It keeps the parent of the first one, which `adopt` records as the data
- * directory, and gives all of it to the service's user.
+ * A script that prints why Moult could not preserve the directories in its arguments. Moult preserves the parent of the first one, which
+ * `adopt` records as the data directory, and makes the service's user its owner.
  */
 export const layoutScript: string = String.raw`set -eu
 home=$(dirname "$(readlink -f "$1")")
@@ -63,7 +63,7 @@ function durableDirectories(settings: Settings): readonly string[] {
   return [...dataDirectories(settings), ...others];
 }
 
-/** Safety rule: a commit log or hints on the root volume would be lost with it. */
+/** Safety rule: a commit log or hints on the root volume would be lost when the instance is replaced. */
 async function layoutProblems(
   connection: ClusterConnection,
   node: string,
@@ -84,7 +84,7 @@ async function layoutProblems(
   }));
 }
 
-/** A node that cannot be searched counts as having old files. */
+/** Whether a node has SSTables of an older format. A failed search counts as yes. */
 function hasOldFiles(connection: ClusterConnection, node: string): Promise<boolean> {
   return runOnDirectories(connection, node, {
     text: `${oldFile}\nold_file "$@"`,

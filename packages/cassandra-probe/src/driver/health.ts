@@ -26,7 +26,7 @@ export function answerOf(
   const sees = members.filter((name) => up.has(name));
   return {
     kind: 'answered',
-    // An isolated member is the unhealthy one, not all the others that it sees down.
+    // A member that sees no peer is itself unhealthy; the peers that it sees as down are not.
     healthy: statuses.get(node) === 'NORMAL' && sees.length > 1,
     version,
     voters: members,
@@ -39,7 +39,7 @@ export function answerOf(
   };
 }
 
-/** The findings about the cluster as a whole. */
+/** The cluster-wide findings: the hint window, unsafe settings and reasons to wait. */
 export function clusterFindings(
   all: readonly MemberFacts[],
 ): Pick<ServiceSeen, 'catchUp' | 'unsafe' | 'waitsFor'> {
@@ -55,13 +55,13 @@ export function clusterFindings(
   };
 }
 
-/** Cassandra writes one number and one unit, which may be days. */
+/** Parses a duration setting: one number and one unit, which may be days. */
 function durationMs(text: string): number | null {
   const [, days] = /^(\d+)d$/.exec(text) ?? [];
   return days === undefined ? goDurationMs(text) : Number(days) * 86_400_000;
 }
 
-/** The values with which a member stores every hint. */
+/** The setting values under which a member stores every hint. */
 const keepsHints: Readonly<Record<string, RegExp>> = {
   hinted_handoff_enabled: /^true$/,
   hinted_handoff_disabled_datacenters: /^\[]$/,
@@ -75,7 +75,7 @@ function unsafeOf({ node, settings }: MemberFacts): readonly UnsafeSetting[] {
   );
 }
 
-/** No table tells how long a member has been down. */
+/** The warning about an unreachable member. It is conditional, because no table shows how long a member has been down. */
 export function absenceCaution(node: string): string {
   return `${node} does not answer. If it has been down for longer than max_hint_window, run a repair once it is back. After gc_grace_seconds (10 days by default), starting it can bring deleted data back.`;
 }

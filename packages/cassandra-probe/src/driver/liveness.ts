@@ -10,7 +10,7 @@ export interface Probe {
   readonly replicas: readonly string[];
 }
 
-/** The levels that need an exact number of replicas. */
+/** The consistency levels that need an exact number of replicas, indexed by that number. */
 const exactly = [undefined, levels.one, levels.two, levels.three] as const;
 
 /** One probe for each distinct replica set of `system_traces`, a keyspace that every cluster has. */
@@ -67,7 +67,7 @@ export async function seenUpBy(
   return up;
 }
 
-/** Few probes that together include each of these nodes. */
+/** Picks a small set of probes whose replicas together include all of these nodes. */
 function covering(probes: readonly Probe[], nodes: readonly string[]): readonly Probe[] {
   const open = new Set(nodes);
   return probes.filter(({ replicas }) => replicas.filter((node) => open.delete(node)).length > 0);

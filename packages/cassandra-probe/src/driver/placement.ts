@@ -2,7 +2,7 @@ import { quorumOf, type ReplicaGroup } from '@moult/rolling-upgrade';
 import type { Replication, Ring, RingEntry } from '../client/ring.js';
 import { probeKeyspace, sentinelKeyspace } from '../client/schema.js';
 
-/** Keyspaces whose unavailability fails no request of an application. */
+/** Keyspaces that applications do not depend on. */
 const dispensable: readonly string[] = [
   sentinelKeyspace,
   probeKeyspace,
@@ -10,7 +10,7 @@ const dispensable: readonly string[] = [
   'system_traces',
 ];
 
-/** For each entry, the replicas of the range that ends with it, as one list for each data centre. A keyspace that is local to each node has no list. */
+/** For each ring entry, the replicas of the token range that ends there, as one list per data centre. A node-local keyspace has no lists. */
 export function replicasByRange(
   entries: readonly RingEntry[],
   replication: Replication,
@@ -29,7 +29,10 @@ export function replicasByRange(
   return entries.map((_, at) => placers.map((place) => place(at)).filter((nodes) => nodes.length > 0));
 }
 
-/** Walks clockwise from an entry. A rack is used a second time only as often as the factor exceeds the number of racks. */
+/**
+ * Places replicas like NetworkTopologyStrategy: clockwise from an entry, reusing a rack only as often as the factor exceeds the number of
+ * racks.
+ */
 function placerOf(
   entries: readonly RingEntry[],
   datacenter: string,
@@ -55,8 +58,8 @@ function placerOf(
 }
 
 /**
- * The distinct replica sets of every keyspace that applications depend on. Each needs a quorum of its replication factor. `system_auth` counts
- * unless clients need no login.
+ * The distinct replica sets of every keyspace that applications depend on. Each needs a quorum of its replication factor. `system_auth`
+ * counts unless authentication is disabled.
  */
 export function replicaGroups(
   { entries, keyspaces }: Ring,

@@ -1,7 +1,10 @@
 import { compareVersions, readVersion } from '@moult/member-probe';
 import type { Ruling, ServiceRules } from '@moult/rolling-upgrade';
 
-/** A peer buffers hints for 10 s, and lists them up to 10 s later (ms). A returned node is watched for longer than both together. */
+/**
+ * The minimum bake time (ms). A peer buffers hints for 10 s and lists them up to 10 s later, so a restarted node is watched for longer than
+ * that.
+ */
 export const minBakeMs = 25_000;
 
 /** The stages from 4.1 to 5.0, in order: 4.1, and the three storage compatibility modes of 5.0. */
@@ -9,7 +12,7 @@ const stages = [/^4\.1\.\d+$/, /^5\.0\.\d+\+cassandra-4$/, /^5\.0\.\d+\+upgradin
 
 const suffixes = ['', '+cassandra-4', '+upgrading', ''];
 
-/** Older patch releases send no hints between different schema versions, which a mixed cluster has (CASSANDRA-20118). */
+/** Older patch versions send no hints between different schema versions, which a mixed cluster has (CASSANDRA-20118). */
 const oldestMixed = { major: 4, minor: 1, patch: 8 };
 
 const closesRollback: Readonly<Record<number, string>> = {
@@ -70,7 +73,7 @@ function upgrade(from: Staged, to: Staged): Ruling {
   return { kind: 'allowed', ...(caution === undefined ? {} : { caution }) };
 }
 
-/** `UPGRADING` and `NONE` write the same format. */
+/** A downgrade is allowed within a stage, and from `NONE` to `UPGRADING`, which write the same format. */
 function downgrade(from: Staged, to: Staged): Ruling {
   if (to.stage === from.stage || to.stage >= 2) return { kind: 'allowed' };
   return {
@@ -79,7 +82,10 @@ function downgrade(from: Staged, to: Staged): Ruling {
   };
 }
 
-/** Tested with 4.1.10 and 5.0.9. Once all nodes run 5.0, its additions to the system keyspaces may be in use, so Moult refuses. */
+/**
+ * A rollback from 5.0 to 4.1 is allowed only in a mixed cluster (tested with 4.1.10 and 5.0.9). Once all nodes run 5.0, its additions to
+ * the system keyspaces may be in use.
+ */
 function downgradeWhileMixed(from: Staged, to: Staged): Ruling {
   if (from.stage !== 1 || to.stage !== 0) return downgrade(from, to);
   const caution =

@@ -9,10 +9,10 @@ const table = `${sentinelKeyspace}.sentinels`;
 
 const batch = 100;
 
-/** Enough to find a range of a thousandth of the ring, except once in 20,000 clusters. */
+/** The number of keys to try. It finds a key in a thousandth of the ring, except once in 20,000 clusters. */
 const mostKeys = 10_000;
 
-/** Reads and writes one row for each node, under a key that only this node stores. */
+/** Reads and writes sentinels: one marker row per node, under a key that only this node stores. */
 export class Sentinels {
   /** The tokens of the keys `0`, `1`, `2` and so on. */
   readonly #tokens: bigint[] = [];
@@ -50,7 +50,7 @@ export class Sentinels {
   }
 }
 
-/** The server computes them: `system.local` has a partition key of the same type. */
+/** Has the server compute the tokens of a batch of keys. `system.local` has a partition key of the same type. */
 async function tokensOf(member: CqlMember, from: number, limits: CallOptions): Promise<readonly bigint[]> {
   const calls = Array.from({ length: batch }, (_, at) => `token((text) '${String(from + at)}')`);
   const cql = `SELECT [${calls.join(', ')}] AS tokens FROM system.local WHERE key = 'local'`;

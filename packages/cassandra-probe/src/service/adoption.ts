@@ -9,7 +9,7 @@ import { Sentinels } from '../driver/sentinels.js';
 
 const anyQuery = { name: 'system.local', cql: 'SELECT key FROM system.local', row: anyRow };
 
-/** Why no member may be stopped now. Pure. */
+/** The reasons why no member may be stopped now. Pure. */
 export function clusterProblems({ members, groups = [], waitsFor = [] }: ServiceSeen): readonly string[] {
   const nodes = members.map(({ node }) => node);
   const tooSmall = groups
@@ -60,7 +60,7 @@ export const adoption: AdoptionSupport = {
     memberOf(connection, node)
       .run(anyQuery, limits)
       .catch((error: unknown) => {
-        // A demand for a login is a response, too.
+        // An authentication error also proves that the member is reachable.
         if (!(error instanceof CqlRefused)) throw error;
       }),
   memberName: async (connection, node) =>

@@ -17,7 +17,7 @@ const privileges = [
   ]),
 ];
 
-/** Replaces the default superuser with Moult's roles. It can be repeated after an interruption, and changes nothing once `moult` can log in. */
+/** Replaces the default superuser with Moult's roles. Safe to repeat after an interruption; changes nothing once `moult` can log in. */
 export async function initialize(connection: ClusterConnection): Promise<void> {
   const [node = ''] = connection.nodes;
   if (await canLogIn(memberOf(connection, node))) return;

@@ -3,13 +3,13 @@ import { newAuthority } from '@moult/member-probe/certificates';
 import { type ClusterLayout, CommandFailed, type SecretStore } from '@moult/service';
 import { roles, secretNames } from '../client/connect.js';
 
-/** Exists while the secrets are being created. */
+/** A marker secret that exists while the secrets are being created. */
 const unfinished = 'unfinished';
 
 /** Certificates are valid for ten years, and backdated by an hour for clock skew (ms). */
 const validity = { beforeMs: 3_600_000, afterMs: 10 * 365 * 86_400_000 } as const;
 
-/** Cassandra's default. */
+/** Cassandra's default `num_tokens`. */
 const tokensPerNode = 16;
 
 /** The secrets that Moult itself needs. */
@@ -24,7 +24,10 @@ export function newPassword(): string {
   return randomBytes(24).toString('base64url');
 }
 
-/** A node's place in the ring. Tokens are evenly spaced and go round the nodes, whose zones alternate. One node of each zone is a seed. Pure. */
+/**
+ * A node's ring configuration as JSON. Tokens are evenly spaced and assigned round-robin to the nodes, whose zones alternate. One node of
+ * each zone is a seed. Pure.
+ */
 export function ringPlace({ environment, cluster, nodes }: ClusterLayout, index: number): string {
   const step = 2n ** 64n / BigInt(tokensPerNode * nodes.length);
   const tokens = Array.from({ length: tokensPerNode }, (_, round) =>
@@ -40,8 +43,8 @@ export function ringPlace({ environment, cluster, nodes }: ClusterLayout, index:
 }
 
 /**
- * Creates the CA, the members' certificates and places, and the passwords as one set. A complete set is never changed, because the members
- * and their data depend on it.
+ * Creates the CA, the members' certificates and ring configurations, and the passwords as one set. A complete set is never changed, because
+ * the members and their data depend on it.
  * @throws {CommandFailed} (4) if a secret of a complete set is missing.
  */
 export async function ensureSecrets(store: SecretStore, layout: ClusterLayout, now: number): Promise<void> {

@@ -16,7 +16,7 @@ const keyspace = 'rehearsal';
 const table = `${keyspace}.keys`;
 const row = z.object({ key: z.string(), value: z.string() });
 
-/** `failed` is reserved for `Unavailable`, by which the rehearsal judges availability. */
+/** Classifies a request's result. Only `Unavailable` counts as `failed`, because the rehearsal measures availability by it. */
 function answerOf<Result>(work: Promise<Result>): Promise<Answer<Result>> {
   return work.then(
     (result) => ({ kind: 'ok', result }),

@@ -43,8 +43,8 @@ const as = (token: string | undefined): ConsulClient =>
 const write = (client: ConsulClient, key: string): Promise<string> =>
   client.writeKey({ key, value: '1' }).catch((error: unknown) => String(error));
 
-it('servers that were created so get the tokens of agents, of Moult and of people who look', async () => {
-  // Access control is ready a moment after the leader is.
+it('a cluster created with ACLs gets tokens for its agents, Moult and operators', async () => {
+  // The ACL system becomes ready shortly after the leader election.
   const enabled = await until('access control', () => demandToken(place, 'if-wanted').catch(() => null));
   expect(enabled).toEqual({ kind: 'enabled' });
   expect(await demandToken(place, 'now')).toEqual({ kind: 'unchanged' });
@@ -54,7 +54,7 @@ it('servers that were created so get the tokens of agents, of Moult and of peopl
   expect(await write(moult, 'other/a')).toContain('403');
   expect(await moult.raftPeers('own')).toHaveLength(3);
   await moult.receiveSnapshot({ write: () => Promise.resolve() }).catch((error: unknown) => {
-    // What is received here does not matter; that Consul gives it does.
+    // Only the permission matters here, not the content of the snapshot.
     expect(String(error)).not.toContain('403');
   });
   const person = as(own.get(operatorSecretNames.operator));
@@ -62,7 +62,7 @@ it('servers that were created so get the tokens of agents, of Moult and of peopl
   expect(await write(person, 'moult/a')).toContain('403');
 });
 
-it('an application writes below its prefix and nowhere else, until its access is ended', async () => {
+it('an application can write only below its prefix, until its access is revoked', async () => {
   const application = { name: 'shop', prefix: 'shop/', ends: null };
   const [one, two] = [await issueToken(place, application), await issueToken(place, application)];
   for (const token of [one, two]) {
@@ -79,7 +79,7 @@ it('an application writes below its prefix and nowhere else, until its access is
   expect(await listApplications(operators)).toEqual([]);
 });
 
-/** Tokens as they are stored: what may do everything, and Moult's own. */
+/** Reads the stored management token and Moult's own token. */
 async function stored(): Promise<{ readonly management: string; readonly moult: string }> {
   const management = (await secrets.read([serverSecretNames.first])).get(serverSecretNames.first) ?? '';
   const moult = (await operators.read([operatorSecretNames.moult])).get(operatorSecretNames.moult) ?? '';
@@ -94,11 +94,11 @@ const lists = (token: string): Promise<string> =>
       (error: unknown) => String(error),
     );
 
-it('new tokens open the cluster beside the old ones, and the old ones alone after the way back', async () => {
+it('new tokens work alongside the old ones, and after a rollback only the old ones work', async () => {
   const old = await stored();
   expect(await storeTokens(place, 'new')).toBe('changed');
   const made = await stored();
-  // Killed before it was noted: the same ones are stored again.
+  // Repeats the step as after a kill: the same tokens are stored again.
   expect(await storeTokens(place, 'new')).toBe('changed');
   expect(await stored()).toEqual(made);
   for (const { management, moult } of [old, made]) {
@@ -115,8 +115,8 @@ it('new tokens open the cluster beside the old ones, and the old ones alone afte
   expect(await write(as(old.moult), 'moult/a')).toBe('written');
 }, 60_000);
 
-// Safety rule: without a start in between, the next leader would make the old token of the first leader again.
-it('once every server has started with the new tokens, the old ones open nothing, whoever leads', async () => {
+// Safety rule: unless every server restarts, the next leader would recreate the old initial management token.
+it('once every server has restarted with the new tokens, the old ones are invalid under any leader', async () => {
   const old = await stored();
   await storeTokens(place, 'new');
   const made = await stored();

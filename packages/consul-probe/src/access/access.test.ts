@@ -21,31 +21,31 @@ const certificates = {
   extend: (authority: string) => Promise.resolve(`${authority}, extended`),
 };
 
-describe('the secrets of servers towards clients', () => {
-  // Safety rule: followers forward tokens to the leader, and without TLS whoever is in between reads them.
-  it('have a new cluster with tokens use TLS for RPC from the start, and no server that runs already', async () => {
+describe('the servers’ client-facing secrets', () => {
+  // Safety rule: followers forward tokens to the leader, and without TLS they can be read on the network.
+  it('require TLS for RPC in a new cluster with ACLs, but not in a running one', async () => {
     const told = async (mode: 'deny' | 'off', there: Readonly<Record<string, string>>) => {
       const stores = { servers: memoryStore(there), operators: memoryStore() };
       await ensureAccessSecrets(stores, { servers: named, mode }, certificates);
       return (await stores.servers.read(['rpc-tls'])).get('rpc-tls');
     };
     expect(await told('deny', {})).toBe('require');
-    // What a killed creation has left is a new cluster's still.
+    // A cluster whose creation was killed still counts as new.
     expect(await told('deny', { 'acl-mode': 'deny' })).toBe('require');
     for (const there of [{}, { 'acl-mode': 'deny' }]) expect(await told('off', there)).toBe('accept');
     expect(await told('deny', { 'rpc-tls': 'accept' })).toBe('accept');
   });
 
-  it.each(['deny', 'off'] as const)('are all there, and stay as they are: %s', async (mode) => {
+  it.each(['deny', 'off'] as const)('are all created and then left unchanged: %s', async (mode) => {
     const stores = { servers: memoryStore(), operators: memoryStore() };
     await ensureAccessSecrets(stores, { servers: named, mode }, certificates);
     const names = accessSecretsOf(servers);
     const made = await stores.servers.read(names);
     expect((await stores.servers.list()).toSorted()).toEqual([...names].sort());
     expect(made.get('https-ca')).toBe('-----BEGIN CERTIFICATE----- authority');
-    // Moult sends a token where there is one: where none count there must be none.
+    // Moult sends a token if one is stored, so none may be stored while ACLs are off.
     expect((await stores.operators.list()).includes(operatorSecretNames.management)).toBe(mode === 'deny');
-    // A cluster that exists keeps what it has, whatever a new one would get.
+    // An existing cluster keeps its mode, whatever a new one would get.
     await ensureAccessSecrets(
       stores,
       { servers: named, mode: mode === 'off' ? 'deny' : 'off' },
@@ -54,9 +54,9 @@ describe('the secrets of servers towards clients', () => {
     expect(await stores.servers.read(names)).toEqual(made);
   });
 
-  // Safety rule: with `off` in its place, the next server would let in whoever has no token.
+  // Safety rule: if a lost mode were regenerated as `off`, the next server would allow anonymous access.
   it.each(['acl-mode', 'rpc-tls', 'agent-token', 'first-token'])(
-    'are never made anew one by one: %s',
+    'are never regenerated individually: %s',
     async (lost) => {
       const stores = await storesOfTokens();
       await stores.servers.delete([lost]);
@@ -66,13 +66,13 @@ describe('the secrets of servers towards clients', () => {
     },
   );
 
-  // Safety rule: what operators have shows that servers had secrets, also when all of those are gone.
+  // Safety rule: the operators' secrets prove that the servers had secrets, even if all of those are lost.
   it.each(['https-authority', 'https-authority-replacement'])(
-    'are not made anew when all are gone: operators have %s',
+    'are not regenerated when all are lost: operators have %s',
     async (authority) => {
       const stores = await storesOfTokens();
       await stores.servers.delete(await stores.servers.list());
-      // As `create` stores it again before.
+      // `create` restores the gossip key first.
       await stores.servers.ensure('gossip-key', () => 'key');
       await stores.operators.delete(['https-authority']);
       await stores.operators.ensure(authority, () => 'KEY');
@@ -83,7 +83,7 @@ describe('the secrets of servers towards clients', () => {
     },
   );
 
-  it('are made anew where no server runs, but for what decides who is let in', async () => {
+  it('are regenerated if no server runs, except those that control authentication', async () => {
     const stores = await storesOfTokens();
     const wanted = { servers: named, mode: 'off', machines: 'none' } as const;
     const before = await stores.servers.read(['agent-token', 'first-token']);
@@ -92,7 +92,7 @@ describe('the secrets of servers towards clients', () => {
     const after = await stores.servers.read(['agent-token', 'first-token']);
     expect(after.get('agent-token')).toMatch(/^[\da-f-]{36}$/);
     expect(after.get('agent-token')).not.toBe(before.get('agent-token'));
-    // Operators have a copy of this one.
+    // The management token is restored from the operators' copy.
     expect(after.get('first-token')).toBe(before.get('first-token'));
 
     await stores.operators.delete([operatorSecretNames.management]);
@@ -108,8 +108,8 @@ describe('the secrets of servers towards clients', () => {
     );
   });
 
-  // Safety rule: an image that asks for no token would take the place of one that does.
-  it('do not count as off because they are gone', async () => {
+  // Safety rule: otherwise an image without ACLs could replace one that enforces them.
+  it('do not count as off when they are lost', async () => {
     const { servers, operators } = await storesOfTokens();
     expect(await readAccessMode(servers)).toBe('deny');
     for (const lost of ['acl-mode', 'rpc-tls']) {
@@ -131,7 +131,7 @@ async function storesOfTokens(): Promise<{ readonly servers: AccessStore; readon
   return stores;
 }
 
-it('new certificates are of the authority that was there, with a later end, for every server', async () => {
+it('rotated certificates keep their CA and expire later, for every server', async () => {
   const stores = { servers: memoryStore(), operators: memoryStore() };
   await ensureAccessSecrets(stores, { servers: named, mode: 'off' }, certificates);
   await renewCertificates(stores, named, certificates);
@@ -142,7 +142,7 @@ it('new certificates are of the authority that was there, with a later end, for 
     expect(made.get(`https-${server}`)).toBe(`pair of ${server} by KEY ${authority}`);
 });
 
-/** Servers that have read a mode, and what they are asked. */
+/** Fake servers that run with the ACL mode `read`, and a record of the calls to them. */
 function place(mode: string, read: string): ConsulAccessPlace & { readonly made: string[] } {
   const made: string[] = [];
   const acl = {
@@ -164,13 +164,13 @@ function place(mode: string, read: string): ConsulAccessPlace & { readonly made:
 const modeOf = async ({ secrets }: ConsulAccessPlace): Promise<string | undefined> =>
   (await secrets.read([serverSecretNames.mode])).get(serverSecretNames.mode);
 
-describe('servers that are to ask for tokens', () => {
-  // Safety rule: a server that refuses what the others need would be out of the cluster during the roll.
-  it('first let tokens count, and only then need one; in between every server starts anew', async () => {
+describe('enabling ACLs on running servers', () => {
+  // Safety rule: a server that required tokens before the others have them would drop out of the cluster.
+  it('makes tokens optional first and required later, with a restart of every server in between', async () => {
     const off = place('off', 'off');
     expect(await demandToken(off, 'now')).toEqual({ kind: 'not-read', servers });
     expect([await modeOf(off), off.made]).toEqual(['allow', []]);
-    // Nothing goes on until they have read it.
+    // The next stage waits until the servers have loaded this one.
     expect(await demandToken(off, 'now')).toEqual({ kind: 'not-read', servers });
     expect(await modeOf(off)).toBe('allow');
 
@@ -180,27 +180,24 @@ describe('servers that are to ask for tokens', () => {
     expect(await allow.operators.list()).toContain(operatorSecretNames.management);
   });
 
-  // Safety rule: the first server of the roll would refuse everybody, and the roll would stop with it out.
-  it.each(['1.8.7', '1.14.11', 'unknown'])(
-    'do not begin with Consul %s, which refuses meanwhile',
-    async (old) => {
-      const off = place('off', 'off');
-      const version = (server: string) => Promise.resolve(server === 'consul-2' ? old : '2.1.0');
-      expect(await demandToken({ ...off, version }, 'now')).toEqual({ kind: 'too-old', version: old });
-      expect(await modeOf(off)).toBe('off');
-      const mended = { ...off, version: () => Promise.resolve('1.15.0') };
-      expect(await demandToken(mended, 'now')).toEqual({ kind: 'not-read', servers });
-    },
-  );
+  // Safety rule: the first restarted server would refuse all requests, and the rolling restart would stop there.
+  it.each(['1.8.7', '1.14.11', 'unknown'])('is refused on Consul %s', async (old) => {
+    const off = place('off', 'off');
+    const version = (server: string) => Promise.resolve(server === 'consul-2' ? old : '2.1.0');
+    expect(await demandToken({ ...off, version }, 'now')).toEqual({ kind: 'too-old', version: old });
+    expect(await modeOf(off)).toBe('off');
+    const mended = { ...off, version: () => Promise.resolve('1.15.0') };
+    expect(await demandToken(mended, 'now')).toEqual({ kind: 'not-read', servers });
+  });
 
-  it('are left alone where nobody wanted it', async () => {
+  it('does nothing unless it was requested', async () => {
     const off = place('off', 'off');
     expect(await demandToken(off, 'if-wanted')).toEqual({ kind: 'unchanged' });
     expect(await modeOf(off)).toBe('off');
   });
 });
 
-it('rules name what they open, whatever is in a name', () => {
+it('ACL rules quote any characters in a name', () => {
   expect(agentRules(['consul-1'])).toContain('agent "consul-1" { policy = "write" }');
   const rules = applicationRules({ name: 'shop', prefix: 'a"b/' });
   expect(rules).toContain(String.raw`key_prefix "a\"b/" { policy = "write" }`);

@@ -20,7 +20,7 @@ const serverName = 'server.dc1.consul';
 const authority = certified('servers');
 const server = certified('server', [`subjectAltName=DNS:${serverName}`], authority);
 
-/** What servers are told that use TLS for RPC, as `images/consul` has it. */
+/** The configuration of servers with TLS for RPC, as `images/consul` writes it. */
 const requiresTls = `
 encrypt = "${gossipKey}"
 ca_file = "/tls/ca.pem" cert_file = "/tls/cert.pem" key_file = "/tls/key.pem"
@@ -48,7 +48,7 @@ afterAll(() => cluster[Symbol.asyncDispose]());
 const addressOf = (last: number): string =>
   cluster.member('consul-1').spec.address.replace(/\d+$/, String(last));
 
-/** An application's agent as `access issue` configures it. `asks`: names that it wants in its certificate. */
+/** Starts an application's agent as `access issue` configures it. `asks` lists extra names to request in its certificate. */
 function startAgent(last: number, token: string, asks: readonly string[] = []): Promise<ClientAgent> {
   const configuration = agentConfiguration({
     datacenter: 'dc1',
@@ -68,13 +68,13 @@ function startAgent(last: number, token: string, asks: readonly string[] = []): 
   });
 }
 
-/** What writing a key through the agent ends with; null while it listens nowhere, or knows no server yet. */
+/** The outcome of writing a key through the agent, or null while the agent is not listening or knows no server. */
 const written = (last: number): Promise<string | null> =>
   consulClient(httpTransport({ scheme: 'http', host: addressOf(last), port: 8500 }))
     .writeKey({ key: 'shop/a', value: '1' })
     .catch(() => null);
 
-test('servers certify an agent for 72 hours, and again without anybody’s help', async () => {
+test('servers issue an agent a 72-hour certificate, and reissue it automatically', async () => {
   await using agent = await startAgent(21, await issueToken(place, shop));
   expect(await until('the agent to write', () => written(21))).toBe('written');
   expect(await agent.said()).toContain('automatically upgraded to TLS');
@@ -82,7 +82,7 @@ test('servers certify an agent for 72 hours, and again without anybody’s help'
   const hours = (Date.parse(made?.valid_to ?? '') - Date.now()) / 3_600_000;
   expect(hours).toBeGreaterThan(71);
   expect(hours).toBeLessThanOrEqual(72);
-  // Another authority is why an agent asks for a new certificate before the old one ends.
+  // Changing the CA makes the agent request a new certificate before the old one expires.
   const transport = httpTransport({ scheme: 'http', host: addressOf(11), port: 8500 });
   const limited = certified('agents', ['nameConstraints=critical,excluded;DNS:dc1.consul']);
   await consulAuthority(transport, { token: first }).replace(limited);
@@ -94,8 +94,8 @@ test('servers certify an agent for 72 hours, and again without anybody’s help'
   expect(await written(21)).toBe('written');
 });
 
-// Safety rule: servers take whoever has the name of one for a server, and give it all data.
-test('an agent that asks for the name of a server is let in nowhere, once the authority may not name one', async () => {
+// Safety rule: servers treat any peer with a server's name as a server, and replicate all data to it.
+test('an agent that requests a server’s name is refused once the CA has name constraints', async () => {
   await using agent = await startAgent(22, await issueToken(place, shop), [serverName]);
   const seen = await until('its certificate', () => certificateOf(addressOf(22)));
   expect(seen.subjectaltname).toContain(serverName);
@@ -105,7 +105,7 @@ test('an agent that asks for the name of a server is let in nowhere, once the au
   });
 });
 
-test('an agent whose access was ended is certified no more', async () => {
+test('an agent whose access was revoked gets no new certificate', async () => {
   const token = await issueToken(place, shop);
   await endTokens(place, 'shop');
   await using agent = await startAgent(23, token);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { agentConfiguration } from './agent-configuration.js';
 
-test('an agent that servers certify has their authority and its token, and no certificate of its own', () => {
+test('an agent with auto_encrypt gets the CA certificate and its token, but no certificate file', () => {
   const told = {
     datacenter: 'prod',
     name: 'shop',

@@ -1,31 +1,31 @@
 import { compareVersions, readVersion } from '@moult/member-probe';
 
-/** Where the guide has the files of an agent put, and where packages of Consul look for its configuration. */
+/** The folder for an agent's files: the default of Consul's packages, and the one that the manual names. */
 const folder = '/etc/consul.d';
 
-/** What an application's own agent of Consul is told. */
+/** The inputs for the configuration of an application's Consul agent. */
 export interface AgentTold {
   readonly datacenter: string;
-  /** Its name, or the beginning of it where an application has several machines. */
+  /** The agent's node name, or its prefix if the application has several instances. */
   readonly name: string;
   readonly servers: readonly string[];
   readonly gossipKey: string;
   readonly token: string | null;
-  /** Whether servers answer calls by TLS. `named`: their certificates are known to have the name of a server. */
+  /** Whether servers accept RPC over TLS. `named`: their certificates also have a server's name, which the agent verifies. */
   readonly tls: 'off' | 'on' | 'named';
-  /**
-   * `servers`: they certify it, for 72 hours at a time and as long as its token is good. Absent: it has the certificate that lies beside its
-   * configuration.
-   */
+  /** `servers`: the servers issue the agent 72-hour certificates while its token is valid (`auto_encrypt`). Omit to use a certificate file. */
   readonly certifiedBy?: 'servers';
-  /** Version of the servers, in whose words it is configured. */
+  /** The servers' Consul version, which determines the option names. */
   readonly version: string;
 }
 
-/** Since this version settings of TLS have a section of their own. */
+/** The first Consul version with a separate `tls` block. */
 const sections = { major: 1, minor: 12, patch: 0 };
 
-/** Configuration of an agent on an application's machine. https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file. Pure. */
+/**
+ * Builds the configuration of an agent on an application's instance. Pure. Reference:
+ * https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file
+ */
 export function agentConfiguration(told: AgentTold): object {
   const { datacenter, name, servers, gossipKey, token, tls, certifiedBy } = told;
   const version = readVersion(told.version);

@@ -4,16 +4,16 @@ import type { ConsulAccessPlace } from './demand-token.js';
 import { applicationRules, policyNames } from './policies.js';
 import { type AccessStore, operatorSecretNames, serverSecretNames } from './secrets.js';
 
-/** What was issued to an application, as it is kept for operators; no secret is in it. */
+/** The record of an application's access, stored for operators. It contains no secret. */
 export interface ConsulApplication {
   readonly name: string;
-  /** It reads and writes keys that begin so, where servers ask for a token. */
+  /** The key prefix that the application may read and write if ACLs are enabled. */
   readonly prefix: string;
-  /** When its last certificate ends (ISO 8601); null where it has a token, which does not end. */
+  /** The expiry of its latest certificate (ISO 8601), or null if it has only a token, which does not expire. */
   readonly ends: string | null;
-  /** Its agent was given a certificate, and told to call servers with TLS. */
+  /** Set if its agent has a certificate and is configured to use TLS for RPC. */
   readonly agent?: 'certified' | undefined;
-  /** The authority that has signed its files, by `IssuingAuthority.name`. Absent: nobody noted it. */
+  /** The `IssuingAuthority.name` of the CA that signed its certificate. Older records omit it. */
   readonly authority?: string | undefined;
 }
 
@@ -26,7 +26,7 @@ const kept = z.object({
 
 const begins = operatorSecretNames.application('');
 
-/** Everything that was issued to applications. */
+/** Lists the access records of all applications. */
 export async function listApplications(
   operators: Pick<AccessStore, 'list' | 'read'>,
 ): Promise<readonly ConsulApplication[]> {
@@ -41,7 +41,7 @@ export async function listApplications(
   });
 }
 
-/** Keeps what was issued. */
+/** Stores an application's access record. */
 export async function keepApplication(
   operators: AccessStore,
   { name, ...rest }: ConsulApplication,
@@ -49,16 +49,19 @@ export async function keepApplication(
   await operators.replace(operatorSecretNames.application(name), JSON.stringify(rest));
 }
 
-/** Forgets an application. */
+/** Deletes an application's access record. */
 export async function forgetApplication(operators: AccessStore, name: string): Promise<void> {
   await operators.delete([operatorSecretNames.application(name)]);
 }
 
-/** Makes a token for an application, whose secret exists nowhere else. Of those before it the newest is good until the next one is issued. */
+/**
+ * Creates an ACL token for an application and returns its secret, which Moult does not store. The previous token stays valid; older ones
+ * are revoked.
+ */
 export async function issueToken(place: ConsulAccessPlace, application: ConsulApplication): Promise<string> {
   const acl = await managed(place);
   const policy = policyNames.application(application.name);
-  // Kept first: what a killed command has made is in the list, and can be ended.
+  // Store the record first, so that a token from an interrupted command is listed and can be revoked.
   await keepApplication(place.operators, application);
   await acl.setPolicy({ name: policy, rules: applicationRules(application) });
   const before = (await acl.tokens())
@@ -70,7 +73,7 @@ export async function issueToken(place: ConsulAccessPlace, application: ConsulAp
   return secret;
 }
 
-/** Takes all tokens of an application away, and its rules. */
+/** Revokes all of an application's tokens, and deletes its policy and its record. */
 export async function endTokens(place: ConsulAccessPlace, name: string): Promise<void> {
   const acl = await managed(place);
   const policy = policyNames.application(name);
@@ -80,7 +83,7 @@ export async function endTokens(place: ConsulAccessPlace, name: string): Promise
   await forgetApplication(place.operators, name);
 }
 
-/** With the first leader's token, which only operators know once servers ask for one. */
+/** An ACL client with the initial management token. */
 async function managed({ servers, acl, secrets }: ConsulAccessPlace): ReturnType<ConsulAccessPlace['acl']> {
   const [server = ''] = servers;
   const { first } = serverSecretNames;

@@ -25,12 +25,12 @@ import {
   serverSecretNames,
 } from './secrets.js';
 
-/** Who beside the operators may use a cluster, and who may do what in it. */
+/** Access control for Consul: certificates, ACL tokens, and the credentials of applications. */
 export const consulAccess: {
   readonly secretNames: {
-    /** Of what servers read. */
+    /** The names of the secrets that servers read. */
     readonly servers: typeof serverSecretNames;
-    /** Of what only operators may read. */
+    /** The names of the secrets that only operators may read. */
     readonly operators: typeof operatorSecretNames;
   };
   readonly secretsOf: typeof accessSecretsOf;
@@ -38,7 +38,7 @@ export const consulAccess: {
   readonly readMode: typeof readAccessMode;
   readonly renewCertificates: typeof renewCertificates;
   readonly issuingAuthority: typeof issuingAuthority;
-  /** How another authority takes the place of the one that signs certificates. */
+  /** The stages of a CA rotation. */
   readonly replaceAuthority: {
     readonly next: typeof authorityStageAfter;
     readonly says: typeof authorityStageSays;

@@ -4,40 +4,40 @@ import type { ConsulAcl } from '../client/acl.js';
 import { agentRules, moultRules, operatorRules, policyNames } from './policies.js';
 import { type AccessStore, operatorSecretNames, serverSecretNames } from './secrets.js';
 
-/** A cluster as whoever decides about access to it needs it. */
+/** The servers and secret stores that the access control functions work on. */
 export interface ConsulAccessPlace {
   readonly servers: readonly string[];
-  /** Access control through a server, with this token. */
+  /** Creates an ACL client for a server, with an optional token. */
   readonly acl: (server: string, token?: string) => Promise<ConsulAcl>;
-  /** The version that a server runs. Absent: all are new enough to begin to ask for tokens. */
+  /** Reads a server's Consul version. Omit to assume that all servers are new enough to enable ACLs while running. */
   readonly version?: (server: string) => Promise<string>;
-  /** What servers read. */
+  /** The secrets that servers read. */
   readonly secrets: AccessStore;
-  /** What only operators may read. */
+  /** The secrets that only operators may read. */
   readonly operators: AccessStore;
 }
 
-/** Why servers do not ask for tokens yet: they read what changed only when they start. */
+/** These servers must restart before the next stage, because they read the ACL mode only at startup. */
 export interface NotReadYet {
   readonly kind: 'not-read';
   readonly servers: readonly string[];
 }
 
-/** Why servers cannot begin to ask for tokens while they run: one of them has this version. */
+/** ACLs cannot be enabled on the running cluster, because a server has this version. */
 export interface TooOld {
   readonly kind: 'too-old';
   readonly version: string;
 }
 
 /**
- * The first server that knows tokens lets in who has none only since this version, as long as its leader knows nothing of them: an older one
- * refuses everybody, Moult included, and its roll would stop there. https://github.com/hashicorp/consul/pull/16200
+ * The oldest version on which ACLs can be enabled while running. Before it, the first server with ACLs refuses all requests, including
+ * Moult's, while the leader has no ACLs. https://github.com/hashicorp/consul/pull/16200
  */
 const beginsSince = { major: 1, minor: 15, patch: 0 };
 
 /**
- * Has servers ask everybody for a token, in an order in which no roll refuses anybody: first tokens count and nobody needs one, then everybody
- * does. In between every server starts anew; called again, it goes on. `if-wanted`: only where the cluster was created so.
+ * Enables ACLs in two stages so that no client is refused: tokens are first optional, then required. Every server must restart after each
+ * stage; call this again to continue. With `if-wanted`, it only sets up a cluster that was created with ACLs.
  */
 export async function demandToken(
   place: ConsulAccessPlace,
@@ -84,7 +84,7 @@ async function without(
   return (await Promise.all(each)).flat();
 }
 
-/** The tokens of the servers, of Moult and of people who look. Answers whether there was one to make. */
+/** Creates the tokens of the servers' agents, Moult and operators. Returns whether any was new. */
 async function makeTokens(place: ConsulAccessPlace, management: string): Promise<boolean> {
   const { servers, secrets, operators } = place;
   const [server = ''] = servers;
@@ -102,7 +102,7 @@ async function makeTokens(place: ConsulAccessPlace, management: string): Promise
     await acl.setPolicy({ name: policy, rules });
     if (known.includes(secretName)) continue;
     isNew = true;
-    // Of a command that was killed before it wrote the secret down.
+    // Delete tokens from a command that was killed before it stored their secret.
     for (const token of await acl.tokens())
       if (token.description === policy) await acl.deleteToken(token.accessor);
     const secret = randomUUID();

@@ -1,12 +1,12 @@
-/** Names of the policies that Moult makes; a token of one is described by its name. */
+/** The names of Moult's ACL policies. A token's description is the name of its policy. */
 export const policyNames = {
-  /** Consul's own, which allows everything. */
+  /** Consul's built-in policy with full access. */
   management: 'global-management',
-  /** Agents of the servers, for what they do by themselves. */
+  /** The policy of the servers' own agents. */
   agents: 'moult-agents',
-  /** Moult's own questions, its snapshots, and what it changes during an upgrade. */
+  /** The policy for Moult's queries, snapshots and changes during an upgrade. */
   moult: 'moult',
-  /** People who look. */
+  /** The read-only policy for operators. */
   operator: 'moult-operator',
   application: (name: string): string => `application-${name}`,
 } as const;
@@ -16,7 +16,7 @@ const quoted = (text: string): string => JSON.stringify(text);
 const rule = (resource: string, name: string, policy: 'read' | 'write'): string =>
   `${resource} ${quoted(name)} { policy = "${policy}" }`;
 
-/** What the agents of these servers may do: tell of themselves, and bring in a server that is not seen yet. Pure. */
+/** ACL rules that let the servers' agents register themselves and join other servers. Pure. */
 export function agentRules(servers: readonly string[]): string {
   return [
     ...servers.flatMap((name) => [rule('node', name, 'write'), rule('agent', name, 'write')]),
@@ -25,7 +25,7 @@ export function agentRules(servers: readonly string[]): string {
   ].join('\n');
 }
 
-/** What Moult needs. A snapshot holds everything, tokens included, so Consul gives it only to who may write rules. */
+/** The ACL rules of Moult's token. Taking a snapshot requires `acl:write`, because it contains all tokens. */
 export const moultRules: string = [
   'acl = "write"',
   'operator = "write"',
@@ -35,7 +35,7 @@ export const moultRules: string = [
   rule('key_prefix', 'moult/', 'write'),
 ].join('\n');
 
-/** What a person needs to look at everything, and change nothing. */
+/** The ACL rules for read-only access to everything. */
 export const operatorRules: string = [
   'operator = "read"',
   ...['agent', 'event', 'key', 'node', 'query', 'service', 'session'].map((resource) =>
@@ -43,7 +43,7 @@ export const operatorRules: string = [
   ),
 ].join('\n');
 
-/** What an application may do: use keys that begin so, and run an agent, services and locks under its own name. Pure. */
+/** The ACL rules of an application: its key prefix, and agents, services and sessions whose names begin with its name. Pure. */
 export function applicationRules({
   name,
   prefix,

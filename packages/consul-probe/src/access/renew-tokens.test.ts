@@ -8,7 +8,7 @@ import type { AccessStore } from './secrets.js';
 const before = { 'first-token': 'first', 'agent-token': 'agent' };
 const beforeOwn = { 'management-token': 'first', 'moult-token': 'moult', 'operator-token': 'operator' };
 
-/** A cluster that knows tokens by their secrets, and its stores; killed at the nth change of any. */
+/** A fake cluster with its valid tokens and secret stores. The nth write to any of them fails like a killed process. */
 function clusterOf(killedAt = Infinity): ConsulAccessPlace & { readonly known: Set<string> } {
   const known = new Set(['first', 'agent', 'moult', 'operator', 'of an application']);
   let changes = 0;
@@ -46,14 +46,14 @@ function clusterOf(killedAt = Infinity): ConsulAccessPlace & { readonly known: S
   };
 }
 
-/** Secrets of the cluster's own tokens, as they are stored. */
+/** The cluster's own tokens as they are stored. */
 async function storedIn({ secrets, operators }: ConsulAccessPlace): Promise<readonly string[]> {
   const told = await secrets.read(Object.keys(before));
   const own = await operators.read(Object.keys(beforeOwn));
   return [...new Set([...told.values(), ...own.values()])];
 }
 
-/** Does something until it is not killed any more. */
+/** Repeats an operation until it completes without being killed. */
 async function insisted<Result>(does: () => Promise<Result>): Promise<Result> {
   return does().catch((error: unknown) => {
     if (error instanceof Error && error.message === 'killed') return does();
@@ -61,8 +61,8 @@ async function insisted<Result>(does: () => Promise<Result>): Promise<Result> {
   });
 }
 
-// Safety rule: a server or a command that has read either set must get in until every server has read the same one.
-test('killed at any change, both sets open the cluster until one is settled, and that one alone afterwards', async () => {
+// Safety rule: both token sets must stay valid until every server has loaded the same one.
+test('after a kill at any write, both token sets are valid until one is settled, and only that one afterwards', async () => {
   for (const wanted of ['new', 'old'] as const) {
     for (let killedAt = 1; killedAt <= 24; killedAt += 1) {
       const cluster = clusterOf(killedAt);
@@ -81,7 +81,7 @@ test('killed at any change, both sets open the cluster until one is settled, and
   }
 });
 
-test('without a renewal there is nothing to go back to, and nothing to end', async () => {
+test('without a rotation there is nothing to roll back or revoke', async () => {
   const cluster = clusterOf();
   const known = [...cluster.known];
   expect(await storeTokens(cluster, 'old')).toBe('unchanged');

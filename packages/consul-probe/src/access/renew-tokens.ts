@@ -4,7 +4,7 @@ import type { ConsulAccessPlace } from './demand-token.js';
 import { policyNames } from './policies.js';
 import { operatorSecretNames, serverSecretNames } from './secrets.js';
 
-/** The cluster's own tokens: of the first leader, of the servers' agents, of Moult, and of people who look. */
+/** The cluster's own tokens: the initial management token, and those of the servers' agents, Moult and operators. */
 const setSchema = z.object({
   management: z.string(),
   agents: z.string(),
@@ -14,14 +14,14 @@ const setSchema = z.object({
 
 type TokenSet = z.infer<typeof setSchema>;
 
-/** Both sets, kept among what only operators may read until one of them opens nothing any more. */
+/** The operator-only secret that holds both token sets until one of them is revoked. */
 const copiesName = 'renewal-tokens';
 const copiesSchema = z.object({ old: setSchema, new: setSchema });
 
 /**
- * Stores the new tokens for servers and operators, or the old ones again. Both open the cluster until {@link settleTokens}, so servers may
- * read either. Killed anywhere, it is called again. `changed`: every server has to start anew before the tokens are settled. `unchanged`: the
- * cluster asks for none, or there are no others.
+ * Stores the new tokens, or the old ones for a rollback. Both sets stay valid until {@link settleTokens}, so servers may load either. Safe
+ * to repeat after a kill. Returns `changed` if every server must restart before the tokens are settled, and `unchanged` if there is no
+ * other set.
  */
 export async function storeTokens(
   place: ConsulAccessPlace,
@@ -30,7 +30,7 @@ export async function storeTokens(
   const { operators } = place;
   if (which === 'new') {
     const before = await storedTokens(place);
-    // Made once: a command that was killed goes on with those that servers may have read already.
+    // Generate the new set only once, because servers may already have loaded it before an interruption.
     await operators.ensure(copiesName, () => JSON.stringify({ old: before, new: newTokens() }));
   }
   const copies = await readCopies(place);
@@ -44,7 +44,10 @@ export async function storeTokens(
   return 'changed';
 }
 
-/** Ends the tokens of a renewal that are not stored. Every server must have read those that are: one that knows another first token makes it again. */
+/**
+ * Finishes a token rotation by revoking the set that is not stored. Every server must have loaded the stored set, because a leader
+ * recreates the initial management token that it was started with.
+ */
 export async function settleTokens(place: ConsulAccessPlace): Promise<void> {
   const copies = await readCopies(place);
   if (copies === null) return;

@@ -35,11 +35,11 @@ const filesOf = (authority: string, pair: string): Files => ({
 
 let cluster: Cluster;
 let agent: Member;
-/** Servers give it certificates themselves; it is told the authority alone. */
+/** An agent that gets its certificate from the servers (`auto_encrypt`) and has only the CA file. */
 let certifiedByServers: Member;
 let files: ReadonlyMap<string, Files>;
 
-/** What each server reads when it starts now. */
+/** The TLS files that each server would load if it started now. */
 async function stored(): Promise<typeof files> {
   const { authority, pair } = serverSecretNames;
   const read = await secrets.read([authority, ...servers.map(({ name }) => pair(name))]);
@@ -47,13 +47,13 @@ async function stored(): Promise<typeof files> {
   return new Map(servers.map(({ name }) => [name, filesOf(of(authority), of(pair(name)))]));
 }
 
-/** What an application is issued now, for its agent. */
+/** The TLS files that an application's agent would be issued now. */
 async function issued(): Promise<Files> {
   const { signing, trusted } = await issuingAuthority({ secrets, operators });
   return filesOf(trusted, await certificates.issue(signing, { name: 'shop', serviceAddress: '' }));
 }
 
-/** Writes by RPC from the applications' agents to a server, until one takes it. */
+/** Writes a key through each application's agent, retrying until a server accepts it. */
 async function write(key: string): Promise<void> {
   for (const { client, spec } of [agent, certifiedByServers]) {
     const answer = await until(`a server to take ${key} from ${spec.node}`, () =>
@@ -86,7 +86,7 @@ afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
 });
 
-it('servers and agents go on while another authority takes the place of theirs', async () => {
+it('servers and agents keep working during a CA rotation', async () => {
   const before = await issued();
   await write('before');
   const deleted = (): Promise<void> => Promise.resolve();
@@ -101,12 +101,12 @@ it('servers and agents go on while another authority takes the place of theirs',
       await cluster.settled();
       await write(`${String(to)}/${member.spec.node}`);
     }
-    // Consul reads new files without a new start.
+    // Consul reloads certificates without a restart.
     if (to === 'authority-signs')
       for (const one of [agent, certifiedByServers]) await one.reload(await issued());
     from = to;
   } while (from !== null);
-  // With its files from before, servers refuse it.
+  // Servers refuse an agent that still has files from the old CA.
   await agent.replace(agent.spec.hcl, before);
   const refused = await until('an answer of the agent', () =>
     agent.client.writeKey({ key: 'after', value: '1' }).then(

@@ -15,19 +15,19 @@ import {
 
 type Which = 'old' | 'new';
 
-/** What holds at a stage. */
+/** The state of the certificates at one stage of a CA rotation. */
 interface State {
-  /** Whose certificates servers accept. */
+  /** The CA whose certificates servers accept. */
   readonly trusts: Which | 'both';
-  /** Whose certificates applications are issued. */
+  /** The CA that signs applications' certificates. */
   readonly signs: Which;
-  /** Whose certificates servers have. */
+  /** The CA that has signed the servers' certificates. */
   readonly certified: Which;
 }
 
 /**
- * The stages in their order. Whatever two neighbours have read of them, they accept each other; every server has read one before the next is
- * written. An application that was issued anything since the new authority signs has files for all of them.
+ * The stages in order. Servers in adjacent stages accept each other, and every server loads a stage before the next is written. Files
+ * issued to an application while the new CA signs work in every stage.
  */
 const stages = {
   'authority-undone': { trusts: 'old', signs: 'old', certified: 'old' },
@@ -56,19 +56,19 @@ const says: Readonly<Record<Stage, string>> = {
   'authority-alone': 'servers trust only the new authority',
 };
 
-/** The stage after one. `back`: towards the old authority. Throws an Error for a stage that this version does not know. Pure. */
+/** The next stage, or the previous one for `back`. Throws an Error for an unknown stage. Pure. */
 export function authorityStageAfter(stage: string | null, direction: 'forward' | 'back'): string | null {
   if (stage === null && direction === 'back') return null;
   const at = order.indexOf(stageNamed(stage));
   return order[direction === 'forward' ? at + 1 : at - 1] ?? null;
 }
 
-/** A stage in words. Pure. */
+/** Describes a stage for the operator. Pure. */
 export function authorityStageSays(stage: string): string {
   return says[stageNamed(stage)];
 }
 
-/** Before a replacement everything is as after one that was undone. */
+/** Null, the state before a rotation, is the same as the state after a rollback. */
 function stageNamed(name: string | null): Stage {
   const found = name === null ? order[0] : order.find((one) => one === name);
   if (found !== undefined) return found;
@@ -77,17 +77,17 @@ function stageNamed(name: string | null): Stage {
   );
 }
 
-/** How a stage is written. */
+/** The dependencies for writing a stage. */
 interface Means {
   readonly servers: readonly ServerNamed[];
   readonly certificates: Certificates;
-  /** Waits until a secret that was deleted can be made again. */
+  /** Waits until a deleted secret can be created again. */
   readonly deleted: () => Promise<void>;
 }
 
 /**
- * Writes what servers and operators read at a stage. Killed anywhere, it is called again with the same step. `changed`: every server has to
- * start anew before the next one.
+ * Writes the secrets of a CA rotation stage. Safe to repeat after a kill. Returns `changed` if every server must restart before the next
+ * stage.
  */
 export async function writeAuthorityStage(
   stores: { readonly servers: AccessStore; readonly operators: AccessStore },
@@ -114,7 +114,7 @@ export async function writeAuthorityStage(
   return wants.trusts === has.trusts && wants.certified === has.certified ? 'unchanged' : 'changed';
 }
 
-/** The new authority, made once: servers may have read of it already. */
+/** Creates the new CA, but only once, because servers may already trust it. */
 async function prepare(operators: AccessStore, certificates: Certificates): Promise<AuthorityReplacement> {
   const known = await readAuthorities(operators);
   if (typeof known !== 'string') return known;
@@ -123,7 +123,7 @@ async function prepare(operators: AccessStore, certificates: Certificates): Prom
   return made;
 }
 
-/** Keeps the authority that signs, and no key of the other one. */
+/** Keeps the signing CA and deletes the other one's key. */
 async function settle(operators: AccessStore, deleted: Means['deleted']): Promise<void> {
   const authorities = await readAuthorities(operators);
   if (typeof authorities === 'string') return;
@@ -131,7 +131,7 @@ async function settle(operators: AccessStore, deleted: Means['deleted']): Promis
   const signing = signingOf(authorities);
   const isThere = (await operators.list()).includes(authority);
   if (!isThere || (await operators.read([authority])).get(authority) !== signing) {
-    // Not overwritten: earlier values of a secret can be read as long as it exists.
+    // Delete rather than overwrite, because SSM keeps a parameter's earlier values.
     await operators.delete([authority]);
     await deleted();
     await operators.ensure(authority, () => signing);
@@ -144,17 +144,17 @@ function trusted(authorities: AuthorityReplacement, trusts: State['trusts']): st
   return named.map((which) => certificateOf(authorities[which])).join('');
 }
 
-/** By what an application is issued its files. */
+/** The CA that issues applications' certificates. */
 export interface IssuingAuthority {
-  /** Its key and certificate, PEM. */
+  /** The CA's key and certificate, as PEM. */
   readonly signing: string;
-  /** By what it is known in records: the beginning of its public key's SHA-256. It stays when its certificate gets a new end. */
+  /** The CA's id in access records: a prefix of its public key's SHA-256, which does not change when the CA is extended. */
   readonly name: string;
-  /** Certificates by which the application knows the servers, whether a replacement of the authority goes on or back. */
+  /** The CA certificates that an application should trust. During a rotation this is both, so that a rollback also works. */
   readonly trusted: string;
 }
 
-/** Reads what an application is issued by now. */
+/** Reads the CA that currently issues applications' certificates. */
 export async function issuingAuthority({
   secrets,
   operators,
@@ -181,15 +181,15 @@ function nameOf(signing: string): string {
 }
 
 /**
- * Safety rule: names of applications that this step would shut out, because their files are of the authority that signs no longer: they
- * would refuse the servers' next certificates, or servers theirs.
+ * Safety rule: lists the applications that this step would lock out, because their files come from the CA that no longer signs. They would
+ * refuse the servers' next certificates, or the servers would refuse theirs.
  */
 export async function outdatedApplications(
   operators: Pick<AccessStore, 'list' | 'read'>,
   { from, to }: RotationStep,
 ): Promise<readonly string[]> {
   const [has, wants]: [State, State] = [stages[stageNamed(from)], stages[stageNamed(to)]];
-  // On the way back servers may have their old certificates at once: files since the new authority signs are good for both.
+  // A rollback may restore the servers' old certificates at once, because files issued by the new CA trust both CAs.
   const isCertified = wants.certified !== has.certified && wants.certified === wants.signs;
   const authorities = await readAuthorities(operators);
   if (to === null || typeof authorities === 'string' || (wants.trusts === 'both' && !isCertified)) return [];

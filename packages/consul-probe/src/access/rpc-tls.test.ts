@@ -8,7 +8,7 @@ const none = { CertFile: '', VerifyOutgoing: false, VerifyServerHostname: false 
 const certified = { ...none, CertFile: '/run/pair' };
 const calls = { ...certified, VerifyOutgoing: true };
 
-/** Settings as older and as newer versions of Consul tell them. */
+/** The same settings as older and newer Consul versions report them. */
 const toldBy = (settings: object, refuses?: boolean): readonly AgentSelf[] =>
   [
     { ...settings, VerifyIncomingRPC: refuses },
@@ -19,28 +19,31 @@ test.each([
   ['none', none, false, 'off'],
   ['accept', certified, false, 'on'],
   ['use', calls, false, 'on'],
-  // Without the check of names any agent's certificate would do for a server.
+  // Without hostname verification, any agent's certificate would pass as a server's.
   ['use', calls, true, 'on'],
   ['require', { ...calls, VerifyServerHostname: true }, true, 'named'],
-])('a server tells how it uses TLS for RPC, and agents call it so: %s', (does, settings, refuses, agent) => {
-  for (const self of toldBy(settings, refuses)) {
-    expect(rpcTlsOf(self)).toBe(does);
-    expect(agentTlsOf(rpcTlsOf(self))).toBe(agent);
-  }
-});
+])(
+  'a server’s RPC TLS mode is read from its settings and determines its agents’ mode: %s',
+  (does, settings, refuses, agent) => {
+    for (const self of toldBy(settings, refuses)) {
+      expect(rpcTlsOf(self)).toBe(does);
+      expect(agentTlsOf(rpcTlsOf(self))).toBe(agent);
+    }
+  },
+);
 
-// Safety rule: taken for a server without TLS, its agents would send tokens in the open.
+// Safety rule: if such a server were assumed to have no TLS, agents would send tokens in plain text.
 test.each([
   ['nothing', {}, undefined],
   ['no certificate', { ...calls, CertFile: undefined }, true],
   ['not how it calls', { ...calls, VerifyOutgoing: undefined }, true],
   ['not whom it answers', calls, undefined],
-])('a server that tells %s is not taken for one without TLS', (_, settings, refuses) => {
+])('a server that reports %s is not assumed to have no TLS', (_, settings, refuses) => {
   for (const self of toldBy(settings, refuses)) expect(rpcTlsOf(self)).toBe('not-told');
   expect(agentTlsOf('not-told')).toBe('on');
 });
 
-test('a cluster that was told nothing accepts both, and a word from elsewhere is not guessed', async () => {
+test('the default mode is accept, and an unknown mode is an error', async () => {
   expect(await readRpcTls(memoryStore())).toBe('accept');
   expect(await readRpcTls(memoryStore({ 'rpc-tls': 'require' }))).toBe('require');
   await expect(readRpcTls(memoryStore({ 'rpc-tls': 'yes' }))).rejects.toThrow(
@@ -56,8 +59,8 @@ const member = (name: string, more: Partial<GossipMember> = {}): GossipMember =>
   ...more,
 });
 
-// Safety rule: servers that require TLS refuse these agents, and their applications with them.
-test('agents without a certificate that is good still are named', () => {
+// Safety rule: servers that require TLS would refuse these agents, and so their applications.
+test('agents without a valid certificate are listed', () => {
   const members = [
     member('consul-1', { role: 'server' }),
     ...['orders-1', 'shop-1', 'shop-2', 'till', 'old-1'].map((name) => member(name)),
@@ -74,7 +77,7 @@ test('agents without a certificate that is good still are named', () => {
   expect(at('2026-01-02')).toEqual(['orders-1', 'till', 'old-1']);
 });
 
-test('an agent is configured in the words of its servers, and checks their names once they have them', () => {
+test('an agent uses the option names of its servers’ version, and verifies their hostname once they have one', () => {
   const told = {
     datacenter: 'prod',
     name: 'shop',
@@ -97,6 +100,6 @@ test('an agent is configured in the words of its servers, and checks their names
     ...base,
     tls: { internal_rpc: { ...files, verify_server_hostname: true } },
   });
-  // A server without a certificate refuses calls by TLS.
+  // A server without a certificate refuses RPC over TLS.
   expect(agentConfiguration({ ...told, tls: 'off' })).toEqual({ ...base, acl });
 });

@@ -5,12 +5,12 @@ import type { ConsulApplication } from './applications.js';
 import { type AccessStore, serverSecretNames } from './secrets.js';
 
 /**
- * How a server calls others, and lets itself be called (RPC). `accept`: it calls without TLS, and answers calls with and without. `use`: it
- * calls with TLS. `require`: it refuses calls without, and checks that who says to be a server is one.
+ * A server's use of TLS for RPC. `accept`: it connects without TLS and accepts both. `use`: it connects with TLS. `require`: it also
+ * refuses connections without TLS and verifies the hostnames of servers.
  */
 export type RpcTls = 'accept' | 'use' | 'require';
 
-/** What servers are told; `accept` where they are told nothing. */
+/** Reads the servers' stored RPC TLS mode. Default: `accept`. */
 export async function readRpcTls(servers: Pick<AccessStore, 'list' | 'read'>): Promise<RpcTls> {
   const { rpcTls } = serverSecretNames;
   if (!(await servers.list()).includes(rpcTls)) return 'accept';
@@ -19,7 +19,7 @@ export async function readRpcTls(servers: Pick<AccessStore, 'list' | 'read'>): P
   throw new Error(`the secret ${rpcTls} must be accept, use or require`);
 }
 
-/** What a server does by its own words. `none`: it has no certificate, and refuses calls with TLS. `not-told`: it leaves some of that out. Pure. */
+/** The RPC TLS mode that a server reports. `none`: it has no certificate and refuses TLS. `not-told`: its report lacks a setting. Pure. */
 export function rpcTlsOf(self: AgentSelf): RpcTls | 'none' | 'not-told' {
   const certificate = settingOf(self, 'TLS.InternalRPC.CertFile', 'CertFile');
   const calls = settingOf(self, 'TLS.InternalRPC.VerifyOutgoing', 'VerifyOutgoing');
@@ -33,8 +33,8 @@ export function rpcTlsOf(self: AgentSelf): RpcTls | 'none' | 'not-told' {
 }
 
 /**
- * How an application's agent is to call servers that do this. It goes without TLS only where they say that they have none: an agent that they
- * refuse is noticed, one that sends in the open is not. Pure.
+ * The TLS mode for an application's agent, given the servers' mode. TLS is off only if they report having no certificate, because a refused
+ * connection gets noticed and an unencrypted one does not. Pure.
  */
 export function agentTlsOf(does: ReturnType<typeof rpcTlsOf>): AgentTold['tls'] {
   if (does === 'none') return 'off';
@@ -42,8 +42,8 @@ export function agentTlsOf(does: ReturnType<typeof rpcTlsOf>): AgentTold['tls'] 
 }
 
 /**
- * Names of agents that run on machines of applications and were given no certificate that is good still: servers that require TLS would
- * refuse them. An agent of an application has a name that begins with the application's. `now`: milliseconds since the epoch. Pure.
+ * The names of live client agents that have no valid certificate, which servers that require TLS would refuse. An agent belongs to the
+ * application whose name is a prefix of its own. `now` is in milliseconds since the epoch. Pure.
  */
 export function agentsWithoutCertificate(
   members: readonly GossipMember[],

@@ -4,13 +4,13 @@ import { z } from 'zod';
 
 /** Names of the secrets that servers read. See `images/consul` for their use. */
 export const serverSecretNames = {
-  /** The CA of the certificates below. */
+  /** The CA certificate that signs the servers' certificates. */
   authority: 'https-ca',
-  /** Key and certificate of one server towards clients. */
+  /** A server's key and certificate for client connections. */
   pair: (node: string): string => `https-${node}`,
   /** `deny`: requests without a token are refused. `allow`: tokens apply but are optional. `off`: there are no tokens. */
   mode: 'acl-mode',
-  /** How servers call each other, as `RpcTls` says it. */
+  /** The servers' use of TLS for RPC; see `RpcTls`. */
   rpcTls: 'rpc-tls',
   agent: 'agent-token',
   /** A token with full access, which the first leader creates. */
@@ -42,10 +42,10 @@ export async function readAccessMode(
   return (await servers.read([mode])).get(mode) ?? 'off';
 }
 
-/** Where secrets are kept. `ClusterSecrets` of `@moult/aws` is one. */
+/** A secret store, such as `ClusterSecrets` of `@moult/aws`. */
 export type AccessStore = Omit<SecretStore, 'path' | 'deleteAll'>;
 
-/** How certificates are made. */
+/** The functions that create certificates. */
 export interface Certificates {
   /** The key and certificate of a new CA, in one PEM text. */
   newAuthority(): Promise<string>;

@@ -10,7 +10,7 @@ import { command, running } from '../test-support/command.js';
 import { looksUntil } from '../test-support/looks.js';
 import { describeMemberReason } from '../health/reason.js';
 
-/** How a member that does not answer is described, up to the cause. */
+/** The start of the description of an unreachable member, without the cause. */
 const unreachable = describeMemberReason({ kind: 'silent', because: '' });
 
 const moment = z.object({
@@ -39,13 +39,13 @@ describe('the command, against a real cluster', () => {
   });
   afterAll(() => cluster[Symbol.asyncDispose]());
 
-  it('check says healthy with code 0 and one sentence', async () => {
+  it('check reports a healthy cluster in one sentence with exit code 0', async () => {
     const { code, out, err } = await command('check', ...addresses);
     expect({ code, err }).toEqual({ code: 0, err: '' });
     expect(out).toMatch(/^Healthy: consul-\d .* 3 voters.* term \d+.* 1 .*\n$/);
   });
 
-  it('check of only some members is not healthy: the others are not known', async () => {
+  it('check of only some members is unhealthy, because the others are unknown', async () => {
     const { code, out, err } = await command('check', ...addresses.slice(0, 2));
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toMatch(/^Unhealthy: consul-\d \([\d.]+:8300\) .*not asked[^\n]+\.\n$/);
@@ -57,7 +57,7 @@ describe('the command, against a real cluster', () => {
     expect(JSON.parse(out)).toMatchObject({ kind: 'healthy', reasons: [], sentences: [], healthyVoters: 3 });
   });
 
-  it('watch shows a leader’s end and what it cost, and stops cleanly at Ctrl-C', async () => {
+  it('watch shows a leader’s failure and the write outage, and stops cleanly at Ctrl-C', async () => {
     await using watching = running('watch', '--json', '--interval', '250ms', ...addresses);
     const moments = (): readonly z.infer<typeof moment>[] =>
       watching.lines().map((line) => moment.parse(JSON.parse(line)));
@@ -87,7 +87,7 @@ describe('the command, against a real cluster', () => {
     expect(left.entries).toEqual([]);
   });
 
-  it('watch without a terminal prints a line a look, and with --no-writes writes nothing', async () => {
+  it('watch without a terminal prints one line per observation, and with --no-writes writes nothing', async () => {
     const { client } = await cluster.leader();
     await using watching = running('watch', '--no-writes', '--interval', '100ms', ...addresses);
     await until('three lines', () => Promise.resolve(watching.lines().length >= 3 ? true : null));
@@ -118,8 +118,8 @@ describe('the command, against a real cluster', () => {
   });
 });
 
-describe('the command, against nothing', () => {
-  it('check says so in one sentence, with code 2', async () => {
+describe('the command, with no server listening', () => {
+  it('check reports it in one sentence, with exit code 2', async () => {
     const { code, out, err } = await command('check', '--address', '127.0.0.1:1');
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err.split('\n')).toHaveLength(2);

@@ -27,7 +27,7 @@ describe('bad input gives one sentence and code 1:', () => {
   });
   afterAll(() => rm(folder, { recursive: true, force: true }));
 
-  it('an address that is Consul’s own is given twice without a port and with it', async () => {
+  it('the same address is given twice, with and without the default port', async () => {
     const { code, err } = await run('check', '--address', 'a', '--address', 'http://a:8500');
     expect({ code, err }).toEqual({
       code: 1,
@@ -43,7 +43,7 @@ describe('bad input gives one sentence and code 1:', () => {
   });
 });
 
-it('a member that answers and does not let us ask is not called silent, and the option that helps is named', async () => {
+it('a member that denies access is not reported as unreachable, and --token-file is suggested', async () => {
   const server = createServer((_, response) => {
     response.writeHead(403).end('Permission denied');
   });
@@ -58,7 +58,7 @@ it('a member that answers and does not let us ask is not called silent, and the 
   expect(err).toMatch(/\nnext: .*--token-file/);
 });
 
-it('help is an answer, with code 0', async () => {
+it('help exits with code 0', async () => {
   const { code, out } = await run('check', '--help');
   expect(code).toBe(0);
   expect(out).toContain('--token-file <path>');

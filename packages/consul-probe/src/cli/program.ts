@@ -21,7 +21,7 @@ const probe: Probe<ConsulClient, ClusterReason, MemberNumbers> = {
   },
 };
 
-/** Runs a command line and answers with the exit code. Bad input gives one sentence and code 1. */
+/** Runs the command line and returns the exit code. Invalid input prints one sentence and returns 1. */
 export function runProgram(args: readonly string[], around: ProgramContext): Promise<number> {
   return run(probe, args, around);
 }

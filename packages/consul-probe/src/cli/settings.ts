@@ -7,7 +7,7 @@ export const ownOptions: readonly (readonly [string, string])[] = [
   ['--token-file <path>', 'file with an ACL token'],
 ];
 
-/** Clients for what was typed; opens nothing but the token file. */
+/** Creates a client for each address on the command line. It reads the token file but opens no connection. */
 export async function connect(typed: ProbeArguments): Promise<readonly ConsulClient[] | Bad> {
   const { tokenFile } = typed.options;
   const access: { readonly token?: string } | Bad = tokenFile === undefined ? {} : await readToken(tokenFile);
@@ -17,7 +17,7 @@ export async function connect(typed: ProbeArguments): Promise<readonly ConsulCli
   );
 }
 
-// What HTTP allows in a header; a file with more than a token in it is another file.
+// The characters that HTTP allows in a header. A file with anything else is probably the wrong file.
 const tokenText = z
   .string()
   .trim()

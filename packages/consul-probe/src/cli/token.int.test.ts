@@ -12,13 +12,13 @@ import { command, running } from '../test-support/command.js';
 import { looksUntil } from '../test-support/looks.js';
 import { describeMemberReason } from '../health/reason.js';
 
-/** What the README says a token needs. */
+/** The ACL rules that the README lists for the probe's token. */
 const rules = [
   ...['agent_prefix "" { policy = "read" }', 'node_prefix "" { policy = "read" }', 'operator = "read"'],
   'key_prefix "moult/watch/" { policy = "write" }',
 ].join('\n');
 
-describe('where access control is on', () => {
+describe('with ACLs enabled', () => {
   const master = randomUUID();
   let cluster: Cluster;
   let folder: string;
@@ -37,7 +37,7 @@ describe('where access control is on', () => {
     await rm(folder, { recursive: true, force: true });
   });
 
-  it('check without a token does not know how the cluster is, and says what was refused', async () => {
+  it('check without a token reports unknown health and the refused request', async () => {
     const { code, err } = await command('check', ...addresses);
     expect(code).toBe(1);
     expect(err).toContain(
@@ -68,7 +68,7 @@ describe('where access control is on', () => {
   });
 });
 
-/** A token with a policy of its own, made with the token that may do everything. */
+/** Creates a token with only the documented rules, using the management token. */
 async function limitedToken(cluster: Cluster, master: string): Promise<string> {
   const put = async (what: string, body: unknown): Promise<{ ID?: string; SecretID?: string }> => {
     const answer = await fetch(`${cluster.members[0]?.url ?? ''}/v1/acl/${what}`, {
@@ -79,7 +79,7 @@ async function limitedToken(cluster: Cluster, master: string): Promise<string> {
     if (!answer.ok) throw new Error(`${what}: ${String(answer.status)} ${await answer.text()}`);
     return (await answer.json()) as { ID?: string; SecretID?: string };
   };
-  // Access control is ready a moment after the leader is.
+  // The ACL system becomes ready shortly after the leader election.
   const policy = await until('access control', () =>
     put('policy', { Name: 'probe', Rules: rules }).catch(() => null),
   );

@@ -8,33 +8,30 @@ import { ConsulRefused } from './refused.js';
 export interface AclToken {
   readonly accessor: string;
   readonly description: string;
-  /** ISO 8601. */
+  /** The creation time (ISO 8601). */
   readonly made: string;
 }
 
-/**
- * Consul's access control through one agent. Secrets are in no error.
- * https://developer.hashicorp.com/consul/api-docs/acl
- */
+/** A client of Consul's ACL API on one agent. Errors never contain secrets. https://developer.hashicorp.com/consul/api-docs/acl */
 export interface ConsulAcl {
-  /** Whether this agent has access control at all, whatever it then allows. */
+  /** Whether ACLs are enabled on this agent, whatever the default policy. */
   isOn(more?: CallOptions): Promise<boolean>;
-  /** Whether this agent refuses whoever has no token. */
+  /** Whether this agent refuses requests without a token. */
   asks(more?: CallOptions): Promise<boolean>;
-  /** Makes a policy, or gives it these rules. */
+  /** Creates a policy, or replaces its rules. */
   setPolicy(policy: { readonly name: string; readonly rules: string }, more?: CallOptions): Promise<void>;
-  /** One that is gone already is no error. */
+  /** Deletes a policy if it exists. */
   deletePolicy(name: string, more?: CallOptions): Promise<void>;
   tokens(more?: CallOptions): Promise<readonly AclToken[]>;
-  /** The accessor of the token that this client asks with; null: Consul knows no such token. */
+  /** The accessor of this client's token, or null if Consul does not know the token. */
   ownAccessor(more?: CallOptions): Promise<string | null>;
-  /** Makes a token of one policy, described by its name, and gives the secret. One that exists with this secret stays as it is. */
+  /** Creates a token with this secret and one policy, whose name becomes the description. An existing token is left unchanged. */
   makeToken(wanted: { readonly policy: string; readonly secret: string }, more?: CallOptions): Promise<void>;
-  /** One that is gone already is no error. */
+  /** Deletes a token if it exists. */
   deleteToken(accessor: string, more?: CallOptions): Promise<void>;
 }
 
-/** Consul itself waits for its leader. */
+/** Longer than the 7 s for which Consul waits for a leader. */
 const defaultDeadlineMs = 10_000;
 
 const policies = z.array(z.object({ ID: z.string(), Name: z.string() }));
@@ -55,7 +52,7 @@ const tokens: z.ZodType<readonly AclToken[]> = z.array(
     })),
 );
 
-/** Access control as one agent reaches it, with a token that may write rules. */
+/** Creates an ACL client for one agent. Changes need a token with `acl:write`. */
 export function consulAcl(transport: Transport, options: ClientOptions = {}): ConsulAcl {
   const { token = null, deadlineMs = defaultDeadlineMs } = options;
   const caller: Caller = { transport, token, deadlineMs };
@@ -66,7 +63,7 @@ export function consulAcl(transport: Transport, options: ClientOptions = {}): Co
   };
   return {
     isOn: async (more = {}) => {
-      // 401 is what an agent without access control says; 403 or an answer, one that has it.
+      // An agent without ACLs responds 401. With ACLs it responds 403 or 200.
       const refusal = await refusalOf(ask(nobody, { ...more, method: 'GET', path: '/v1/acl/token/self' }));
       return refusal?.status !== 401;
     },

@@ -2,29 +2,29 @@ import { type CallOptions, goDurationMs } from '@moult/member-probe';
 import { z } from 'zod';
 import { askFor, type Caller } from './ask.js';
 
-/** Raft as one server sees itself. */
+/** One server's own Raft statistics. */
 export interface RaftStats {
   readonly state: 'leader' | 'follower' | 'candidate' | 'other';
   readonly term: number;
   readonly appliedIndex: number;
   readonly commitIndex: number;
   readonly lastLogIndex: number;
-  /** Milliseconds since the leader was heard; 0 on the leader; null when it never was. */
+  /** Milliseconds since the last contact with the leader: 0 on the leader, null if there never was any. */
   readonly lastContactMs: number | null;
   readonly protocolVersion: number;
 }
 
-/** What an agent says of itself. */
+/** An agent's own state, from `/v1/agent/self`. */
 export interface AgentSelf {
   readonly node: string;
   readonly nodeId: string;
   readonly datacenter: string;
   readonly version: string;
-  /** null: the agent is a client and has no raft. */
+  /** Null for a client agent, which does not run Raft. */
   readonly raft: RaftStats | null;
-  /** Whether gossip is encrypted now; null when the agent does not say. */
+  /** Whether gossip is encrypted, or null if the agent does not report it. */
   readonly gossipEncrypted: boolean | null;
-  /** Its running configuration, field names as in Consul's own runtime configuration; secrets come as "hidden". */
+  /** The agent's runtime configuration (`DebugConfig`), with Consul's field names. Secrets appear as "hidden". */
   readonly settings: Readonly<Record<string, unknown>>;
 }
 
@@ -84,12 +84,12 @@ const self: z.ZodType<AgentSelf> = z
     settings: DebugConfig ?? {},
   }));
 
-/** What the agent says of itself: never forwarded, so it is evidence about this member. Needs `agent:read`. */
+/** Reads an agent's own state. Consul never forwards this request, so the answer describes this member. Needs `agent:read`. */
 export function agentSelf(caller: Caller, options: CallOptions): Promise<AgentSelf> {
   return askFor(caller, { ...options, method: 'GET', path: '/v1/agent/self' }, self);
 }
 
-/** A member as gossip has it on the answering agent. */
+/** A member of the gossip pool, as the queried agent sees it. */
 export interface GossipMember {
   readonly name: string;
   readonly address: string;
@@ -116,7 +116,7 @@ const members: z.ZodType<readonly GossipMember[]> = z.array(
     })),
 );
 
-/** Gossip's members as this agent sees them. */
+/** Lists the members of the gossip pool, as this agent sees them. */
 export function agentMembers(caller: Caller, options: CallOptions): Promise<readonly GossipMember[]> {
   return askFor(caller, { ...options, method: 'GET', path: '/v1/agent/members' }, members);
 }

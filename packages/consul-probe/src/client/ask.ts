@@ -13,23 +13,23 @@ import {
 import type { z } from 'zod';
 import { ConsulRefused } from './refused.js';
 
-/** What goes with every call of one client. */
+/** The transport, token and default deadline of a client's requests. */
 export interface Caller {
   readonly transport: Transport;
   readonly token: string | null;
   readonly deadlineMs: number;
 }
 
-/** One question. */
+/** One HTTP request to an agent. */
 export interface Question extends CallOptions {
   readonly method: TransportRequest['method'];
   readonly path: string;
   readonly body?: string | Uint8Array;
-  /** Statuses that carry an answer beside 200. */
+  /** HTTP statuses, in addition to 200, that are not errors. */
   readonly accept?: readonly number[];
 }
 
-/** An answer that was read to its end. */
+/** A response whose body has been read completely. */
 export interface Answered {
   readonly asked: Asked;
   readonly status: number;
@@ -37,14 +37,14 @@ export interface Answered {
   readonly text: string;
 }
 
-/** Asks and hands the open answer to `read`, all of it within the deadline. */
+/** Sends a request and passes the streaming response to `read`, all within the deadline. */
 export function withAnswer<T>(
   caller: Caller,
   question: Question,
   read: (answer: TransportAnswer, asked: Asked) => Promise<T>,
 ): Promise<T> {
   const { method, path } = question;
-  // A token is sent in a header and is therefore never part of the question.
+  // This text appears in errors. It cannot contain the token, which is sent in a header.
   const asked: Asked = { member: caller.transport.label, question: `${method} ${path}` };
   const deadlineMs = question.deadlineMs ?? caller.deadlineMs;
   return withinDeadline(asked, { ...question, deadlineMs }, async (signal) => {
@@ -63,7 +63,7 @@ export function withAnswer<T>(
   });
 }
 
-/** Asks and reads the whole answer as text. */
+/** Sends a request and reads the whole response as text. */
 export function ask(caller: Caller, question: Question): Promise<Answered> {
   return withAnswer(caller, question, async (answer, asked) => ({
     asked,
@@ -73,7 +73,7 @@ export function ask(caller: Caller, question: Question): Promise<Answered> {
   }));
 }
 
-/** Asks and reads the answer through a schema. */
+/** Sends a request and parses the response with a schema. */
 export async function askFor<T>(caller: Caller, question: Question, schema: z.ZodType<T>): Promise<T> {
   return parseAnswer(await ask(caller, question), schema);
 }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { fakeAgent } from '../test-support/fake-agent.js';
 import { consulAuthority } from './authority.js';
 
-test('the authority that signs is the active one; before the first there is none', async () => {
+test('the current CA is the active root, or null before there is one', async () => {
   const root = (RootCert: string, Active: boolean): object => ({ ID: RootCert, RootCert, Active });
   const told = (json: object) => consulAuthority(fakeAgent(() => ({ json })).transport).current();
   const both = { TrustDomain: 'a.consul', Roots: [root('old', false), root('new', true)] };
@@ -11,7 +11,7 @@ test('the authority that signs is the active one; before the first there is none
   expect(await told({ Roots: [] })).toBe(null);
 });
 
-test('another one is given to Consul with its key, in the body alone', async () => {
+test('a new CA is sent to Consul with its key, only in the request body', async () => {
   const agent = fakeAgent(() => ({}));
   await consulAuthority(agent.transport, { token: 'first' }).replace({ certificate: 'c', key: 'k' });
   expect(agent.requests).toMatchObject([
@@ -24,7 +24,7 @@ test('another one is given to Consul with its key, in the body alone', async () 
   ]);
 });
 
-test('one that somebody has configured is told from the one that Consul makes by itself', async () => {
+test('a custom CA is distinguished from the one that Consul generates', async () => {
   const told = (json: object) => consulAuthority(fakeAgent(() => ({ json })).transport).origin();
   expect(await told({ Provider: 'consul', Config: { LeafCertTTL: '72h' } })).toBe('made');
   expect(await told({ Provider: 'consul', Config: null })).toBe('made');

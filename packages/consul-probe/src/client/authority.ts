@@ -3,26 +3,26 @@ import { z } from 'zod';
 import { ask, askFor, type Caller } from './ask.js';
 import type { ClientOptions } from './client.js';
 
-/** An authority that signs, as everybody may know it. */
+/** The public part of Consul's active CA. */
 interface AuthoritySeen {
-  /** PEM. */
+  /** The CA certificate, as PEM. */
   readonly certificate: string;
-  /** The cluster's name in certificates: an authority for it has to have the URI `spiffe://TRUSTDOMAIN`. */
+  /** The cluster's trust domain. A CA certificate for it must have the URI `spiffe://TRUSTDOMAIN`. */
   readonly trustDomain: string;
 }
 
 /**
- * The authority by which Consul itself certifies agents and services, through one agent. Its leader makes one by itself.
+ * A client for the CA with which Consul issues certificates to agents and services. The leader generates one by default.
  * https://developer.hashicorp.com/consul/api-docs/connect/ca
  */
 export interface ConsulAuthority {
-  /** The one that signs; null: there is none yet. Needs no token. */
+  /** The active CA, or null if there is none yet. Needs no token. */
   current(more?: CallOptions): Promise<AuthoritySeen | null>;
-  /** Whether Consul has made it by itself, or somebody has configured it. Needs `operator:write`. */
+  /** Whether Consul generated the CA (`made`) or an operator configured it. Needs `operator:write`. */
   origin(more?: CallOptions): Promise<'made' | 'configured'>;
   /**
-   * Has Consul sign by this one, both in PEM. Agents get new certificates by themselves; what was signed before is accepted until it ends.
-   * Needs `operator:write`.
+   * Replaces the CA with this PEM certificate and key. Agents get new certificates automatically, and earlier ones stay valid until they
+   * expire. Needs `operator:write`.
    */
   replace(
     authority: { readonly certificate: string; readonly key: string },
@@ -30,7 +30,7 @@ export interface ConsulAuthority {
   ): Promise<void>;
 }
 
-/** Consul itself waits for its leader. */
+/** Longer than the 7 s for which Consul waits for a leader. */
 const defaultDeadlineMs = 10_000;
 
 const roots = z.object({
@@ -43,10 +43,10 @@ const configuration = z.object({
   Config: z.object({ PrivateKey: z.string().default(''), RootCert: z.string().default('') }).nullish(),
 });
 
-/** Where the authority is read and changed. */
+/** The API path of the CA configuration. */
 const path = '/v1/connect/ca/configuration';
 
-/** Consul's own authority as one agent reaches it. */
+/** Creates a client for Consul's CA API on one agent. */
 export function consulAuthority(transport: Transport, options: ClientOptions = {}): ConsulAuthority {
   const { token = null, deadlineMs = defaultDeadlineMs } = options;
   const caller: Caller = { transport, token, deadlineMs };

@@ -2,7 +2,7 @@ import { type CallOptions, goDurationMs, parseAnswer } from '@moult/member-probe
 import { z } from 'zod';
 import { ask, askFor, type Caller } from './ask.js';
 
-/** The leader's opinion of one server. It lags: an absence of a second may never show up in it. */
+/** Autopilot's view of one server. It lags, so an outage of a second may never appear in it. */
 export interface AutopilotServer {
   readonly id: string;
   readonly name: string;
@@ -13,13 +13,13 @@ export interface AutopilotServer {
   readonly serfStatus: string;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** Milliseconds since the server heard of the leader; null when the leader does not know (Consul prints -1ns). */
+  /** Milliseconds since the server's last contact with the leader, or null if the leader does not know (Consul prints -1ns). */
   readonly lastContactMs: number | null;
   /** When its health last changed, as Consul prints it (RFC 3339). */
   readonly stableSince: string;
 }
 
-/** The leader's report on all servers. */
+/** Autopilot's health report on all servers, from the leader. */
 export interface AutopilotHealth {
   readonly healthy: boolean;
   readonly failureTolerance: number;
@@ -73,7 +73,7 @@ const health: z.ZodType<AutopilotHealth> = z
     })),
   }));
 
-/** The leader's report. Status 429 means "something is unhealthy"; its body is the report all the same. */
+/** Reads autopilot's health report. Status 429 means that a server is unhealthy; the body is still the report. */
 export async function autopilotHealth(caller: Caller, options: CallOptions): Promise<AutopilotHealth> {
   const answer = await ask(caller, {
     ...options,
@@ -84,16 +84,16 @@ export async function autopilotHealth(caller: Caller, options: CallOptions): Pro
   return parseAnswer(answer, health);
 }
 
-/** What newer versions add to the report. */
+/** Autopilot's state, which newer Consul versions provide in addition to the health report. */
 export type AutopilotState =
   | { readonly kind: 'unsupported' }
   | {
       readonly kind: 'state';
       readonly healthy: boolean;
       readonly failureTolerance: number;
-      /** How many may be lost if servers that are no voters yet were promoted in time. */
+      /** How many servers could fail if the non-voters were promoted in time. */
       readonly optimisticFailureTolerance: number;
-      /** Raft ids. */
+      /** The leader's Raft ID. `voters` holds Raft IDs, too. */
       readonly leader: string;
       readonly voters: readonly string[];
     };
@@ -129,8 +129,8 @@ export interface AutopilotConfiguration {
   readonly minQuorum: number | null;
   readonly modifyIndex: number;
   /**
-   * Every field as it was read. A write replaces the whole configuration, so what is left out becomes zero: seen with
-   * 1.8.7, where a body with one field set LastContactThreshold to 0s and thereby made every follower unhealthy.
+   * Every field as it was read. A write replaces the whole configuration, so omitted fields become zero. With 1.8.7, a body with one field
+   * set LastContactThreshold to 0s, which made every follower unhealthy.
    */
   readonly raw: Readonly<Record<string, unknown>>;
 }
@@ -150,12 +150,12 @@ const configuration: z.ZodType<AutopilotConfiguration> = z
 
 const configurationPath = '/v1/operator/autopilot/configuration';
 
-/** Small, answered to every token, and asked consistently: the leader answers when it has applied all that it knows. */
+/** A cheap consistent read that any token may make. The leader responds only after it has applied its whole log. */
 const barrier = '/v1/catalog/service/consul?consistent';
 
 /**
- * Autopilot's settings as the leader has them. Consul reads them without any consistency: seen with 1.8.7, a leader that
- * had just been elected told of settings that were no longer true. So something else is asked consistently before.
+ * Reads autopilot's settings from the leader. Consul serves them without a consistency check, and with 1.8.7 a newly elected leader
+ * returned stale values, so a consistent read comes first as a barrier.
  */
 export async function autopilotConfiguration(
   caller: Caller,
@@ -165,16 +165,16 @@ export async function autopilotConfiguration(
   return askFor(caller, { ...options, method: 'GET', path: configurationPath }, configuration);
 }
 
-/** What can be changed in one write. */
+/** The autopilot settings that Moult changes. */
 export interface AutopilotChange {
   readonly cleanupDeadServers: boolean;
-  /** Left as it is when null. */
+  /** Null leaves MinQuorum unchanged. */
   readonly minQuorum: number | null;
 }
 
 /**
- * Changes two settings and leaves the others as they were read, by compare-and-set on the index they were read at.
- * `lost`: somebody else wrote in between, and nothing was changed.
+ * Changes two settings and keeps the others, with a compare-and-set on the index at which they were read. Returns `lost`, and changes
+ * nothing, if another client wrote in between.
  */
 export async function setAutopilotConfiguration(
   caller: Caller,

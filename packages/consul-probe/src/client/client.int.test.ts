@@ -14,7 +14,7 @@ describe('the client, against a real cluster', () => {
   });
   afterAll(() => cluster[Symbol.asyncDispose]());
 
-  it('reads what every member says of itself', async () => {
+  it('reads every member’s own state', async () => {
     for (const { client, spec } of cluster.members) {
       const self = await client.agentSelf();
       expect(self).toMatchObject({ node: spec.node, version: consulVersion, gossipEncrypted: false });
@@ -32,9 +32,9 @@ describe('the client, against a real cluster', () => {
     }
   });
 
-  it('reads the leader’s report, and knows that this version has no newer one and no transfer', async () => {
+  it('reads autopilot’s health, and detects that this version has no state API or leadership transfer', async () => {
     const leader = await cluster.leader();
-    // A new leader's report is empty for its first seconds, and says unhealthy by status 429.
+    // A new leader's report is empty for its first seconds, with status 429.
     await expect
       .poll(() => leader.client.autopilotHealth(), { timeout: 20_000 })
       .toMatchObject({ healthy: true, failureTolerance: 1, servers: { length: 3 } });
@@ -54,7 +54,7 @@ describe('the client, against a real cluster', () => {
       expect(entries.map(({ value }) => Buffer.from(value).toString())).toEqual(['one']);
       expect(freshness).toMatchObject({ knownLeader: true, index: entries[0]?.modifyIndex });
     }
-    // A follower's own copy comes a moment later.
+    // Replication to the follower takes a moment.
     const here = () => second.client.readPrefix('a b/', 'stale').then(({ entries }) => entries[0]?.key);
     await expect.poll(here, { timeout: 20_000 }).toBe(key);
     await first.client.deleteKey(key);
@@ -74,7 +74,7 @@ describe('the client, against a real cluster', () => {
     }
   });
 
-  it('goes through any stream that leads to the agent', async () => {
+  it('works over any stream that leads to the agent', async () => {
     const { address } = cluster.members[0]?.spec ?? { address: '' };
     let opened = 0;
     const transport = httpTransport(
@@ -95,7 +95,7 @@ describe('the client, against a real cluster', () => {
     expect(opened).toBe(3);
   });
 
-  it('gives up on a member that holds the connection and says nothing', async () => {
+  it('times out on a member that accepts the connection and never responds', async () => {
     const [follower] = await cluster.followers();
     if (follower === undefined) throw new Error('a follower was expected');
     await follower.pause();
@@ -123,8 +123,8 @@ describe('the client, against a real cluster', () => {
   });
 });
 
-describe('the client, against something that is not Consul', () => {
-  it('says so', async () => {
+describe('the client, against a server that is not Consul', () => {
+  it('reports an error', async () => {
     const server = createServer((_, answer) => answer.end('<html>hello</html>'));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     try {

@@ -8,12 +8,12 @@ const saying = (answer: FakeAnswer): ReturnType<typeof fakeAgent> => fakeAgent((
 const never = (): Promise<never> => new Promise(() => undefined);
 
 describe('a call', () => {
-  it('that is not answered in time is given up, even by a transport that forgets its signal', async () => {
+  it('without a response times out, even if the transport ignores its signal', async () => {
     const failed = fakeAgent(never).client().statusLeader({ deadlineMs: 20 });
     await expect(failed).rejects.toMatchObject({ name: 'MemberSilent', why: 'deadline', afterMs: 20 });
   });
 
-  it('whose body never ends is given up too', async () => {
+  it('whose body never ends times out too', async () => {
     const client = fakeAgent(never).client();
     const transport = {
       label: 'fake',
@@ -26,7 +26,7 @@ describe('a call', () => {
     await expect(client.statusLeader({ deadlineMs: 20 })).rejects.toBeInstanceOf(MemberSilent);
   });
 
-  it('ended by the caller rejects with the caller’s own reason', async () => {
+  it('aborted by the caller rejects with the caller’s own reason', async () => {
     const stop = new AbortController();
     const asked = fakeAgent(never).client().statusLeader({ signal: stop.signal });
     const reason = new Error('that is enough');
@@ -34,7 +34,7 @@ describe('a call', () => {
     await expect(asked).rejects.toBe(reason);
   });
 
-  it('whose connection fails says why, and which question it was', async () => {
+  it('whose connection fails reports the cause and the request', async () => {
     const client = fakeAgent(() => Promise.reject(new Error('connect ECONNREFUSED'))).client();
     const failed = client.statusPeers();
     await expect(failed).rejects.toThrow('fake: connect ECONNREFUSED (GET /v1/status/peers)');
@@ -44,7 +44,7 @@ describe('a call', () => {
     });
   });
 
-  it('answered with a refusal carries status and words', async () => {
+  it('that is refused reports the status and the message', async () => {
     const failed = saying({ status: 403, text: 'Permission denied' }).client().agentSelf();
     await expect(failed).rejects.toBeInstanceOf(ConsulRefused);
     await expect(failed).rejects.toMatchObject({ status: 403, says: 'Permission denied' });
@@ -61,7 +61,7 @@ describe('a call', () => {
     await expect(saying({ json }).client().raftPeers('own')).rejects.toThrow(/field Servers\.0\.Leader: /);
   });
 
-  it('answered without end is cut off at a limit', async () => {
+  it('with an endless response is cut off at a size limit', async () => {
     const text = `"${'x'.repeat(17 * 1024 * 1024)}"`;
     await expect(saying({ text }).client().statusLeader()).rejects.toThrow('longer than 16777216 bytes');
   });
@@ -85,7 +85,7 @@ describe('a token', () => {
 });
 
 describe('the client', () => {
-  it('takes status 429 of the health report for what it is: a report', async () => {
+  it('parses a health report that has status 429', async () => {
     const json = { Healthy: false, FailureTolerance: 0, Servers: null };
     await expect(saying({ status: 429, json }).client().autopilotHealth()).resolves.toEqual({
       healthy: false,
@@ -97,17 +97,17 @@ describe('the client', () => {
     });
   });
 
-  it('calls a leader nobody knows null', async () => {
+  it('returns null for an unknown leader', async () => {
     await expect(saying({ json: '' }).client().statusLeader()).resolves.toBeNull();
   });
 
-  it('knows when a version has no state report or no transfer', async () => {
+  it('detects a version without the state API or leadership transfer', async () => {
     const client = saying({ status: 404, text: '' }).client();
     await expect(client.autopilotState()).resolves.toEqual({ kind: 'unsupported' });
     await expect(client.transferLeader('id')).resolves.toEqual({ kind: 'unsupported' });
   });
 
-  it('hands leadership to the server named', async () => {
+  it('transfers leadership to the given server', async () => {
     const agent = saying({ json: { Success: true } });
     await expect(agent.client().transferLeader('a b')).resolves.toEqual({ kind: 'transferred' });
     expect(agent.requests[0]).toMatchObject({
@@ -149,7 +149,7 @@ describe('the client', () => {
     expect(agent.requests[0]?.path).toBe('/v1/kv/a/b%20c%3Fd?stale');
   });
 
-  it('does not believe a read that says nothing of its freshness', async () => {
+  it('rejects a read without freshness headers', async () => {
     const failed = saying({ json: [] }).client().readKey('a', 'default');
     await expect(failed).rejects.toThrow('header x-consul-index');
   });

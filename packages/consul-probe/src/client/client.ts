@@ -22,20 +22,20 @@ import {
 } from './raft.js';
 import { receiveSnapshot } from './snapshot.js';
 
-/** How a client asks. */
+/** Options of a Consul client. */
 export interface ClientOptions {
-  /** An ACL token. Sent as a header; in no error, no log and no property of the client. */
+  /** An ACL token. It is sent as a header and never appears in errors, logs or properties of the client. */
   readonly token?: string;
-  /** Milliseconds for calls that name no deadline of their own. */
+  /** The default deadline of a call, in milliseconds. */
   readonly deadlineMs?: number;
 }
 
-/** What a client's calls accept beside their own arguments. */
+/** The options that every call accepts. */
 type More = CallOptions;
 
 /**
- * Questions to one agent. Every call rejects with `ConsulSilent`, `ConsulRefused` or `ConsulUnreadable`, or with the
- * reason of the caller's own signal, and never outlives its deadline.
+ * A client of one agent's HTTP API. Every call finishes within its deadline. It rejects with `ConsulSilent`, `ConsulRefused` or
+ * `ConsulUnreadable`, or with the reason of the caller's abort signal.
  */
 export interface ConsulClient {
   readonly label: string;
@@ -63,7 +63,7 @@ export interface ConsulClient {
   receiveSnapshot(sink: ByteSink, more?: More & { readonly maxBytes?: number }): Promise<SnapshotReceived>;
 }
 
-/** Above Consul's own 7 s of waiting for a leader, so that its reason is heard instead of ours. */
+/** Longer than the 7 s for which Consul waits for a leader, so that callers get Consul's error instead of a timeout. */
 const defaultDeadlineMs = 10_000;
 
 /** A client of one agent over one transport. */

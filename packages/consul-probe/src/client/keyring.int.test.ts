@@ -6,7 +6,7 @@ import { consulKeyring } from './keyring.js';
 
 const newKey = (): string => randomBytes(32).toString('base64');
 
-it('a real cluster takes a new gossip key, uses it, and gives up the old one', async () => {
+it('a real cluster installs a new gossip key, uses it, and removes the old one', async () => {
   const [old, key] = [newKey(), newKey()];
   await using cluster = await Cluster.start({ extra: `encrypt = "${old}"` });
   const [first] = cluster.members;
@@ -17,7 +17,7 @@ it('a real cluster takes a new gossip key, uses it, and gives up the old one', a
     (await keyring.rings()).map(({ name, keys: found }) => [name, found]);
 
   expect(await keys()).toEqual([['LAN of dc1', new Map([[old, 3]])]]);
-  // A key that nobody has cannot be used, and the one in use cannot be removed.
+  // A key that is not installed cannot be used, and the primary key cannot be removed.
   await expect(keyring.use(key)).rejects.toThrow();
   await expect(keyring.remove(old)).rejects.toThrow();
   await keyring.install(key);

@@ -22,7 +22,7 @@ test('rings are read with how many agents have each key', async () => {
   ]);
 });
 
-test('since 1.10 Consul says which key agents send with', async () => {
+test('since 1.10 Consul reports the primary key', async () => {
   const keys = { Keys: { [old]: 3, [key]: 3 }, PrimaryKeys: { [key]: 3 } };
   const json = [{ WAN: false, Datacenter: 'prod', ...keys, NumNodes: 3 }];
   const [ring] = await consulKeyring(fakeAgent(() => ({ json })).transport).rings();

@@ -3,37 +3,36 @@ import { z } from 'zod';
 import { ask, askFor, type Caller } from './ask.js';
 import type { ClientOptions } from './client.js';
 
-/** One gossip ring as its agents have it: of a datacenter, or of all of them (WAN). */
+/** The keys of one gossip pool: a datacenter's LAN pool, or the WAN pool. */
 export interface GossipRing {
-  /** `LAN of prod`. */
+  /** The pool's display name, such as `LAN of prod`. */
   readonly name: string;
-  /** Agents that are alive in it. */
+  /** The number of live agents in the pool. */
   readonly agents: number;
-  /** How many of them have a key, by the key. */
+  /** For each key, the number of agents that have it. */
   readonly keys: ReadonlyMap<string, number>;
-  /** The keys that agents send with; more than one only while that changes. Absent: Consul is older than 1.10 and does not say it. */
+  /** The primary keys, with which agents encrypt; several only during a rotation. Consul before 1.10 does not report them. */
   readonly inUse?: readonly string[];
 }
 
 /**
- * The gossip keys of a cluster, as one server changes them everywhere. Each change rejects with `ConsulRefused` when an agent does not
- * follow. Keys are in no error.
- * https://developer.hashicorp.com/consul/api-docs/operator/keyring
+ * A client of the gossip keyring. One server applies each change to all agents, and the call rejects with `ConsulRefused` if any agent
+ * fails. Errors never contain keys. https://developer.hashicorp.com/consul/api-docs/operator/keyring
  */
 export interface ConsulKeyring {
   rings(more?: CallOptions): Promise<readonly GossipRing[]>;
-  /** Every agent takes messages with this key from now on; one that has it already is no error. */
+  /** Installs a key, so that every agent accepts messages encrypted with it. Idempotent. */
   install(key: string, more?: CallOptions): Promise<void>;
-  /** Every agent sends with this key from now on. All must have it. */
+  /** Makes a key the primary one on every agent. All agents must have it installed. */
   use(key: string, more?: CallOptions): Promise<void>;
-  /** No agent takes messages with this key any more. Refused for the one in use. */
+  /** Removes a key from every agent. Consul refuses to remove the primary key. */
   remove(key: string, more?: CallOptions): Promise<void>;
 }
 
-/** Consul itself waits for its agents; a ring of hundreds takes seconds. */
+/** Consul waits for all agents, which takes seconds in a pool of hundreds. */
 const defaultDeadlineMs = 30_000;
 
-/** Not by name: an error of the schema would show the name, which is a key. */
+/** Not `z.record`, whose errors would include the property name, which here is a secret key. */
 const keysSchema = z.custom<Readonly<Record<string, unknown>>>(
   (keys) => typeof keys === 'object' && keys !== null,
 );
@@ -55,7 +54,7 @@ const rings: z.ZodType<readonly GossipRing[]> = z.array(
     })),
 );
 
-/** The keyring as one server reaches it. */
+/** Creates a keyring client for one server. */
 export function consulKeyring(transport: Transport, options: ClientOptions = {}): ConsulKeyring {
   const { token = null, deadlineMs = defaultDeadlineMs } = options;
   const caller: Caller = { transport, token, deadlineMs };

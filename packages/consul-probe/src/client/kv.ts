@@ -3,17 +3,17 @@ import { z } from 'zod';
 import { type Answered, ask, askFor, type Caller } from './ask.js';
 
 /**
- * Who answers a read. `default`: the leader, as long as it believes to be one. `consistent`: the leader, after asking a
- * quorum. `stale`: the asked member itself, from its own data, leader or not.
+ * Consul's consistency mode for a read. `default`: the leader answers without confirming its leadership. `consistent`: the leader confirms
+ * it with a quorum first. `stale`: the queried member answers from its own data.
  */
 export type Consistency = 'default' | 'consistent' | 'stale';
 
 /** How fresh an answer is, from the headers every read carries. */
 export interface Freshness {
-  /** Raft index of the last change to what was asked for. */
+  /** The Raft index of the last change to the requested keys. */
   readonly index: number;
   readonly knownLeader: boolean;
-  /** Milliseconds since the answering member heard the leader. */
+  /** Milliseconds since the responding member's last contact with the leader. */
   readonly lastContactMs: number;
 }
 
@@ -27,7 +27,7 @@ export interface KeyValue {
   readonly modifyIndex: number;
 }
 
-/** Keys found, none of them being an answer like any other. */
+/** The result of a read. A missing key gives an empty list, not an error. */
 export interface KeysRead {
   readonly entries: readonly KeyValue[];
   readonly freshness: Freshness;
@@ -79,10 +79,7 @@ export async function kvRead(
   return { entries: answer.status === 404 ? [] : parseAnswer(answer, z.array(entry)), freshness: fresh };
 }
 
-/**
- * Writes a key. With `cas` only if the key still has that modify index (0: only if it does not exist); `lost` then
- * means that it has another one, and nothing was written.
- */
+/** Writes a key. With `cas`, it writes only if the key has that modify index (0: if it does not exist), and otherwise returns `lost`. */
 export async function kvWrite(
   caller: Caller,
   { key, value, cas }: { readonly key: string; readonly value: string | Uint8Array; readonly cas?: number },
@@ -93,7 +90,7 @@ export async function kvWrite(
   return written ? 'written' : 'lost';
 }
 
-/** Deletes one key; deleting an absent key is done already. */
+/** Deletes one key. A missing key is not an error. */
 export async function kvDelete(caller: Caller, key: string, options: CallOptions): Promise<void> {
   await askFor(caller, { ...options, method: 'DELETE', path: kvPath(key) }, z.boolean());
 }

@@ -5,7 +5,7 @@ import { ask, askFor, type Caller } from './ask.js';
 /** One entry of a member's peer list. */
 export interface RaftServer {
   readonly id: string;
-  /** The node's name as the answering member knows it; null while gossip has not told it. */
+  /** The node name, or null until the queried member has learnt it through gossip. */
   readonly node: string | null;
   /** Where the server listens for raft, `host:port`. */
   readonly address: string;
@@ -37,9 +37,8 @@ const servers: z.ZodType<readonly RaftServer[]> = z
   );
 
 /**
- * The raft peer set. `own`: as this member itself has it, also without a leader (`?stale`). `leader`: as the leader has
- * it; without one the agent waits about 7 s (its rpc_hold_timeout) and refuses with 500.
- * https://developer.hashicorp.com/consul/api-docs/operator/raft
+ * Reads the Raft peer set. `own`: this member's copy (`?stale`), which works without a leader. `leader`: the leader's copy; without a
+ * leader, the agent waits about 7 s (rpc_hold_timeout) and responds 500. https://developer.hashicorp.com/consul/api-docs/operator/raft
  */
 export function raftPeers(
   caller: Caller,
@@ -61,13 +60,13 @@ export function statusPeers(caller: Caller, options: CallOptions): Promise<reado
   return askFor(caller, { ...options, method: 'GET', path: '/v1/status/peers' }, z.array(z.string()));
 }
 
-/** Handed over, or why not. `unsupported`: Consul before 1.15 has no such call. */
+/** The outcome of a leadership transfer. `unsupported`: Consul before 1.15 has no such API. */
 export type Transfer =
   | { readonly kind: 'transferred' }
   | { readonly kind: 'declined' }
   | { readonly kind: 'unsupported' };
 
-/** Hands leadership to the server with this raft id. Without an id the leader would choose by itself. */
+/** Transfers leadership to the server with this Raft ID. Without an ID, the leader would choose the target. */
 export async function transferLeader(caller: Caller, id: string, options: CallOptions): Promise<Transfer> {
   const path = `/v1/operator/raft/transfer-leader?id=${encodeURIComponent(id)}`;
   const answer = await ask(caller, { ...options, method: 'POST', path, accept: [404] });

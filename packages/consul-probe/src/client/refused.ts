@@ -1,9 +1,9 @@
 import { type Asked, type Heard, MemberRefused } from '@moult/member-probe';
 
-/** The agent answered, and the answer is no. */
+/** An error response from a Consul agent. */
 export class ConsulRefused extends MemberRefused {
   override readonly name = 'ConsulRefused';
-  /** HTTP's. */
+  /** The HTTP status code. */
   readonly status: number;
 
   constructor(asked: Asked, status: number, says: string) {

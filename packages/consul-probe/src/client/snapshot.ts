@@ -6,16 +6,13 @@ import {
 } from '@moult/member-probe';
 import { type Caller, withAnswer } from './ask.js';
 
-/** A snapshot larger than this is refused unless the caller says otherwise: 2 GiB, far above what Consul is used for. */
+/** The default size limit of a snapshot: 2 GiB, far above Consul's usual data size. */
 export const defaultMaxSnapshotBytes: number = 2 * 1024 ** 3;
 
-/** Five minutes: a gigabyte over a slow tunnel. */
+/** Five minutes, enough for a gigabyte over a slow tunnel. */
 const snapshotDeadlineMs = 300_000;
 
-/**
- * Has the cluster make a snapshot and streams it to the sink. A broken download shows only when the archive is
- * inspected: Consul sends no length, so an end is no proof of completeness.
- */
+/** Takes a snapshot and streams it to the sink. Consul sends no Content-Length, so only inspecting the archive detects a truncated download. */
 export function receiveSnapshot(
   caller: Caller,
   sink: ByteSink,

@@ -9,7 +9,7 @@ import { consulDriver } from './driver.js';
 import { consulRules } from './rules.js';
 import { traitsOf } from './traits.js';
 
-/** Answers of versions that do not run here, written by hand from the sources that each file names; its note says what they leave open. */
+/** Responses of Consul versions that the tests cannot run, written by hand. Each file names its sources and what they leave uncertain. */
 const folder = join(import.meta.dirname, '../../testdata/contract');
 
 const answer = z.strictObject({
@@ -23,7 +23,7 @@ const contract = z.strictObject({
   sources: z.array(z.url()).min(1),
   common: z.record(z.string(), answer),
   members: z.record(z.string(), z.record(z.string(), answer)),
-  /** To whoever asks the leader to hand over. */
+  /** The response to a leadership transfer request. */
   handOver: answer,
   refusals: z.array(
     z.strictObject({
@@ -50,16 +50,16 @@ const none: SnapshotStore = {
 const selfPath = 'GET /v1/agent/self';
 const selfSchema = z.looseObject({ Stats: z.looseObject({ raft: z.looseObject({ state: z.string() }) }) });
 
-/** What an agent says of itself while another member leads. */
+/** Rewrites an agent's `/v1/agent/self` response to that of a follower. */
 function asFollower(said: FakeAnswer): FakeAnswer {
   const self = selfSchema.parse(said.json);
   return { json: { ...self, Stats: { ...self.Stats, raft: { ...self.Stats.raft, state: 'Follower' } } } };
 }
 
-/** What is said in the place of an answer; undefined: the answer itself. */
+/** Overrides the response to a request. Undefined keeps the recorded response. */
 type Instead = (question: string) => FakeAnswer | undefined;
 
-/** A cluster that answers as this version does, and the changes it was asked for. */
+/** A fake cluster that responds as this version does and records the changes requested from it. */
 function clusterOf(
   { members, common, handOver }: Contract,
   { rules, instead = () => undefined }: { readonly rules?: ServiceRules; readonly instead?: Instead } = {},
@@ -67,7 +67,7 @@ function clusterOf(
   const changes: string[] = [];
   const said = (node: string, question: string): FakeAnswer => {
     const known = members[node]?.[question] ?? common[question];
-    // A key that is not there.
+    // Any other request reads a key that does not exist.
     if (known === undefined) return { status: 404, headers: fresh, text: '' };
     return question === selfPath && changes.length > 0 ? asFollower(known) : known;
   };
@@ -101,7 +101,7 @@ const unread = { version: '', electionTimeoutMs: 1_000 };
 describe.each(contracts)('Consul $version', (one) => {
   const nodes = Object.keys(one.members);
 
-  it('is judged as it is: members, leader, settings, and whether it hands over', async () => {
+  it('is observed correctly: members, leader, settings, and support for leadership transfer', async () => {
     const seen = await clusterOf(one).driver.look(nodes);
     for (const { answer: said } of seen.members) {
       expect(said).toMatchObject({ healthy: true, version: one.version, leader: 'consul-1', voters: nodes });
@@ -113,7 +113,7 @@ describe.each(contracts)('Consul $version', (one) => {
     expect(consulRules(traitsOf(seen, unread)).traits.leadership).toBe(one.judged.leadership);
   });
 
-  it('is asked to hand over by the call that it has, or not at all', async () => {
+  it('transfers leadership only if it has the API', async () => {
     const rules = consulRules(traitsOf(await clusterOf(one).driver.look(nodes), unread));
     const { driver, changes } = clusterOf(one, { rules });
     const outcome = await driver.transferLeadership('consul-1', 'consul-2', call);
@@ -127,22 +127,25 @@ describe.each(contracts)('Consul $version', (one) => {
     expect({ outcome, changes }).toMatchObject(expected);
   });
 
-  it('that does not know the call to hand over refuses, and one that does goes on', async () => {
+  it('that lacks the transfer API refuses the transfer, and one that has it proceeds', async () => {
     const rules = consulRules({ version: '1.15.0', electionTimeoutMs: 1_000 });
     const { kind } = await clusterOf(one, { rules }).driver.transferLeadership('consul-1', 'consul-2', call);
     expect(kind).toBe(one.handOver.status === 404 ? 'refused' : 'done');
   });
 
-  it.each(one.refusals)('that says $status "$text" is heard so', async ({ status, text, outcome, heard }) => {
-    const refusal = { status, text };
-    const { members } = await clusterOf(one, { instead: () => refusal }).driver.look(nodes);
-    expect(members.map(({ answer: said }) => said.kind === 'silent' && said.heard)).toEqual(
-      nodes.map(() => heard),
-    );
-    // Members still say who leads; the leader refuses what comes next.
-    const instead: Instead = (question) => (question.includes('/autopilot/') ? refusal : undefined);
-    const settings = { CleanupDeadServers: 'true', MinQuorum: '0' };
-    const { kind } = await clusterOf(one, { instead }).driver.setGuard(settings, call);
-    expect(kind).toBe(outcome);
-  });
+  it.each(one.refusals)(
+    'that responds $status "$text" is classified correctly',
+    async ({ status, text, outcome, heard }) => {
+      const refusal = { status, text };
+      const { members } = await clusterOf(one, { instead: () => refusal }).driver.look(nodes);
+      expect(members.map(({ answer: said }) => said.kind === 'silent' && said.heard)).toEqual(
+        nodes.map(() => heard),
+      );
+      // The members still report a leader, but the leader refuses the autopilot request.
+      const instead: Instead = (question) => (question.includes('/autopilot/') ? refusal : undefined);
+      const settings = { CleanupDeadServers: 'true', MinQuorum: '0' };
+      const { kind } = await clusterOf(one, { instead }).driver.setGuard(settings, call);
+      expect(kind).toBe(outcome);
+    },
+  );
 });

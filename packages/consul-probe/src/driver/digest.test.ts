@@ -23,11 +23,11 @@ describe('the sentinels on a member', () => {
     expect(sentinelsOn(both, [entry('a', '1', 11), entry('b', '2', 20)], 20)).toBe('missing');
   });
 
-  it('are missing when nobody ever wrote one: nothing was proved', () => {
+  it('are missing if none was ever written, because nothing is proved', () => {
     expect(sentinelsOn([], [], 20)).toBe('missing');
   });
 
-  it('are unread while it has not come so far, and while the cluster’s own list is not known', () => {
+  it('are unread while the member lags or the cluster’s list is unknown', () => {
     expect(sentinelsOn(both, both.slice(0, 1), 19)).toBe('unread');
     expect(sentinelsOn(null, both, 20)).toBe('unread');
   });

@@ -4,9 +4,9 @@ import type { KeyValue } from '../client/kv.js';
 import { judgeSentinel } from '../sentinel/sentinel.js';
 
 /**
- * A digest of keys with the raft indexes at which they were written. Two members with the same history have the same
- * digest; one that was bootstrapped anew, restored from elsewhere or lost a write has not. It covers the sentinels
- * only: Consul has no hash of all its data at one index, and anything others write may differ between two reads.
+ * A digest of keys, values and their Raft indexes. It is equal on members with the same history, and differs on one that was bootstrapped
+ * again, restored from elsewhere or has lost a write. It covers only Moult's sentinel keys, because Consul has no hash of all data at one
+ * index and other keys may change between two reads.
  */
 export function digestOf(entries: readonly KeyValue[]): string {
   const lines = entries
@@ -19,7 +19,7 @@ export function digestOf(entries: readonly KeyValue[]): string {
 }
 
 /**
- * Whether a member has every sentinel that the cluster has. `unread`: it has not come so far yet, or the cluster's own
+ * Whether a member has every sentinel key that the cluster has. `unread`: the member has not applied those writes yet, or the cluster's
  * list could not be read.
  */
 export function sentinelsOn(

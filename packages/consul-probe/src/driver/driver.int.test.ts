@@ -10,7 +10,7 @@ import { snapshotFolder } from '../snapshot/store.js';
 import { consulDriver } from './driver.js';
 import { consulRules } from './rules.js';
 
-/** A client whose member says of itself what the test has it say. */
+/** Wraps a client so that the test can override what its member reports about itself. */
 function by(ways: Ways, node: string, client: ConsulClient): ConsulClient {
   return {
     ...client,
@@ -45,7 +45,7 @@ describe('the Consul driver conforms, with a real cluster:', () => {
       stop: (node) => cluster.member(node).stop(),
       start: async (node) => {
         await cluster.member(node).startAgain();
-        // After 15 s the leader tries an absent member only every few seconds; how long depends on luck.
+        // After 15 s the leader retries an absent member only every few seconds, so its recovery time varies.
         await cluster.settled();
       },
       freeze: (node) => cluster.member(node).pause(),

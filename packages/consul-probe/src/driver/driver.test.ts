@@ -40,7 +40,7 @@ const peers: FakeAnswer = {
     })),
   },
 };
-/** Keeps nothing of what it is sent. */
+/** A snapshot store that discards what it receives. */
 const none: SnapshotStore = {
   keep: async (_, fill) => {
     await fill({ write: () => Promise.resolve() });
@@ -69,7 +69,7 @@ function cluster(
     rules: consulRules({ version: '1.16.0', electionTimeoutMs: 1_000 }),
     nodes: ['a', 'b'],
     connect: (node) => {
-      // The way to `impostor` leads to `a`, as a tunnel to a wrong machine would.
+      // The connection to `impostor` leads to `a`, like a tunnel to the wrong instance.
       const agent = agents.get(node === 'impostor' ? 'a' : node);
       return agent === undefined
         ? Promise.reject(new Error('no way there'))
@@ -90,8 +90,8 @@ function cluster(
 const call = { token: 't', notAfter: 60_000 };
 const nothing: Say = () => ({ status: 404, headers: fresh, text: '' });
 
-describe('handing over', () => {
-  it('goes to the member named, and is believed when the old leader says it leads no more', async () => {
+describe('a leadership transfer', () => {
+  it('goes to the given member, and is done when the old leader reports that it no longer leads', async () => {
     let leader = 'a';
     const success = { json: { Success: true } };
     const moving: Say = () => {
@@ -106,7 +106,7 @@ describe('handing over', () => {
     expect(idle).toEqual({ kind: 'again', because: 'a still leads' });
   });
 
-  it('is done when the member leads no more, and nothing is sent', async () => {
+  it('is done without a request if the member no longer leads', async () => {
     const { driver, changes } = cluster(nothing, { leads: () => 'b' });
     expect(await driver.transferLeadership('a', 'b', call)).toEqual({
       kind: 'done',
@@ -115,7 +115,7 @@ describe('handing over', () => {
     expect(changes()).toEqual([]);
   });
 
-  it('to somebody who is no peer is refused', async () => {
+  it('to a member that is not a peer is refused', async () => {
     const { driver } = cluster(nothing);
     expect(await driver.transferLeadership('a', 'c', call)).toMatchObject({ kind: 'refused' });
   });
@@ -130,7 +130,7 @@ describe('handing over', () => {
 });
 
 describe('a change', () => {
-  it('is not sent after the lease has ended, nor is anything asked', async () => {
+  it('sends no request after the lease has expired', async () => {
     const { driver, asked } = cluster(nothing, { now: () => 60_000 });
     expect(await driver.restoreGuard({ CleanupDeadServers: 'true', MinQuorum: '0' }, call)).toMatchObject({
       kind: 'again',
@@ -139,7 +139,7 @@ describe('a change', () => {
     expect(asked()).toBe(0);
   });
 
-  it('is not sent when the lease ended between looking and writing', async () => {
+  it('is not sent if the lease expires between the read and the write', async () => {
     let now = 1_000;
     const configuration = { CleanupDeadServers: true, MinQuorum: 0, ModifyIndex: 4 };
     const { driver, changes } = cluster(
@@ -155,7 +155,7 @@ describe('a change', () => {
     expect(changes()).toEqual([]);
   });
 
-  it('waits while nobody leads', async () => {
+  it('waits while there is no leader', async () => {
     const { driver } = cluster(nothing, { leads: () => 'nobody' });
     expect(await driver.setGuard({ CleanupDeadServers: 'true' }, call)).toEqual({
       kind: 'again',
@@ -163,7 +163,7 @@ describe('a change', () => {
     });
   });
 
-  it('whose answer is lost may have been made, and says so', async () => {
+  it('whose response is lost reports that it may have been applied', async () => {
     const { driver } = cluster(({ method }) =>
       method === 'GET'
         ? { json: { CleanupDeadServers: true, MinQuorum: 0, ModifyIndex: 4 } }
@@ -199,7 +199,7 @@ describe('a change', () => {
   });
 });
 
-it('a snapshot that takes longer than a call is asked for once, and found by a later call', async () => {
+it('a snapshot that takes longer than a call is requested once, and found by a later call', async () => {
   let asked = 0;
   let end = (): void => undefined;
   const { driver } = cluster(({ path, method }) => {
@@ -228,8 +228,8 @@ it('a snapshot that takes longer than a call is asked for once, and found by a l
   expect(asked).toBe(1);
 });
 
-describe('a look', () => {
-  it('tells the longest election timeout, and what an operator should know of the settings, once for all', async () => {
+describe('an observation', () => {
+  it('reports the longest election timeout, and each warning about settings once', async () => {
     const { driver } = cluster(({ path }) => {
       if (path === '/v1/agent/members') return { json: [] };
       if (path === '/v1/operator/autopilot/configuration') {
@@ -244,11 +244,11 @@ describe('a look', () => {
     expect(cautions).toContain(
       'a, b: raft_multiplier = 5: election timeout 5000 ms: stopping the leader stops writes for several times as long.',
     );
-    // The guard raises it for the time of a roll, so on upgrade night it is no news.
+    // Moult raises MinQuorum during an upgrade, so it needs no warning.
     expect(cautions?.filter((one) => one.includes('MinQuorum'))).toEqual([]);
   });
 
-  it('reports a member silent when another one answers in its place, and when there is no way to it', async () => {
+  it('reports a member as unreachable if another one responds in its place or the connection fails', async () => {
     const { driver } = cluster(({ path }) => {
       if (path === '/v1/status/leader') return { json: 'a:8300' };
       if (path === '/v1/agent/members') return { json: [] };

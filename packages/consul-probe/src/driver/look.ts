@@ -44,7 +44,7 @@ export function consulObserver(
   };
 }
 
-/** Null if there is no leader or it does not respond. */
+/** Reads the autopilot settings of the removal guard. Null if there is no leader or it does not respond. */
 async function guardSeen(context: DriverContext, leader: ConsulClient | null): Promise<GuardFound | null> {
   if (leader === null) return null;
   return readGuard(leader, { deadlineMs: context.questionMs }).catch(() => null);

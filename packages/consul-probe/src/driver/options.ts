@@ -1,8 +1,8 @@
 import { type DriverContext as Context, type DriverOptions } from '@moult/member-probe';
 import type { ConsulClient } from '../client/client.js';
 
-/** What the driver works with; `nodes` are the names of the nodes in Consul. */
+/** Options of the Consul driver. `nodes` are Consul's node names. */
 export type ConsulDriverOptions = DriverOptions<ConsulClient>;
 
-/** The same with nothing left open. */
+/** The driver's options with all defaults filled in. */
 export type DriverContext = Context<ConsulClient>;

@@ -3,7 +3,7 @@ import type { ServiceRules } from '@moult/rolling-upgrade';
 import { versionFloors } from '../version/rows.js';
 import { versionPath, wayBack } from '../version/version-path.js';
 
-/** What the rules depend on; read from the cluster before a plan is made. */
+/** The cluster properties that the rules depend on, read before an upgrade is planned. */
 export interface ClusterTraits {
   /** The oldest version any member reports. */
   readonly version: string;
@@ -15,7 +15,7 @@ export interface ClusterTraits {
 const longAbsence =
   'A server may be out for 72 hours; then Consul removes it, in spite of the guard, and gives it its vote again after it is back.';
 
-/** What Consul's versions and data allow. */
+/** Consul's traits and its rules for upgrades and rollbacks. */
 export function consulRules({ version, electionTimeoutMs }: ClusterTraits): ServiceRules {
   const [read, since] = [readVersion(version), readVersion(versionFloors.handsOver.since)];
   const handsOver = read !== null && since !== null && compareVersions(read, since) >= 0;

@@ -35,22 +35,22 @@ const leadership = (...versions: (string | null)[]): string =>
   consulRules(traitsOf(seen(versions), unread)).traits.leadership;
 
 describe('the rules of a cluster', () => {
-  // Fails when the target's version is asked instead: then the leader, still 1.14, is asked to hand over and answers 404.
-  it('are those of the oldest member, for the leader is the last to change', () => {
+  // With the target version's rules, a leader that still runs 1.14 would be asked to transfer leadership and respond 404.
+  it('are those of the oldest member, because the leader is replaced last', () => {
     expect(leadership('1.14.11', '1.15.0', '1.15.0')).toBe('election');
     expect(leadership('1.9.17', '1.15.0', '1.15.0')).toBe('election');
     expect(leadership('1.15.0', '1.16.0', null)).toBe('transfer');
   });
 
-  it('hand nothing over where a member’s version cannot be read', () => {
+  it('plan no leadership transfer if a member’s version cannot be parsed', () => {
     expect(leadership('1.15.0', 'custom', '1.16.0')).toBe('election');
   });
 
-  it('are those of what is to come where nobody answers', () => {
+  it('are those of the target version if no member responds', () => {
     expect(traitsOf(seen([null, null]), unread)).toEqual(unread);
   });
 
-  it('take the election timeout that the members are set to', () => {
+  it('use the members’ election timeout', () => {
     expect(traitsOf(seen(['1.16.0'], 5_000), unread).electionTimeoutMs).toBe(5_000);
   });
 });

@@ -3,8 +3,8 @@ import type { ServiceSeen } from '@moult/rolling-upgrade';
 import type { ClusterTraits } from './rules.js';
 
 /**
- * What the rules depend on, as the members say it. During an upgrade the leader is the last to change, so what the oldest
- * of them cannot do is not planned. Where nobody says anything, `unread` holds: a cluster that is about to be formed.
+ * Derives the cluster's traits from an observation. The oldest version counts, because the leader is replaced last. `unread` applies if no
+ * member responds, as in a cluster that is about to be created.
  */
 export function traitsOf(seen: ServiceSeen, unread: ClusterTraits): ClusterTraits {
   const versions = seen.members.flatMap(({ answer }) => (answer.kind === 'answered' ? [answer.version] : []));
@@ -12,7 +12,7 @@ export function traitsOf(seen: ServiceSeen, unread: ClusterTraits): ClusterTrait
   return { version: oldest, electionTimeoutMs: seen.electionTimeoutMs ?? unread.electionTimeoutMs };
 }
 
-/** A version that nobody can read may be of any age, and so counts as the oldest. */
+/** Sorts versions oldest first. An unparsable version counts as the oldest. */
 function byAge(one: string, other: string): number {
   const [left, right] = [readVersion(one), readVersion(other)];
   if (left === null || right === null) return Number(left !== null) - Number(right !== null);

@@ -8,7 +8,10 @@ export interface LookOptions extends CallOptions {
   readonly now: () => number;
 }
 
-/** Queries all members in parallel, then the leader for autopilot's report. A member that fails is silent; rejects only if the signal aborts. */
+/**
+ * Queries all members in parallel, then the leader for autopilot's report. A member that fails is reported as unreachable (`silent`).
+ * Rejects only if the signal aborts.
+ */
 export async function look(clients: readonly ConsulClient[], options: LookOptions): Promise<ClusterSeen> {
   const at = options.now();
   const link = linkedSignal(options.signal);

@@ -10,7 +10,7 @@ const stateOf = ({ answer }: MemberReport): string | undefined =>
 
 const ledAt = whole.members.findIndex((report) => stateOf(report) === 'leader');
 
-/** The look with another member that says it leads, in a term so much later. */
+/** The observation with a second member that claims leadership, this many terms later. */
 function withAnother(terms: number): readonly MemberReport[] {
   const other = (ledAt + 1) % whole.members.length;
   const { members } = withFacts(whole, other, (facts) => {
@@ -24,13 +24,13 @@ function withAnother(terms: number): readonly MemberReport[] {
   return members;
 }
 
-test('the member that says it leads is the leader, and nobody is where none says so', () => {
+test('the leader is the member that claims leadership, or null if none does', () => {
   expect(leaderAmong(whole.members)).toBe(whole.members[ledAt]);
   expect(leaderAmong(whole.members.filter((_, at) => at !== ledAt))).toBeNull();
   expect(leaderAmong([])).toBeNull();
 });
 
-test('of two that say so, it is the one of the later term, wherever it stands', () => {
+test('of two that claim leadership, the one in the later term wins, in either order', () => {
   const later = withAnother(1);
   expect(leaderAmong(later)).toBe(later[(ledAt + 1) % later.length]);
   expect(leaderAmong(later.toReversed())).toBe(later[(ledAt + 1) % later.length]);

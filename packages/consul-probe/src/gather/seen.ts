@@ -3,7 +3,7 @@ import type { AgentSelf, GossipMember } from '../client/agent.js';
 import type { AutopilotHealth } from '../client/autopilot.js';
 import type { RaftServer } from '../client/raft.js';
 
-/** Facts about a member from its own mouth: nothing in here was forwarded to another one. */
+/** The state that a member reports about itself. None of these requests is forwarded to another member. */
 export interface MemberFacts {
   readonly kind: 'answered';
   readonly self: AgentSelf;
@@ -14,22 +14,22 @@ export interface MemberFacts {
   readonly gossip: readonly GossipMember[];
 }
 
-/** What one member said when it was asked itself, or that it said nothing. */
+/** One member's response, or the reason why it was unreachable. */
 export type MemberReport = Report<MemberFacts>;
 
-/** The leader's report on everybody. It lags, so it can only add doubt, never take any away. */
+/** Autopilot's report on all servers. It lags, so it can make a cluster count as unhealthy but never as healthy. */
 export type AutopilotReport =
   | { readonly kind: 'unread'; readonly because: string }
   | { readonly kind: 'read'; readonly from: string; readonly at: number; readonly health: AutopilotHealth };
 
-/** What the members of a cluster said in one look. */
+/** The members' reports from one observation. */
 export interface MembersSeen {
-  /** When the look began: nothing in it is older. */
+  /** The start of the observation; no report is older. */
   readonly at: number;
   readonly members: readonly MemberReport[];
 }
 
-/** Everything that was seen of a cluster in one look. */
+/** One observation of a cluster: the members' reports and autopilot's. */
 export interface ClusterSeen extends MembersSeen {
   readonly autopilot: AutopilotReport;
 }

@@ -9,7 +9,7 @@ import { saveSnapshot } from '../snapshot/save.js';
 import { snapshotFolder } from '../snapshot/store.js';
 import { readGuard, restoreGuard, setGuard } from './guard.js';
 
-describe('before and after a roll of a real cluster', () => {
+describe('before and after a rolling upgrade of a real cluster', () => {
   let cluster: Cluster;
   let folder: string;
   beforeAll(async () => {
@@ -21,7 +21,7 @@ describe('before and after a roll of a real cluster', () => {
     await rm(folder, { recursive: true, force: true });
   });
 
-  it('the guard survives a change of leader and is taken back through the new one, to the byte', async () => {
+  it('the guard survives a leader change, and the new leader restores the exact settings', async () => {
     const old = await cluster.leader();
     const before = await old.client.autopilotConfiguration();
     const { kind, settings } = await readGuard(old.client);
@@ -36,7 +36,7 @@ describe('before and after a roll of a real cluster', () => {
     expect(await readGuard(next.client)).toEqual({
       kind: 'on',
       settings: { CleanupDeadServers: 'false', MinQuorum: '3' },
-      // Told by every edition, and done by Enterprise alone.
+      // Every edition reports this setting, but only Enterprise acts on it.
       upgradeMigration: 'on',
     });
     await old.startAgain();
@@ -97,12 +97,12 @@ describe('before and after a roll of a real cluster', () => {
       if (kept === null) throw new Error('the snapshot was expected to be there');
       expect((await inspectSnapshot(kept.bytes())).kind, `byte ${String(position)}`).toBe('bad');
     }
-    // Still damaged, so it is made anew instead of being found.
+    // The stored snapshot is still damaged, so a new one is taken.
     const again = await saveSnapshot(client, store, { name: 'roll', atLeast: index });
     expect(again.kind).toBe('good');
   });
 
-  it('a snapshot that ends before the write it is to hold is refused', async () => {
+  it('a snapshot older than the required write is refused', async () => {
     const { client } = await cluster.leader();
     const verdict = await saveSnapshot(client, snapshotFolder(folder), { name: 'early', atLeast: 1_000_000 });
     expect(verdict).toMatchObject({
@@ -112,7 +112,7 @@ describe('before and after a roll of a real cluster', () => {
     expect(await snapshotFolder(folder).open('early')).toBeNull();
   });
 
-  it('the lint has nothing unsafe to say of the fixture’s settings', async () => {
+  it('the lint finds nothing unsafe in the fixture’s settings', async () => {
     const servers = await Promise.all(cluster.members.map(({ client }) => client.agentSelf()));
     const { settings } = await readGuard((await cluster.leader()).client);
     const findings = lint({ servers, voters: 3, autopilot: settings });
@@ -123,7 +123,7 @@ describe('before and after a roll of a real cluster', () => {
   });
 });
 
-describe('the settings of a real agent that are not fit for a roll', () => {
+describe('the settings of a real agent that are unsafe for a rolling upgrade', () => {
   it('are all found', async () => {
     const hcl = [
       ...['leave_on_terminate = true', 'skip_leave_on_interrupt = false', 'disable_host_node_id = false'],

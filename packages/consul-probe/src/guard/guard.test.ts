@@ -47,7 +47,7 @@ function autopilot(start: Record<string, unknown> = defaults): {
 const found = { CleanupDeadServers: 'true', MinQuorum: '0' } as const;
 
 describe('the guard', () => {
-  it('is off by default, and says what is to be put back', async () => {
+  it('is off by default, and reports the settings to restore', async () => {
     expect(await readGuard(autopilot().client)).toEqual({ kind: 'off', settings: found });
   });
 
@@ -65,7 +65,7 @@ describe('the guard', () => {
     expect(cluster.writes()).toBe(1);
   });
 
-  it('is not switched on over settings that are not those found, for then they could not be put back', async () => {
+  it('is not switched on if the settings have changed since they were read, because they could not be restored', async () => {
     const cluster = autopilot({ ...defaults, MinQuorum: 2 });
     expect(await setGuard(cluster.client, { found, voters: 3 })).toEqual({
       kind: 'changed-meanwhile',
@@ -88,13 +88,13 @@ describe('the guard', () => {
     expect(cluster.now()).toMatchObject({ CleanupDeadServers: true, MinQuorum: 2 });
   });
 
-  it('that loses every race gives up instead of fighting on', async () => {
+  it('that loses every race gives up', async () => {
     const cluster = autopilot();
     cluster.meddle({ MaxTrailingLogs: 999 }, 100);
     expect(await setGuard(cluster.client, { found, voters: 3 })).toEqual({ kind: 'contended', attempts: 5 });
   });
 
-  it('is taken back to what was found, and twice is the same as once', async () => {
+  it('is restored to the original settings, idempotently', async () => {
     const cluster = autopilot();
     await setGuard(cluster.client, { found, voters: 3 });
     await restoreGuard(cluster.client, found);
@@ -103,7 +103,7 @@ describe('the guard', () => {
     expect(cluster.writes()).toBe(2);
   });
 
-  it('keeps what others changed meanwhile when it is taken back', async () => {
+  it('keeps other clients’ changes when it is restored', async () => {
     const cluster = autopilot();
     await setGuard(cluster.client, { found, voters: 3 });
     cluster.meddle({ LastContactThreshold: '1s' });
@@ -115,7 +115,7 @@ describe('the guard', () => {
     });
   });
 
-  // Safety rule: a guard that is on counts as taken back only if the leader knows what became of it.
+  // Safety rule: a stale read from a new leader must not make an active guard look restored.
   it('is taken back by a leader that has just been elected and still has the settings from before', async () => {
     const on = { ...defaults, CleanupDeadServers: false, MinQuorum: 3, ModifyIndex: 5 };
     let known: object = defaults;
@@ -131,7 +131,7 @@ describe('the guard', () => {
     ]);
   });
 
-  it('that was on before anybody set it is still on after it is taken back', async () => {
+  it('that was already on stays on after it is restored', async () => {
     const cluster = autopilot({ ...defaults, CleanupDeadServers: false });
     const before = await readGuard(cluster.client);
     expect(before.kind).toBe('on');

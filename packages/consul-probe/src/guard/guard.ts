@@ -4,16 +4,16 @@ import type { AutopilotChange, AutopilotConfiguration } from '../client/autopilo
 import type { ConsulClient } from '../client/client.js';
 
 /**
- * The two settings the guard changes, as text so that they can stand in any journal. The caller keeps what was found
- * before it switches the guard on: it is the only record of what to put back.
+ * The two autopilot settings that the removal guard changes, as strings for the run journal. The caller must record them before it enables
+ * the guard, because nothing else keeps the values to restore.
  */
 export interface GuardSettings {
   readonly CleanupDeadServers: 'true' | 'false';
-  /** Absent where the version has no such setting (before 1.7). */
+  /** Omitted before Consul 1.7, which has no such setting. */
   readonly MinQuorum?: string;
 }
 
-/** Reads settings back from a journal. */
+/** Parses the guard's settings from the run journal. */
 export const guardSettingsSchema: z.ZodType<GuardSettings> = z
   .strictObject({
     CleanupDeadServers: z.enum(['true', 'false']),
@@ -24,24 +24,24 @@ export const guardSettingsSchema: z.ZodType<GuardSettings> = z
     ...(MinQuorum !== undefined && { MinQuorum }),
   }));
 
-/** The guard as found: `on` means that autopilot will not remove a server that is absent. */
+/** The current state of the removal guard. `on` means that autopilot will not remove an absent server. */
 export interface GuardFound {
   readonly kind: 'on' | 'off';
   readonly settings: GuardSettings;
-  /** Whether autopilot moves votes to servers of a newer version by itself (Enterprise); absent where it is not told. */
+  /** Whether autopilot moves votes to servers of a newer version (Enterprise). Omitted if Consul does not report it. */
   readonly upgradeMigration?: 'on' | 'off';
 }
 
-/** What came of a change. `changed-meanwhile`: the settings are not those the caller found; it has to look again. */
+/** The outcome of a change. `changed-meanwhile`: the settings differ from those that the caller read, so it must read them again. */
 export type GuardOutcome =
   | { readonly kind: 'done'; readonly settings: GuardSettings }
   | { readonly kind: 'changed-meanwhile'; readonly now: GuardSettings }
   | { readonly kind: 'contended'; readonly attempts: number };
 
-/** Each loss means that somebody else wrote in between; five in a row is a fight, not a race. */
+/** Attempts at the compare-and-set. Five conflicts in a row mean that another client keeps rewriting the settings. */
 const maxAttempts = 5;
 
-/** Reads the guard as the leader has it. */
+/** Reads the state of the removal guard from the leader. */
 export async function readGuard(client: ConsulClient, options: CallOptions = {}): Promise<GuardFound> {
   const read = await client.autopilotConfiguration(options);
   const settings = settingsOf(read);
@@ -54,9 +54,8 @@ export async function readGuard(client: ConsulClient, options: CallOptions = {})
 }
 
 /**
- * Keeps autopilot from removing an absent server, if the settings are still those found. Done when it is on already,
- * whoever switched it on. `voters` becomes MinQuorum, a second bolt: with it autopilot removes nobody as long as that
- * would leave fewer.
+ * Stops autopilot from removing an absent server, provided that the settings are still `found`. Does nothing if cleanup is already off. As
+ * a second safeguard, MinQuorum is set to `voters`, below which autopilot removes no server.
  */
 export function setGuard(
   client: ConsulClient,
@@ -70,7 +69,7 @@ export function setGuard(
   });
 }
 
-/** Puts settings back, whatever they are now; the other settings stay as they are. Done when they are so already. */
+/** Restores the two settings, whatever their current values, and leaves the others unchanged. Idempotent. */
 export function restoreGuard(
   client: ConsulClient,
   settings: GuardSettings,
@@ -87,7 +86,7 @@ export function restoreGuard(
 
 type Wish = AutopilotChange | 'already' | 'not-as-found';
 
-/** Reads, decides, writes if nobody wrote in between. A lost race is decided anew on what was read anew. */
+/** Reads the settings, decides, and writes with compare-and-set. After a conflict it starts again. */
 async function change(
   client: ConsulClient,
   options: CallOptions,

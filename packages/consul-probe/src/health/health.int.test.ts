@@ -11,7 +11,7 @@ describe('the health of a real cluster', () => {
   });
   afterAll(() => cluster[Symbol.asyncDispose]());
 
-  it('is good once the leader’s report has caught up', async () => {
+  it('is good once autopilot’s report has caught up', async () => {
     const health = (await looksUntil(cluster, 'health', ({ kind }) => kind === 'healthy')).at(-1);
     expect(health).toMatchObject({ failureTolerance: 1, healthyVoters: 3, versions: ['1.8.7'] });
   });
@@ -64,7 +64,7 @@ describe('the health of a real cluster', () => {
     await looksUntil(cluster, 'health', ({ kind }) => kind === 'healthy');
   });
 
-  it('is good again after a member’s machine was replaced, with its id, its vote and its data', async () => {
+  it('is good again after a member’s instance was replaced, with its id, its vote and its data', async () => {
     const [follower] = await cluster.followers();
     if (follower === undefined) throw new Error('a follower was expected');
     const leader = await cluster.leader();

@@ -6,35 +6,32 @@ import {
 } from '@moult/member-probe';
 import { type ClusterReason, describeReason, type MemberReason } from './reason.js';
 
-/** Numbers of one member, from its own mouth. */
+/** The metrics that one member reports about itself. */
 export interface MemberNumbers extends CommonNumbers {
   readonly role: 'leader' | 'follower' | 'candidate' | 'other';
   readonly lastContactMs: number | null;
 }
 
-/** One member judged. `unknown` is what silence is: it never counts as healthy. */
+/** The health of one member. An unreachable member is `unknown`, which never counts as healthy. */
 export type MemberHealth = Member<MemberReason, MemberNumbers>;
 
-/** A cluster judged: healthy, or not with every reason found. */
+/** The health of a cluster: healthy, or unhealthy with all reasons. */
 export type ClusterHealth = Cluster<ClusterReason, MemberHealth>;
 
-/** What still counts as healthy. */
+/** The thresholds of the health check. */
 export interface HealthBounds {
   /** Raft entries a member may be behind the furthest one. */
   readonly maxLag: number;
-  /** Milliseconds after which an answer says nothing about now. */
+  /** The maximum age of a response, in milliseconds. */
   readonly freshMs: number;
-  /**
-   * Milliseconds since a follower heard its leader, for members that do not tell their own heartbeat timeout, beyond
-   * which raft itself starts an election.
-   */
+  /** The maximum time since a follower's last contact with the leader (ms). Used if the member does not report its heartbeat timeout. */
   readonly maxContactMs: number;
 }
 
 /** 250 entries is autopilot's own MaxTrailingLogs; 5 s is raft's heartbeat timeout under the default multiplier. */
 export const defaultBounds: HealthBounds = { maxLag: 250, freshMs: 5_000, maxContactMs: 5_000 };
 
-/** A judgement as lines a person reads: the verdict, one line a member, one line a reason. */
+/** Formats a cluster's health as text: the verdict, one line per member and one line per reason. */
 export function printHealth(health: ClusterHealth): string {
   return print(health, describeReason);
 }

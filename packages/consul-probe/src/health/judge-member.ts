@@ -10,7 +10,7 @@ import type { HealthBounds, MemberHealth, MemberNumbers } from './health.js';
 import { leaderName, type Names, voterNames } from './names.js';
 import type { MemberReason } from './reason.js';
 
-/** The reference against which a member is judged. */
+/** The observation, majority view and thresholds with which a member is compared. */
 export interface Standard {
   readonly seen: MembersSeen;
   readonly names: Names;
@@ -22,7 +22,7 @@ type Rule = (facts: MemberFacts, standard: Standard) => readonly MemberReason[];
 
 const rules: readonly Rule[] = [role, leader, peers, progress, contact, gossip];
 
-/** Judges one member by what it said itself, and by what the others say of it where that adds doubt. */
+/** Evaluates one member's health from its own report. Its peers' reports can only make it unhealthy. */
 export function judgeMember(report: MemberReport, standard: Standard): MemberHealth {
   return judgeReport(report, {
     at: standard.seen.at,
@@ -58,7 +58,7 @@ function progress({ self }: MemberFacts, { consensus, bounds }: Standard): reado
   return self.raft === null ? [] : progressReasons(self.raft, consensus, bounds.maxLag);
 }
 
-/** Beyond its own heartbeat timeout a follower starts an election, so up to there silence of the leader is normal. */
+/** A follower starts an election only after its heartbeat timeout, so a shorter gap in leader contact is normal. */
 function contact({ self }: MemberFacts, { bounds }: Standard): readonly MemberReason[] {
   if (self.raft?.state !== 'follower') return [];
   const own = self.settings['ConsulRaftHeartbeatTimeout'];

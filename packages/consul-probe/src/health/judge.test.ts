@@ -24,7 +24,7 @@ const followerAt = whole.members.findIndex(
 );
 
 describe('a recorded cluster', () => {
-  it.each(readdirSync(situations))('in the situation "%s" is judged as written beside it', async (name) => {
+  it.each(readdirSync(situations))('in the situation "%s" matches its golden verdict', async (name) => {
     const golden = join(situations, name, 'judged.txt');
     await expect(`${printHealth(judge(situation(name)))}\n`).toMatchFileSnapshot(golden);
   });
@@ -35,19 +35,19 @@ describe('a recorded cluster', () => {
   });
 });
 
-describe('a whole cluster is not healthy any more', () => {
-  it('when a voter was not asked', () => {
+describe('a complete cluster becomes unhealthy', () => {
+  it('when a voter was not queried', () => {
     expect(reasons({ ...whole, members: whole.members.slice(0, 2) })).toEqual([
       expect.stringMatching(/^consul-\d \(127\.0\.0\.\d+:8300\) is a voter and was not asked$/),
       '2 healthy voters of 3 survive no loss',
     ]);
   });
 
-  it('when nobody was asked', () => {
+  it('when no member was queried', () => {
     expect(judge({ ...whole, members: [] }).kind).toBe('unhealthy');
   });
 
-  it('when one member was asked twice in place of another', () => {
+  it('when one member was queried twice in place of another', () => {
     const [first, second] = whole.members;
     if (first === undefined || second === undefined) throw new Error('two members were expected');
     const seen = { ...whole, members: [first, second, { ...second, label: 'elsewhere' }] };
@@ -135,7 +135,7 @@ describe('a whole cluster is not healthy any more', () => {
     expect(judge(demoted)).toMatchObject({ kind: 'unhealthy', healthyVoters: 2, failureTolerance: 0 });
   });
 
-  it('when one member is cut off, which does not make the others ill however loudly it says so', () => {
+  it('when one member is partitioned, though its reports do not make the others unhealthy', () => {
     const seen = withFacts(whole, followerAt, (facts) => ({
       ...raft(facts, { state: 'candidate', term: 99 }),
       leader: null,
@@ -145,7 +145,7 @@ describe('a whole cluster is not healthy any more', () => {
     expect(judge(seen).members.filter(({ kind }) => kind === 'unhealthy')).toHaveLength(1);
   });
 
-  it('when another member cannot reach one, though that one feels well', () => {
+  it('when a peer cannot reach a member that reports itself healthy', () => {
     const lost = whole.members[followerAt]?.answer;
     if (lost?.kind !== 'answered') throw new Error('an answer was expected');
     const other = whole.members.findIndex((_, at) => at !== followerAt);
@@ -156,20 +156,20 @@ describe('a whole cluster is not healthy any more', () => {
     expect(reasons(seen)).toContainEqual(expect.stringMatching(/is failed according to consul-\d$/));
   });
 
-  it('when the leader’s report doubts a member, which still counts as a healthy voter', () => {
+  it('when autopilot reports a member as unhealthy, which still counts as a healthy voter', () => {
     const seen = situation('leader-report-lags');
     expect(reasons(seen)).toEqual(['the leader’s own report does not call consul-1 healthy']);
     expect(judge(seen)).toMatchObject({ kind: 'unhealthy', healthyVoters: 3, failureTolerance: 1 });
   });
 
-  it('when the leader’s report leaves a member out', () => {
+  it('when autopilot’s report omits a member', () => {
     if (whole.autopilot.kind !== 'read') throw new Error('a report was expected');
     const { health } = whole.autopilot;
     const shorter = { ...whole.autopilot, health: { ...health, servers: health.servers.slice(1) } };
     expect(judge({ ...whole, autopilot: shorter }).kind).toBe('unhealthy');
   });
 
-  it('when the leader’s report could not be read', () => {
+  it('when autopilot’s report could not be read', () => {
     const seen: ClusterSeen = { ...whole, autopilot: { kind: 'unread', because: 'no answer' } };
     expect(judge(seen).kind).toBe('unhealthy');
   });

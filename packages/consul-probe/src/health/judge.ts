@@ -6,14 +6,14 @@ import { judgeMember } from './judge-member.js';
 import { nameOf, type Names, namesOf } from './names.js';
 import type { ClusterReason } from './reason.js';
 
-/** Members as they are judged, in the order of their reports, and what most of them say. */
+/** The health of each member, in the order of the reports, and the majority view. */
 export interface MembersJudged {
   readonly names: Names;
   readonly consensus: Consensus;
   readonly members: readonly MemberHealth[];
 }
 
-/** Judges the members one by one, by what they say themselves; nothing is said of the cluster. Pure. */
+/** Evaluates each member's health, without a verdict on the cluster. Pure. */
 export function judgeMembers(seen: MembersSeen, bounds: HealthBounds = defaultBounds): MembersJudged {
   const names = namesOf(seen);
   const consensus = consensusOf(seen, names);
@@ -22,8 +22,8 @@ export function judgeMembers(seen: MembersSeen, bounds: HealthBounds = defaultBo
 }
 
 /**
- * Judges an observation of a cluster. Pure. Every voter must have been queried, must have responded itself, and must agree with the
- * others. Anything unknown counts as unhealthy.
+ * Evaluates the health of an observed cluster. Pure. Every voter must have been queried, must have responded itself, and must agree with
+ * the others. Anything unknown counts as unhealthy.
  */
 export function judge(seen: ClusterSeen, bounds: HealthBounds = defaultBounds): ClusterHealth {
   const { names, consensus, members } = judgeMembers(seen, bounds);
@@ -52,8 +52,8 @@ function unasked(seen: MembersSeen, names: Names, { voters }: Consensus): readon
 }
 
 /**
- * The leader's report is an opinion that lags by seconds either way, so it does not decide who is a healthy voter. But
- * as long as it doubts, the cluster is not called healthy. The engine's driver does without it, for the engine has its bake time.
+ * Autopilot's report lags by seconds, so it does not decide which voters are healthy, but the cluster is unhealthy while it flags one. The
+ * upgrade driver skips this check, because the bake time covers it.
  */
 function autopilotDoubts({ autopilot }: ClusterSeen, { voters }: Consensus): readonly ClusterReason[] {
   if (autopilot.kind === 'unread') return [{ kind: 'autopilot-unread', because: autopilot.because }];

@@ -2,13 +2,10 @@ import { answersOf } from '@moult/member-probe';
 import type { RaftServer } from '../client/raft.js';
 import type { MembersSeen, MemberFacts } from '../gather/seen.js';
 
-/** Names for raft ids. */
+/** Node names by Raft ID. */
 export type Names = ReadonlyMap<string, string>;
 
-/**
- * A name for every raft id anybody knows. A member that has just started may not have heard the others' names by
- * gossip; then the name another member has for the same id is as good, since the id is the identity.
- */
+/** Collects the node name of every Raft ID from all reports. A member that has just started may not know its peers' names yet. */
 export function namesOf(seen: MembersSeen): Names {
   const names = new Map<string, string>();
   const facts = answersOf(seen);

@@ -18,7 +18,7 @@ export type MemberReason =
   | { readonly kind: 'leader-unheard'; readonly ms: number | null; readonly allowedMs: number }
   | { readonly kind: 'gossip'; readonly status: string; readonly seenBy: readonly string[] };
 
-/** Why the cluster as a whole is not healthy although every member asked might be. */
+/** A reason why the cluster is unhealthy, which may apply even if every queried member is healthy. */
 export type ClusterReason =
   | CommonClusterReason
   | { readonly kind: 'member'; readonly member: string; readonly reason: MemberReason }
@@ -42,7 +42,7 @@ const words: Words<MemberReason> = {
   gossip: ({ status, seenBy }) => `is ${status} according to ${seenBy.join(' and ')}`,
 };
 
-/** One sentence's worth, without a full stop. */
+/** Describes a member's reason as a phrase without a full stop. */
 export function describeMemberReason(reason: MemberReason): string {
   return describeBy(words, reason);
 }
@@ -57,7 +57,7 @@ const ofCluster: Words<ClusterReason> = {
   'autopilot-unread': ({ because }) => `the leader’s own report could not be read: ${because}`,
 };
 
-/** The same for the cluster. */
+/** Describes a cluster's reason as a phrase without a full stop. */
 export function describeReason(reason: ClusterReason): string {
   return describeBy(ofCluster, reason);
 }

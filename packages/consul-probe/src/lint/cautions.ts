@@ -1,6 +1,6 @@
 import type { Finding } from './finding.js';
 
-/** Warnings as sentences, one for all nodes that share it: three servers set up alike are one thing to know. Pure. */
+/** Formats the warnings as sentences, with one sentence for all nodes that share a warning. Pure. */
 export function cautionsOf(findings: readonly Finding[]): readonly string[] {
   const nodes = new Map<string, string[]>();
   for (const { severity, node, setting, value, because } of findings) {

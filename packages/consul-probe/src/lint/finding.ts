@@ -1,12 +1,12 @@
 /**
- * A setting under which replacing machines is not what it should be. `unsafe`: a roll may lose a member, the quorum or
- * the cluster. `warning`: it costs availability or protection. `note`: worth knowing.
+ * A Consul setting that affects the replacement of instances. `unsafe`: an upgrade may lose a member, the quorum or the cluster. `warning`:
+ * it reduces availability or security. `note`: for information.
  */
 export interface Finding {
   readonly severity: 'unsafe' | 'warning' | 'note';
   readonly node: string;
   readonly setting: string;
-  /** As found, or `unread` where the agent does not tell. */
+  /** The setting's value, or `unread` if the agent does not report it. */
   readonly value: string;
   readonly because: string;
 }

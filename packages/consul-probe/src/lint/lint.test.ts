@@ -71,7 +71,7 @@ describe('the lint', () => {
     expect(findings(newer)).toEqual([]);
   });
 
-  it('warns of a setting that a version newer than any compared does not tell, and refuses what it does tell', () => {
+  it('on a newer version, warns of a setting that is not reported and refuses one that is unsafe', () => {
     const version = '2.0.1';
     expect(findings({ LeaveOnTerm: undefined }, { version })).toEqual(['warning leave_on_terminate=unread']);
     expect(findings({ LeaveOnTerm: true }, { version })).toEqual(['unsafe leave_on_terminate=true']);
@@ -80,7 +80,7 @@ describe('the lint', () => {
     ]);
   });
 
-  it('refuses a roll while autopilot of an Enterprise cluster moves votes to newer servers by itself', () => {
+  it('refuses an upgrade while Enterprise autopilot has upgrade migration enabled', () => {
     const settings = (version: string, upgradeMigration: 'on' | 'off'): readonly string[] =>
       lint({ servers: [{ ...good, version }], voters: 3, autopilot: guarded, upgradeMigration }).map(
         ({ severity, setting }) => `${severity} ${setting}`,
@@ -104,7 +104,7 @@ describe('the lint', () => {
     ]);
   });
 
-  it('notes what the guard will change: that autopilot may remove an absent server, and go below all voters', () => {
+  it('notes the autopilot settings that the guard will change', () => {
     const settings = (autopilot: Parameters<typeof lint>[0]['autopilot']): readonly string[] =>
       lint({ servers: [], voters: 3, autopilot }).map(({ severity, setting }) => `${severity} ${setting}`);
     expect(settings({ CleanupDeadServers: 'true', MinQuorum: '0' })).toEqual([

@@ -16,7 +16,7 @@ import {
   skipLeaveOnInterrupt,
 } from './rules.js';
 
-/** Every rule, the dangerous ones first. */
+/** The lint rules, most severe first. */
 const rules: readonly LintRule[] = [
   leaveOnTerminate,
   skipLeaveOnInterrupt,
@@ -30,19 +30,19 @@ const rules: readonly LintRule[] = [
   serverHostname,
 ];
 
-/** What is looked at: the servers that answered, how many voters there are, and autopilot's settings if known. */
+/** The input of the lint: the servers that responded, the number of voters, and autopilot's settings if known. */
 export interface LintInput {
   readonly servers: readonly AgentSelf[];
   readonly voters: number;
   readonly autopilot: GuardSettings | null;
-  /** As `GuardFound` has it. */
+  /** See {@link GuardFound}. */
   readonly upgradeMigration?: GuardFound['upgradeMigration'];
 }
 
 /**
- * Settings of a cluster that matter when machines are replaced. A setting an agent does not tell is judged like a bad
- * one, unless the agent
- * is of a version whose names nobody has compared. Certificates are not looked at: an agent does not tell when they end. An image's boot test can, and Moult's do.
+ * Checks the settings that matter when instances are replaced. A setting that an agent does not report counts as bad, unless the agent is
+ * newer than the versions whose setting names were verified. Certificates are not checked, because agents do not report their expiry; the
+ * boot test of Moult's images checks it.
  */
 export function lint({ servers, voters, autopilot, upgradeMigration }: LintInput): readonly Finding[] {
   const own = servers.flatMap((self) => {
@@ -68,15 +68,15 @@ const migration: Finding = {
 };
 
 /**
- * The last version whose names of settings were compared with Consul's sources. HashiCorp keeps none of them, so that of a later
- * agent a name that is missing may as well be a new name: that is said, and does not stop a roll.
+ * The last version whose setting names were verified against Consul's source. The names are not a stable API, so in a later version a
+ * missing setting may have been renamed. That gives a warning and does not block an upgrade.
  */
 const lastCompared = { major: 1, minor: 22, patch: 999 };
 
 function unlessRenamed(found: Omit<Finding, 'node'>, self: AgentSelf): Omit<Finding, 'node'> {
   const version = readVersion(self.version);
   const isKnown = version === null || compareVersions(version, lastCompared) <= 0;
-  // Whether gossip is encrypted is told by statistics, whose names are kept.
+  // Gossip encryption is read from the agent's statistics, whose names are stable.
   if (isKnown || found.severity !== 'unsafe' || found.value !== 'unread' || found.setting === 'encrypt')
     return found;
   return {
@@ -87,7 +87,7 @@ function unlessRenamed(found: Omit<Finding, 'node'>, self: AgentSelf): Omit<Find
   };
 }
 
-/** Autopilot's settings belong to the cluster. What the guard changes for the time of a roll is no more than a note. */
+/** Checks autopilot's cluster-wide settings. Those that the removal guard changes during an upgrade give only a note. */
 function lintAutopilot(settings: GuardSettings | null, voters: number): readonly Finding[] {
   if (settings === null) {
     const because = 'autopilot’s settings could not be read';
@@ -97,7 +97,7 @@ function lintAutopilot(settings: GuardSettings | null, voters: number): readonly
   }
   const { CleanupDeadServers, MinQuorum } = settings;
   if (CleanupDeadServers === 'false') return [];
-  // Measured with 1.8.7: failed after 6 s, removed from the peers after 8 s, a voter again 20 s after it is back.
+  // Measured with 1.8.7: a stopped server is failed after 6 s, removed after 8 s, and a voter again 20 s after it returns.
   const because =
     'a server that is away for a few seconds loses its vote; the guard switches this off during a roll';
   const first: Finding = {

@@ -3,14 +3,14 @@ import type { AgentSelf } from '../client/agent.js';
 import type { Finding } from './finding.js';
 import { settingOf } from './settings.js';
 
-/** What a rule may look at: one server, and what is known of the others. */
+/** The input of a lint rule: one server, the number of voters and the other servers. */
 interface LintSubject {
   readonly self: AgentSelf;
   readonly voters: number;
   readonly others: readonly AgentSelf[];
 }
 
-/** A rule finds at most one thing. */
+/** A lint rule, which returns one finding or null. */
 export type LintRule = (subject: LintSubject) => Omit<Finding, 'node'> | null;
 
 const unsafe = (setting: string, value: unknown, because: string): Omit<Finding, 'node'> => ({
@@ -26,7 +26,7 @@ const warning = (setting: string, value: unknown, because: string): Omit<Finding
   because,
 });
 
-/** A server that leaves when it is stopped takes its vote with it: the peer set shrinks with every node rolled. */
+/** A server that leaves the cluster on SIGTERM loses its vote, so the peer set would shrink with every replaced node. */
 export const leaveOnTerminate: LintRule = ({ self }) => {
   const value = settingOf(self, 'LeaveOnTerm');
   if (value === false) return null;
@@ -37,7 +37,7 @@ export const leaveOnTerminate: LintRule = ({ self }) => {
   );
 };
 
-/** The same for SIGINT, which older service units send. */
+/** A server must not leave the cluster on SIGINT either, which older systemd units send. */
 export const skipLeaveOnInterrupt: LintRule = ({ self }) => {
   const value = settingOf(self, 'SkipLeaveOnInt');
   if (value === true) return null;
@@ -49,8 +49,8 @@ export const skipLeaveOnInterrupt: LintRule = ({ self }) => {
 };
 
 /**
- * A server that may elect itself makes a second cluster when it starts on an empty volume. `bootstrap_expect = 1` shows
- * up here too: the agent turns it into `bootstrap` (seen with 1.8.7).
+ * A server in bootstrap mode forms a second cluster when it starts on an empty volume. This also catches `bootstrap_expect = 1`, which the
+ * agent turns into `bootstrap` (seen with 1.8.7).
  */
 export const bootstrap: LintRule = ({ self }) => {
   const because = 'started with an empty volume it would form a second cluster by itself';
@@ -60,7 +60,7 @@ export const bootstrap: LintRule = ({ self }) => {
   return typeof expect === 'number' ? null : unsafe('bootstrap_expect', expect, because);
 };
 
-/** Above one it asks its peers first, and joins if any of them has a cluster. */
+/** With `bootstrap_expect` above one, a server first queries its peers and joins their cluster if they have one. */
 export const bootstrapExpect: LintRule = ({ self, voters }) => {
   const expect = settingOf(self, 'BootstrapExpect');
   if (typeof expect !== 'number' || expect < 2) return null;
@@ -78,7 +78,7 @@ export const bootstrapExpect: LintRule = ({ self, voters }) => {
 
 const electionTimeout = 'ConsulRaftElectionTimeout';
 
-/** How long (ms) a server waits for its leader before it stands for election; null when it does not tell. */
+/** A server's Raft election timeout (ms), or null if it does not report it. */
 export function electionTimeoutMsOf(self: AgentSelf): number | null {
   const value = settingOf(self, electionTimeout);
   return typeof value === 'string' ? goDurationMs(value) : null;
@@ -94,7 +94,7 @@ export const raftMultiplier: LintRule = ({ self }) => {
   return warning('raft_multiplier', ms / 1000, because);
 };
 
-/** A member without the key is cut off as soon as it restarts; seen here only while it is being rolled out. */
+/** A member without the gossip key is cut off when it restarts. Members can differ only while encryption is being rolled out. */
 export const gossipKey: LintRule = ({ self, others }) => {
   if (self.gossipEncrypted === true) return null;
   if (self.gossipEncrypted === null)
@@ -109,7 +109,7 @@ export const gossipKey: LintRule = ({ self, others }) => {
   return warning('encrypt', 'no key', 'anyone who reaches the gossip port can read and join');
 };
 
-/** Left off while a gossip key is being rolled out, and meant to be switched on afterwards. */
+/** Gossip verification is turned off while encryption is being rolled out, and should be turned on again afterwards. */
 export const gossipVerified: LintRule = ({ self }) => {
   if (self.gossipEncrypted !== true) return null;
   const names = ['EncryptVerifyIncoming', 'EncryptVerifyOutgoing'];
@@ -119,7 +119,7 @@ export const gossipVerified: LintRule = ({ self }) => {
   return warning(off === names[0] ? 'encrypt_verify_incoming' : 'encrypt_verify_outgoing', false, because);
 };
 
-/** An id made from the host changes with the machine, and with it the raft identity. */
+/** A node id derived from the host changes with the instance, and so would the member's Raft identity. */
 export const hostNodeId: LintRule = ({ self }) => {
   const value = settingOf(self, 'DisableHostNodeID');
   if (value === true) return null;
@@ -130,7 +130,7 @@ export const hostNodeId: LintRule = ({ self }) => {
   );
 };
 
-/** Without it any client's certificate may be a server's. */
+/** Without `verify_server_hostname`, any client's certificate can be used to act as a server. */
 export const serverHostname: LintRule = ({ self }) => {
   const value = settingOf(self, 'TLS.InternalRPC.VerifyServerHostname', 'VerifyServerHostname');
   if (value === true) return null;
@@ -141,7 +141,7 @@ export const serverHostname: LintRule = ({ self }) => {
   );
 };
 
-/** Before protocol 3 a server is known by its address and autopilot does little. */
+/** Before Raft protocol 3, servers are identified by address and most of autopilot is unavailable. */
 export const raftProtocol: LintRule = ({ self }) => {
   const value = self.raft?.protocolVersion;
   if (value === undefined || value >= 3) return null;

@@ -1,9 +1,9 @@
 import type { AgentSelf } from '../client/agent.js';
 
 /**
- * A value of the agent's running configuration by the names it has had; undefined where the agent has none of them.
- * Newer versions have TLS below `TLS.InternalRPC` and gossip verification below `StaticRuntimeConfig`, as their own
- * golden shows: https://github.com/hashicorp/consul, agent/config/testdata/TestRuntimeConfig_Sanitize.golden
+ * Reads a value of the agent's runtime configuration from the first of `paths` that exists. Newer versions moved TLS to `TLS.InternalRPC`
+ * and gossip verification to `StaticRuntimeConfig`. Source: https://github.com/hashicorp/consul,
+ * agent/config/testdata/TestRuntimeConfig_Sanitize.golden
  */
 export function settingOf({ settings }: AgentSelf, ...paths: readonly string[]): unknown {
   for (const path of paths) {

@@ -15,7 +15,7 @@ describe('a sentinel on one member', () => {
     expect(judgeSentinel(sentinel, 40, [])).toEqual({ kind: 'missing', appliedIndex: 40 });
   });
 
-  it('says nothing yet on a member that has not come to the write', () => {
+  it('is undecided on a member that has not applied the write', () => {
     expect(judgeSentinel(sentinel, 39, [])).toEqual({ kind: 'behind', appliedIndex: 39, needed: 40 });
   });
 

@@ -2,7 +2,7 @@ import type { CallOptions } from '@moult/member-probe';
 import type { ConsulClient } from '../client/client.js';
 import type { KeyValue } from '../client/kv.js';
 
-/** A value written through the cluster, to be found again on one member. */
+/** A marker key that is written to the cluster and later read from each member, to prove that the member kept its data. */
 export interface Sentinel {
   readonly key: string;
   readonly value: string;
@@ -10,22 +10,19 @@ export interface Sentinel {
   readonly index: number;
 }
 
-/** What a member's own data says of a sentinel. `behind`: it has not applied the write yet, so its silence means nothing. */
+/** The state of a sentinel in a member's own data. `behind`: the member has not applied the write yet, so the key's absence proves nothing. */
 export type SentinelSeen =
   | { readonly kind: 'readable' }
   | { readonly kind: 'behind'; readonly appliedIndex: number; readonly needed: number }
   | { readonly kind: 'missing'; readonly appliedIndex: number }
   | { readonly kind: 'different'; readonly modifyIndex: number };
 
-/** Written now or earlier; or the key holds something else. */
+/** The outcome of writing a sentinel: `written` now or earlier, or `taken` if the key holds another value. */
 export type SentinelWritten =
   | { readonly kind: 'written'; readonly sentinel: Sentinel }
   | { readonly kind: 'taken'; readonly because: string };
 
-/**
- * Writes the value if the key does not exist, and reads back, from a quorum, where it was written. The same value
- * again finds the first write.
- */
+/** Writes a sentinel unless its key exists, and gets its Raft index with a consistent read. Idempotent. */
 export async function writeSentinel(
   client: ConsulClient,
   { key, value }: { readonly key: string; readonly value: string },
@@ -39,7 +36,7 @@ export async function writeSentinel(
   return { kind: 'written', sentinel: { key, value, index: entry.modifyIndex } };
 }
 
-/** Asks the member itself, from its own data: first how far it is, then for the value, so that it can only be further. */
+/** Reads a sentinel from a member's own data. The applied index is read first, so the data is at least that recent. */
 export async function readSentinel(
   member: ConsulClient,
   sentinel: Sentinel,
@@ -50,7 +47,7 @@ export async function readSentinel(
   return judgeSentinel(sentinel, appliedIndex, entries);
 }
 
-/** The decision, apart from the asking. */
+/** Compares a member's entries with a sentinel. Pure. */
 export function judgeSentinel(
   sentinel: Sentinel,
   appliedIndex: number,

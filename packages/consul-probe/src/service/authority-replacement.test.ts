@@ -17,7 +17,7 @@ beforeAll(async () => {
   await consulAccess.ensureSecrets(made, { servers, mode: 'deny' }, certificatesFrom(now, 'prod'));
 });
 
-/** A cluster with an application that was issued its files before anybody noted by which authority. */
+/** A cluster with an application whose access record predates the field for the issuing CA. */
 async function cluster(): Promise<CertifiedCluster> {
   const there = new CertifiedCluster(made);
   await there.issue();
@@ -30,18 +30,18 @@ async function cluster(): Promise<CertifiedCluster> {
 const keyOf = (authority: string): string =>
   /-----BEGIN PRIVATE KEY-----\n([^-]+)/.exec(authority)?.[1]?.replaceAll('\n', '') ?? '';
 
-/** Names of secrets in which the key of an authority can be read, also as it was earlier. */
+/** The names of the secrets that contain a CA's key, in their current or an earlier version. */
 const placesOf = (key: string, { versions }: Store): readonly string[] =>
   [...versions].flatMap(([name, texts]) =>
     texts.some((text) => text.replaceAll(/\n|\\n/g, '').includes(key)) ? [name] : [],
   );
 
 // Safety rule: servers that refuse each other have no leader.
-test('a new authority signs in the end, and nobody refused anybody meanwhile', async () => {
+test('the new CA signs at the end, and no connection is refused during the rotation', async () => {
   const there = await cluster();
   await there.replace('forward');
   expect([...there.refused]).toEqual([]);
-  // One set of files is enough for the way there.
+  // The application needs new files only once during the rotation.
   expect(there.issued).toBe(1);
   const [old, signing] = [made.operators.get(own.authority), there.operators.get(own.authority)];
   expect(there.servers.get(told.authority)).toBe(signing.slice(signing.indexOf('-----BEGIN CERTIFICATE')));
@@ -53,7 +53,7 @@ test('a new authority signs in the end, and nobody refused anybody meanwhile', a
   expect(placesOf(keyOf(old), there.operators)).toEqual([]);
 });
 
-test('killed at any write it goes on to the same end, and the old key is nowhere', async () => {
+test('after a kill at any write the rotation completes, and the old key is gone', async () => {
   const whole = await cluster();
   await whole.replace('forward');
   expect(whole.writes).toBeGreaterThan(8);
@@ -66,7 +66,7 @@ test('killed at any write it goes on to the same end, and the old key is nowhere
   }
 }, 60_000);
 
-test('killed at any write it can be undone until the old key is being removed', async () => {
+test('after a kill at any write it can be rolled back, until the old key is being removed', async () => {
   const whole = await cluster();
   await whole.replace('forward');
   const ends: string[] = [];
@@ -84,7 +84,7 @@ test('killed at any write it can be undone until the old key is being removed', 
   expect(ends.slice(removing)).toEqual(['new', 'new', 'new']);
 }, 60_000);
 
-test('undone, it can begin again', async () => {
+test('after a rollback it can start again', async () => {
   const there = await cluster();
   await there.killed(5, 'back');
   there.killedAt = Infinity;
@@ -93,7 +93,7 @@ test('undone, it can begin again', async () => {
   expect(there.operators.get(own.authority)).not.toBe(made.operators.get(own.authority));
 });
 
-test('shows that the check can fail: a round that is left out breaks the cluster', async () => {
+test('the check can fail: skipping a round breaks the cluster', async () => {
   const there = await cluster();
   for (const step of [
     { from: null, to: 'authority-trusted' },
@@ -103,8 +103,8 @@ test('shows that the check can fail: a round that is left out breaks the cluster
   expect([...there.refused].join()).toContain('refuses');
 });
 
-// Safety rule: an application with files from before would lose the cluster.
-test('no round begins that would shut an application out; one that no longer exists is forgotten', async () => {
+// Safety rule: an application with files from the old CA would be locked out.
+test('no round starts that would lock an application out, unless its access is revoked', async () => {
   const there = await cluster();
   const write = (from: string | null, to: string): Promise<string> =>
     replacement.write(there.secrets, { from, to }, there.place);
@@ -123,17 +123,17 @@ test('no round begins that would shut an application out; one that no longer exi
     expect(refused).toMatchObject({ exitCode: 4, next: 'npx infra-v3 access issue orders' });
     expect(String(refused)).toContain('in the next round: orders, shop.');
   }
-  // The way back is open.
+  // A rollback is still allowed.
   expect(await check('authority-signs', 'authority-trusted')).toBeUndefined();
   await there.issue();
   await consulAccess.forget(there.operators, 'orders');
   expect(await check('authority-signs', 'authority-certified')).toBeUndefined();
-  // With files of the new authority, it needs others before that one is trusted no more.
+  // With files from the new CA, the application needs others before the servers stop trusting that CA.
   expect(await write('authority-signs', 'authority-trusted')).toBe('unchanged');
   expect(String(await check('authority-trusted', 'authority-undone'))).toContain('shop');
 });
 
-test('an operator who may not read the keys is told so before anything is written', async () => {
+test('an operator who cannot read the keys is refused before anything is written', async () => {
   const there = await cluster();
   const place = { ...there.place, operators: () => Promise.resolve(undefined) };
   const begun = replacement.check?.(there.secrets, { from: null, to: 'authority-trusted' }, place);
@@ -160,7 +160,7 @@ test('no secret outgrows a standard parameter of 4 KB', async () => {
   expect(longest).toBeLessThan(4_096);
 });
 
-test('the stages have their own command, and a newer one is not taken for none', () => {
+test('the stages have their own command, and an unknown stage is an error', () => {
   expect(consul.rotations?.['authority']?.next(null, 'forward')).toBe('authority-trusted');
   expect(() => replacement.next('authority-other', 'forward')).toThrow('a newer version of Moult');
 });

@@ -26,7 +26,7 @@ function storeOf(kept: Map<string, string>): SecretStore {
   } as unknown as SecretStore;
 }
 
-/** What a server says of itself that requires TLS for RPC. `certifies`: it gives agents certificates. */
+/** The `/v1/agent/self` response of a server that requires TLS for RPC. `certifies`: it issues certificates to agents. */
 const selfOf = (certifies: boolean): object => {
   const numbers = ['term', 'applied_index', 'commit_index', 'last_log_index', 'protocol_version'];
   return {
@@ -44,13 +44,13 @@ const selfOf = (certifies: boolean): object => {
   };
 };
 
-/** What Consul says to one call; without a status it is 200 for whoever has the token. */
+/** A fake response. Without a status, it is 200 for a request with the token. */
 interface Answer {
   readonly status?: number;
   readonly json: unknown;
 }
 
-/** Consul's own authority: its certificate, how often it was replaced, and what is said of it before there is one. */
+/** The state of Consul's built-in CA: its certificate, how often it was replaced, and the responses before it exists. */
 interface Own {
   root: string;
   provider: string;
@@ -58,7 +58,7 @@ interface Own {
   readonly early: Answer[];
 }
 
-/** What Consul says of itself and of its own authority. */
+/** The fake responses of the agent and CA APIs. */
 function answersOf(own: Own, certifies: boolean): Readonly<Record<string, (body: string) => Answer>> {
   return {
     'GET /v1/agent/self': () => ({ json: selfOf(certifies) }),
@@ -75,7 +75,7 @@ function answersOf(own: Own, certifies: boolean): Readonly<Record<string, (body:
   };
 }
 
-/** A cluster that asks for tokens, in which one was issued to orders; and the tokens that Consul has. */
+/** A fake cluster with ACLs in which the application `orders` has a token, and the list of Consul's tokens. */
 async function cluster(
   rpcTls: string,
   certifies = false,
@@ -138,8 +138,8 @@ const key = [
   { says: 'Then renew the gossip key', next: { command: 'renew-certificates' } },
 ];
 
-// Safety rule: who believes that a machine is shut out would leave it with the key to join as a server.
-test('the end of an access names what the machine keeps, and what takes that away', async () => {
+// Safety rule: an operator who believed the instance locked out would leave it the gossip key, with which it can join as a server.
+test('revoking access reports what the instance still has and how to remove that', async () => {
   const { place, tokens } = await cluster('use');
   expect(await accessToConsul.end(place, 'orders')).toEqual({
     kind: 'ended',
@@ -156,21 +156,21 @@ test('the end of an access names what the machine keeps, and what takes that awa
   expect(await accessToConsul.list(place.operators)).toEqual([]);
 });
 
-test('where RPC requires TLS, the key is all that is to be renewed', async () => {
+test('if RPC requires TLS, only the gossip key needs rotating', async () => {
   const { place } = await cluster('require');
   expect(await accessToConsul.end(place, 'orders')).toMatchObject({ steps: key });
 });
 
 const wanted = { name: 'till', prefix: null, days: 90 };
 
-/** What is issued under a new name. */
+/** Issues access for a new application. */
 async function issue(place: AccessContext, more: object = {}): Promise<AccessIssued> {
   const issued = await accessToConsul.issue(place, { ...wanted, ...more });
   if (issued.kind === 'refused') throw new Error(issued.because);
   return issued;
 }
 
-test('where servers certify agents, an application is given a token, and no certificate that outlives it', async () => {
+test('if servers issue agent certificates, an application gets only a token', async () => {
   const { place } = await cluster('require', true);
   const { files, grant } = await issue(place);
   expect(grant.ends).toBe(null);
@@ -179,7 +179,7 @@ test('where servers certify agents, an application is given a token, and no cert
   await expect(issue(place, { daysSaid: true })).rejects.toThrow('does not end by itself');
 });
 
-test('where they do not, the certificate of an agent ends after the days that were named', async () => {
+test('otherwise the agent’s certificate expires after the requested days', async () => {
   const { place, own } = await cluster('require');
   const { files, grant } = await issue(place, { days: 30, daysSaid: true });
   expect(grant.ends).toBe('1970-01-31T00:00:00.000Z');
@@ -189,8 +189,8 @@ test('where they do not, the certificate of an agent ends after the days that we
   expect(own.replaced).toBe(0);
 });
 
-// Safety rule: an agent with the name of a server would be taken for one.
-test('before anybody has a token, Consul’s authority is replaced by one that cannot name a server, and only once', async () => {
+// Safety rule: an agent with a server's name in its certificate would pass as a server.
+test('before the first token is issued, Consul’s CA is replaced once by one with name constraints', async () => {
   const { place, own } = await cluster('require', true);
   own.early.push({ status: 500, json: 'No cluster leader' }, { status: 200, json: { Roots: null } });
   await accessToConsul.enable(place, 'if-wanted');
@@ -201,8 +201,8 @@ test('before anybody has a token, Consul’s authority is replaced by one that c
   expect(own.replaced).toBe(1);
 });
 
-// Safety rule: with its token an application would get a certificate by which it is taken for a server.
-test('no token is issued under an authority that somebody has configured, and that may name a server', async () => {
+// Safety rule: an application could use its token to get a certificate that passes as a server's.
+test('no token is issued under a custom CA without name constraints', async () => {
   const { place, own } = await cluster('require', true);
   own.provider = 'vault';
   await accessToConsul.enable(place, 'if-wanted');
@@ -211,7 +211,7 @@ test('no token is issued under an authority that somebody has configured, and th
   expect((await accessToConsul.list(place.operators)).map(({ name }) => name)).toEqual(['orders']);
 });
 
-test('what is wrong with the right to replace it is said at once', async () => {
+test('a permission error while replacing the CA is not retried', async () => {
   const { place, own } = await cluster('require', true);
   own.early.push({ status: 403, json: 'Permission denied' });
   await expect(issue(place)).rejects.toThrow('403');

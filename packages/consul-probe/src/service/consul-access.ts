@@ -110,7 +110,7 @@ export const accessToConsul: ApplicationAccess = {
   },
 };
 
-/** A machine that may still connect would receive the next key, too. */
+/** The steps that take the gossip key from a revoked application. Its instance would receive the new key if it could still connect. */
 function keySteps({ description: { clients } }: AccessContext): readonly AccessStep[] {
   const group = clients === undefined ? '' : ` ${clients.securityGroupId}`;
   return [

@@ -4,7 +4,7 @@ import { now, Store } from '../test-support/certified-cluster.js';
 import { description } from '../test-support/layout.js';
 import { networkProvisioning } from './consul-for-clients.js';
 
-/** Makes sure that a cluster which is to ask for tokens has its secrets. */
+/** Ensures the secrets of a cluster with ACLs. */
 async function ensure(servers: Store, operators: Store, machines: 'none' | 'running'): Promise<void> {
   const part: OperatorSecretsInput = {
     operators: operators as unknown as SecretStore,
@@ -14,8 +14,8 @@ async function ensure(servers: Store, operators: Store, machines: 'none' | 'runn
   await networkProvisioning.ensureSecrets(servers as unknown as SecretStore, description, now, part);
 }
 
-// Safety rule: a token that is made behind servers that run is known to none of them.
-test('a lost token is made anew for servers to come, and never for those that run', async () => {
+// Safety rule: running servers would not know a regenerated token.
+test('a lost token is regenerated only if no server is running', async () => {
   const [servers, operators] = [new Store(), new Store()];
   await ensure(servers, operators, 'none');
   const lost = servers.get('agent-token');
@@ -27,8 +27,8 @@ test('a lost token is made anew for servers to come, and never for those that ru
   expect(servers.get('agent-token')).not.toBe(lost);
 });
 
-// Safety rule: the gossip key is restored first, so the cluster looks like one from before there were tokens.
-test('where all secrets of servers are lost, none tells them to ask for no token', async () => {
+// Safety rule: the gossip key is restored first, so the cluster looks like an older one that never had ACLs.
+test('losing all of the servers’ secrets does not disable ACLs', async () => {
   const [servers, operators] = [new Store(), new Store()];
   await ensure(servers, operators, 'none');
   expect(servers.get('acl-mode')).toBe('deny');

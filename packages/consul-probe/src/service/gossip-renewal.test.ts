@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { type Gossip, nextGossipStage, writeGossipStage } from './gossip-renewal.js';
 import type { RotationStep } from '@moult/service';
 
-/** An agent: the keys that it takes messages with, and the one it sends with. */
+/** A fake agent: its installed keys and its primary key. */
 interface Agent {
   readonly keys: Set<string>;
   sends: string;
@@ -12,12 +12,12 @@ interface Agent {
 
 const old = 'b2xk';
 
-/** A cluster of agents and its parameter store, killed at the nth change of either. */
+/** A fake cluster of agents with its parameter store. The process is killed at the nth write to either. */
 class Cluster {
   readonly agents: Agent[] = [1, 2, 3, 4].map(() => ({ keys: new Set([old]), sends: old }));
   readonly kept: Map<string, string> = new Map([['gossip-key', old]]);
   members: readonly Pick<GossipMember, 'name' | 'status'>[] = [];
-  /** Pairs that did not understand each other after a change. */
+  /** The pairs of agents that could not decrypt each other's messages after some write. */
   readonly deaf: string[] = [];
   changes = 0;
   killedAt = Infinity;
@@ -26,7 +26,7 @@ class Cluster {
     this.#kill = () => resolve('killed');
   });
 
-  /** An agent that boots now and knows nothing but the stored key. */
+  /** Adds an agent that boots with only the stored key. */
   join(): void {
     const key = this.kept.get('gossip-key') ?? '';
     this.agents.push({ keys: new Set([key]), sends: key });
@@ -64,7 +64,7 @@ class Cluster {
     }
     if (this.changes !== this.killedAt) return;
     this.#kill();
-    // Nobody is there any more who would hear an answer.
+    // Never resolves, like a call in a killed process.
     await new Promise(() => undefined);
   }
 }
@@ -82,7 +82,7 @@ async function renew(
   }
 }
 
-test('killed at any change, a gossip key is renewed by the next attempt, and every agent hears every other one', async () => {
+test('after a kill at any write, the next attempt completes the gossip key rotation, and all agents can always communicate', async () => {
   const whole = new Cluster();
   expect(await renew(whole)).toBeNull();
   expect(whole.changes).toBeGreaterThan(10);
@@ -104,8 +104,8 @@ test('killed at any change, a gossip key is renewed by the next attempt, and eve
   }
 });
 
-// Safety rule: whoever has read the key just before it was replaced in SSM joins while the old one is still in use.
-test('an agent that comes with the old key while the new one is stored is given the new one before it is used', async () => {
+// Safety rule: an agent that read the key just before it was replaced in SSM must still be able to join.
+test('an agent that joins with the old key gets the new one before that becomes primary', async () => {
   const cluster = new Cluster();
   await writeGossipStage(cluster.secrets, { from: null, to: 'both-keys' }, cluster.gossip);
   const { secrets } = cluster;
@@ -122,8 +122,8 @@ test('an agent that comes with the old key while the new one is stored is given 
   for (const { keys, sends } of cluster.agents) expect([sends, keys.has(key)]).toEqual([key, true]);
 });
 
-// Safety rule: an agent that is away would come back with a key that nobody takes any more.
-test('nothing is changed while an agent is away', async () => {
+// Safety rule: an unreachable agent would return with a key that no other agent accepts.
+test('nothing is changed while an agent is unreachable', async () => {
   const cluster = new Cluster();
   cluster.members = [
     { name: 'consul-1', status: 'alive' },

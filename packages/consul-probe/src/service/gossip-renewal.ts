@@ -14,7 +14,7 @@ const back: Readonly<Record<string, Stage | null>> = { 'new-key': 'both-keys' };
 export const nextGossipStage: Rotation['next'] = (stage, direction) =>
   (direction === 'forward' ? forward : back)[stage ?? 'none'] ?? null;
 
-/** Describes a stage. */
+/** Describes a stage of the gossip key rotation for the operator. */
 export function gossipStageSays(stage: string): string {
   const sends = stage === 'new-key' ? 'new' : 'old';
   return `every agent takes the old and the new gossip key, and sends with the ${sends} one`;
@@ -62,7 +62,7 @@ export async function writeGossipStage(
   for (const keyring of gossip.keyrings) await keyring.use(key);
 }
 
-/** An unreachable agent would keep its old key and could not rejoin. */
+/** Refuses the rotation while an agent is unreachable, because it would keep its old key and could not rejoin. */
 async function refuseAbsent(gossip: Gossip): Promise<void> {
   const away = (await gossip.members()).filter(({ status }) => status === 'failed').map(({ name }) => name);
   if (away.length === 0) return;

@@ -3,7 +3,7 @@ import { callerOf, consulTransport } from '../access/consul-api.js';
 import { ask } from '../client/ask.js';
 import { raftPeers } from '../client/raft.js';
 
-/** A membership change waits for the quorum (ms). */
+/** The deadline of a membership change, which waits for the quorum (ms). */
 const deadlineMs = 8_000;
 
 /** Removes a server from gossip and from raft. The new one generates its own node id, and autopilot promotes it once it has caught up. */
@@ -16,7 +16,7 @@ export const consulRebuild: Rebuild = {
     const members = await raftPeers(caller, 'leader', {});
     const old = members.find(({ address }) => address.startsWith(`${node.serviceAddress}:`));
     if (old === undefined) return;
-    // Gossip comes first, or the leader would add the old server again.
+    // Remove the server from gossip first, or the leader would add it to Raft again.
     if (old.node !== null)
       await ask(caller, { method: 'PUT', path: `/v1/agent/force-leave/${encodeURIComponent(old.node)}` });
     const path = `/v1/operator/raft/peer?id=${encodeURIComponent(old.id)}`;

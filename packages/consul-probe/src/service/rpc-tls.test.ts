@@ -9,7 +9,7 @@ import { certificatesFrom } from './server-certificates.js';
 const now = Date.parse('2026-06-01');
 const nodes = description.nodes.map(({ name }) => name);
 
-/** Servers by what they do for RPC, and agents beside them. */
+/** The RPC TLS mode that each fake server reports, and the names of the client agents. */
 let does: Record<string, 'accept' | 'use' | 'require' | 'none' | 'not-told'>;
 let agents: readonly string[];
 const listening: Server[] = [];
@@ -35,7 +35,7 @@ function selfOf(node: string): object {
   };
 }
 
-/** The API of a server, on a port of its own. */
+/** Serves a fake server's API on its own port. */
 async function serve(node: string): Promise<number> {
   const server = createServer(({ url }, response) => {
     const members = agents.map((Name) => ({ Name, Addr: '10.0.0.9', Status: 1, Tags: { role: 'node' } }));
@@ -83,7 +83,7 @@ function stages(from: string | null, direction: 'forward' | 'back'): readonly (s
   return next === null ? [null] : [next, ...stages(next, direction)];
 }
 
-test('every server calls by TLS before any refuses calls without, and the way back has the same steps', async () => {
+test('every server uses TLS before any requires it, and a rollback reverses the steps', async () => {
   expect(stages(null, 'forward')).toEqual(['rpc-use', 'rpc-require', null]);
   expect(stages('rpc-require', 'back')).toEqual(['rpc-use', 'rpc-accept', null]);
   expect(stages('rpc-accept', 'forward')).toEqual(['rpc-use', 'rpc-require', null]);
@@ -98,8 +98,8 @@ test('every server calls by TLS before any refuses calls without, and the way ba
   expect(await rpcTls.plan?.(secrets)).toBeNull();
 });
 
-// Safety rule: a server that does not do yet what it was told would be refused by the others.
-test('no stage begins before every server does what the one before says', async () => {
+// Safety rule: the other servers would refuse a server that has not applied the current mode.
+test('no stage begins before every server has applied the previous one', async () => {
   const { secrets, place } = await cluster();
   const check = (from: string | null, to: string): Promise<void> | undefined =>
     rpcTls.check?.(secrets, { from, to }, place);
@@ -114,8 +114,8 @@ test('no stage begins before every server does what the one before says', async 
   await expect(check('rpc-use', 'rpc-require')).rejects.toThrow('Consul on consul-3 does not say how');
 });
 
-// Safety rule: the application of such an agent would lose the cluster.
-test('nothing begins while an agent without a certificate is in the cluster, and the way back is open', async () => {
+// Safety rule: the agent's application would be locked out of the cluster.
+test('no stage begins while an agent has no certificate, but a rollback is allowed', async () => {
   const { secrets, place } = await cluster(['shop']);
   agents = ['shop-1', 'orders-1'];
   const begun = rpcTls.check?.(secrets, { from: null, to: 'rpc-use' }, place);

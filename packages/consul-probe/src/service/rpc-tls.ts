@@ -45,7 +45,7 @@ export const rpcTls: Rotation = {
   check: async (secrets, { from, to }, place) => {
     if (to === null) return;
     await refuseUnread(from === null ? 'accept' : told[stageNamed(from)], place);
-    // Undoing the rotation admits such agents again.
+    // A rollback needs no check, because it admits agents without a certificate again.
     if (to !== 'rpc-accept' && from !== 'rpc-require') await refuseAgents(secrets, place);
   },
   write: async (secrets, { from, to }, place) => {

@@ -8,8 +8,8 @@ const server = { name: 'consul-1', serviceAddress: '10.0.0.16' };
 const certificateIn = (text: string): X509Certificate =>
   new X509Certificate(text.slice(text.indexOf('-----BEGIN CERTIFICATE')));
 
-// Safety rule: servers read new certificates one after the other, and applications keep the authority that they were given.
-test('certificates from before and after a renewal are accepted by whoever trusts either authority', async () => {
+// Safety rule: servers load new certificates one at a time, and applications keep their old CA file.
+test('certificates from before and after a rotation verify with the old and the extended CA certificate', async () => {
   const before = (await made?.newAuthority()) ?? '';
   const after = (await renewed?.extend(before)) ?? '';
   const pairs = [await made?.issue(before, server), await renewed?.issue(after, server)];
@@ -22,7 +22,7 @@ test('certificates from before and after a renewal are accepted by whoever trust
   expect(ends).toEqual(['2035', '2045', '2045']);
 });
 
-test('a certificate names the server, its address, and what agents call a server', async () => {
+test('a certificate has the server’s name, its address, and the name that agents verify', async () => {
   const pair = certificateIn((await made?.issue(await made.newAuthority(), server)) ?? '');
   for (const host of ['consul-1', 'localhost', 'server.prod.consul']) expect(pair.checkHost(host)).toBe(host);
   expect(pair.checkIP('10.0.0.16')).toBe('10.0.0.16');

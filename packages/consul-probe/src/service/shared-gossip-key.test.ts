@@ -11,15 +11,15 @@ const ring = (keys: readonly string[], inUse?: readonly string[]) => ({
   ...(inUse === undefined ? {} : { inUse }),
 });
 
-// Safety rule: an agent that comes with a key that nobody sends with hears nobody.
-test('of several gossip keys the one is taken with which all agents send, or none', () => {
+// Safety rule: an agent whose only key is not the primary one cannot decrypt any message.
+test('of several gossip keys, only one that is primary on all agents is chosen', () => {
   expect(keyInUse([ring(['a']), ring(['a'])])).toEqual({ kind: 'told', value: 'a' });
   expect(keyInUse([ring(['a', 'b'], ['b']), ring(['a', 'b'], ['b'])])).toEqual({ kind: 'told', value: 'b' });
   for (const rings of [[ring(['a', 'b'])], [ring(['a', 'b'], ['a', 'b'])], [ring(['a']), ring(['b'])], []])
     expect(keyInUse(rings)).toMatchObject({ kind: 'not-told' });
 });
 
-/** Servers of Consul that all answer so to whoever has Moult's token, and see so many of each other; the first one does not run. */
+/** Fake servers that respond with this status and see `alive` servers. The first one is down. */
 async function reachOf(status: number, alive = 2): Promise<ClusterConnection> {
   const member = (at: number) => ({
     Name: `consul-${String(at)}`,
@@ -53,7 +53,7 @@ async function reachOf(status: number, alive = 2): Promise<ClusterConnection> {
   };
 }
 
-test('any server tells the key; where none does, each one’s reason is given', async () => {
+test('any server can report the key; if none does, each one’s reason is given', async () => {
   expect(await sharedGossipKey.ask(await reachOf(200))).toEqual({ kind: 'told', value: 'b2xk' });
   expect(await sharedGossipKey.ask(await reachOf(500))).toEqual({
     kind: 'not-told',
@@ -61,8 +61,8 @@ test('any server tells the key; where none does, each one’s reason is given', 
   });
 });
 
-// Safety rule: a server that has begun with another key is alone with it.
-test('a server that does not see most of the others is not believed', async () => {
+// Safety rule: a server that started with a different key is isolated and would report the wrong key.
+test('a server that does not see a majority is ignored', async () => {
   expect(await sharedGossipKey.ask(await reachOf(200, 1))).toEqual({
     kind: 'not-told',
     because: 'consul-1: it is out; consul-2: it sees 1 of 3 servers; consul-3: it sees 1 of 3 servers',

@@ -10,12 +10,12 @@ function stages(from: string | null, direction: 'forward' | 'back'): readonly (s
   return next === null ? [null] : [next, ...stages(next, direction)];
 }
 
-test('tokens are renewed after the gossip key, and go back before it does', () => {
+test('tokens are rotated after the gossip key, and rolled back before it', () => {
   expect(stages(null, 'forward')).toEqual(['both-keys', 'new-key', 'new-tokens', null]);
   expect(stages('new-tokens', 'back')).toEqual(['new-key', 'both-keys', null]);
 });
 
-/** Secrets of a cluster whose servers are told this of tokens. */
+/** The secret store of a cluster with this ACL mode. */
 const told = (mode: string): SecretStore =>
   ({
     path: '/moult/prod/consul',
@@ -26,13 +26,13 @@ const told = (mode: string): SecretStore =>
 const step = { from: 'new-key', to: 'new-tokens' };
 const place = { operators: () => Promise.resolve(undefined) } as unknown as RotationContext;
 
-test('on the way back no node is replaced where nobody is asked for a token: both certificates are good', async () => {
+test('without ACLs a rollback replaces no node, because both certificates are valid', async () => {
   const back = { from: 'new-tokens', to: 'new-key' };
   expect(await renewal?.write(told('off'), back, place)).toBe('unchanged');
 });
 
 test.each(['off', 'deny'])(
-  'who may not make certificates is told so before any is made (%s)',
+  'an operator without access to the CA is refused before any certificate is issued (%s)',
   async (mode) => {
     await expect(renewal?.write(told(mode), step, place)).rejects.toMatchObject({
       reasons: ['secrets-access-denied'],

@@ -11,14 +11,14 @@ const tar = gunzipSync(recorded);
 function inspect(bytes: Uint8Array): Promise<SnapshotVerdict> {
   return inspectSnapshot(
     (async function* () {
-      // In odd pieces: nothing may rest on where a chunk ends.
+      // Odd chunk sizes, so that no check can depend on chunk boundaries.
       await Promise.resolve();
       for (let at = 0; at < bytes.length; at += 777) yield bytes.subarray(at, at + 777);
     })(),
   );
 }
 
-/** The archive with one change, compressed anew so that only our own checks can find it. */
+/** The archive with one change, compressed again so that gzip's checksum cannot detect it. */
 function repacked(change: (tar: Buffer) => unknown): Buffer {
   const copy = Buffer.from(tar);
   const changed = change(copy);
@@ -81,8 +81,8 @@ describe('a snapshot', () => {
     // In batches, because each inspection waits for zlib's threads, which is slow on a busy host.
     const offsets = [...recorded.keys()];
     while (offsets.length > 0) await Promise.all(offsets.splice(0, 64).map(flip));
-    // Bytes 3 to 9 of a gzip header (RFC 1952) hold flags, a time and the system, and a deflate block ends in bits
-    // that nobody reads: none of them carries data. Everything else is noticed.
+    // Bytes 3 to 9 of a gzip header (RFC 1952) hold flags, a time and the system, and a deflate block ends in padding bits. None of them
+    // carries data; every other flipped bit is detected.
     expect(accepted.filter((at) => at > 9).length).toBeLessThanOrEqual(1);
   });
 
@@ -196,7 +196,7 @@ describe('a snapshot', () => {
     expect((await inspect(Buffer.from('<html>no</html>'))).kind).toBe('bad');
   });
 
-  it('whose source fails is not judged: the failure is passed on', async () => {
+  it('whose source fails rejects with that error instead of a verdict', async () => {
     const source = (async function* (): AsyncGenerator<Uint8Array> {
       await Promise.resolve();
       yield recorded.subarray(0, 100);

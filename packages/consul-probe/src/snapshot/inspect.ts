@@ -4,7 +4,7 @@ import { createGunzip } from 'node:zlib';
 import { extract, type Header } from 'tar-stream';
 import { readMeta, type SnapshotMeta } from './meta.js';
 
-/** Whole and readable, with what it holds; or what is wrong with it, in one sentence. */
+/** The result of inspecting a snapshot: its metadata if it is intact, or a one-sentence description of the defect. */
 export type SnapshotVerdict =
   | ({ readonly kind: 'good' } & SnapshotMeta)
   | { readonly kind: 'bad'; readonly because: string };
@@ -13,18 +13,17 @@ interface Held {
   readonly name: string;
   readonly size: number;
   readonly hash: Hash;
-  /** The content of files small enough to be read here; the state itself only passes through. */
+  /** The content of the small text files. The state is only hashed, not kept. */
   readonly content: Uint8Array[];
 }
 
 const names: ReadonlySet<string> = new Set(['meta.json', 'state.bin', 'SHA256SUMS']);
-/** meta.json grows with the number of servers, about 150 bytes each. */
+/** The size limit of the text files. meta.json grows by about 150 bytes per server. */
 const maxTextBytes = 1024 * 1024;
 
 /**
- * Inspects a snapshot as `GET /v1/snapshot` gives it: gzip, tar, `meta.json`, `state.bin`, and `SHA256SUMS` over
- * both. Nothing is trusted because it arrived: every byte of the two files is hashed again. What the state means is
- * Consul's own affair and is not looked at. Rejects only when the source itself cannot be read.
+ * Verifies a snapshot from `GET /v1/snapshot`: a gzipped tar of `meta.json`, `state.bin` and `SHA256SUMS`. It recomputes both checksums but
+ * does not interpret the state. Rejects only if the source cannot be read.
  */
 export async function inspectSnapshot(source: AsyncIterable<Uint8Array>): Promise<SnapshotVerdict> {
   const held = new Map<string, Held>();
@@ -38,7 +37,7 @@ export async function inspectSnapshot(source: AsyncIterable<Uint8Array>): Promis
   const input = Readable.from(counted(), { objectMode: false });
   const gunzip = createGunzip();
   const archive = extract();
-  // `pipe` does not carry errors over, and an unreadable source must not look like an archive that ends.
+  // `pipe` does not propagate errors, and a read error must not look like a truncated archive.
   let unread: Error | undefined;
   const fail = (error: Error): void => {
     unread = error;
@@ -50,7 +49,7 @@ export async function inspectSnapshot(source: AsyncIterable<Uint8Array>): Promis
       const problem = await hold(held, file);
       if (problem !== null) return bad(problem);
     }
-    // zlib stops at the end of the compressed data and says nothing of what follows.
+    // zlib silently ignores bytes after the compressed data.
     if (gunzip.bytesWritten !== arrived) return bad('bytes follow the compressed data');
     return judge(held);
   } catch (error) {
@@ -64,7 +63,7 @@ export async function inspectSnapshot(source: AsyncIterable<Uint8Array>): Promis
   }
 }
 
-/** Reads one file of the archive; or says why it does not belong there. */
+/** Hashes one file of the archive. Returns the reason if the file does not belong there. */
 async function hold(
   held: Map<string, Held>,
   file: AsyncIterable<unknown> & { readonly header: Header },

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** What a snapshot says of itself. */
+/** The metadata of a snapshot, from its meta.json. */
 export interface SnapshotMeta {
   readonly id: string;
   /** The last raft index in it: every write at or before this one is in the snapshot. */
@@ -19,7 +19,7 @@ const meta = z.object({
   Configuration: z.object({ Servers: z.array(z.object({ ID: z.string() })) }),
 });
 
-/** Reads meta.json, or says which field is wrong. */
+/** Parses meta.json, or returns a message that names the invalid field. */
 export function readMeta(text: string): SnapshotMeta | string {
   let json: unknown;
   try {

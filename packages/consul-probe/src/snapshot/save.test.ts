@@ -18,7 +18,7 @@ describe('saving a snapshot', () => {
   });
   afterEach(() => rm(parent, { recursive: true, force: true }));
 
-  it('keeps it for its owner only, and finds a good one again instead of asking twice', async () => {
+  it('makes it readable only by its owner, and reuses a good one', async () => {
     const agent = fakeAgent(() => ({ bytes: recorded }));
     const store = snapshotFolder(folder);
     const saved = await saveSnapshot(agent.client(), store, { name: 'roll', atLeast: 29 });
@@ -30,7 +30,7 @@ describe('saving a snapshot', () => {
     expect(await readFile(join(folder, 'roll.snap'))).toEqual(recorded);
   });
 
-  it('asks again when the one kept ends too early, and refuses the new one if that does too', async () => {
+  it('takes a new one if the stored one is too old, and refuses that if it is too old as well', async () => {
     const agent = fakeAgent(() => ({ bytes: recorded }));
     const store = snapshotFolder(folder);
     await saveSnapshot(agent.client(), store, { name: 'roll', atLeast: 29 });
@@ -43,7 +43,7 @@ describe('saving a snapshot', () => {
     expect(await readdir(folder)).toEqual([]);
   });
 
-  it('asks again when the one kept was damaged', async () => {
+  it('takes a new one if the stored one is damaged', async () => {
     const agent = fakeAgent(() => ({ bytes: recorded }));
     const store = snapshotFolder(folder);
     await saveSnapshot(agent.client(), store, { name: 'roll', atLeast: 29 });
@@ -68,7 +68,7 @@ describe('saving a snapshot', () => {
     expect(await readdir(folder)).toEqual([]);
   });
 
-  it('does not take a name that leads elsewhere', async () => {
+  it('refuses a name that points outside the folder', async () => {
     const agent = fakeAgent(() => ({ bytes: recorded }));
     const wanted = { name: '../elsewhere', atLeast: 1 };
     await expect(saveSnapshot(agent.client(), snapshotFolder(folder), wanted)).rejects.toThrow(

@@ -1,6 +1,6 @@
 import { snapshotFolder as folderOf, type SnapshotStore } from '@moult/member-probe';
 
-/** Snapshots as files in a folder. They hold everything Consul knows, ACL tokens included, so only the owner may read them. */
+/** Stores snapshots as files in a folder. Only the owner may read them, because they contain all of Consul's data, including ACL tokens. */
 export function snapshotFolder(folder: string): SnapshotStore {
   return folderOf(folder, '.snap');
 }

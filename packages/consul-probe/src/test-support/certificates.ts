@@ -9,10 +9,10 @@ export interface Certified {
   readonly key: string;
 }
 
-/** The host's; Debian has it wherever there are certificates. */
+/** Debian installs openssl as a dependency of ca-certificates. */
 const tool = 'openssl';
 
-/** A certificate by the host's openssl, good for a day: an authority, or one that `by` has signed. `extensions`: in the words of openssl. */
+/** Creates a one-day certificate with the host's openssl: a CA, or a certificate signed by `by`. `extensions` use openssl's syntax. */
 export function certified(name: string, extensions: readonly string[] = [], by?: Certified): Certified {
   const folder = mkdtempSync(join(tmpdir(), 'certificates-'));
   try {

@@ -6,7 +6,7 @@ import { replaceAuthority } from '../service/authority-replacement.js';
 import { certificatesFrom } from '../service/server-certificates.js';
 import { description } from './layout.js';
 
-/** When certificates are made here (ms since the epoch). */
+/** The fixed time at which test certificates are issued (ms since the epoch). */
 export const now: number = Date.parse('2026-06-01');
 
 const { nodes } = description;
@@ -83,13 +83,13 @@ export function accepts({ trusts }: Files, { shows }: Files): boolean {
   return isSigned;
 }
 
-/** How far the replacement is, as the command notes it. */
+/** The progress of the CA rotation, as the command records it. */
 interface Noted {
   readonly stage: string | null;
   readonly writing: { readonly to: string | null } | null;
 }
 
-/** A cluster whose servers may start at any moment, and its application. */
+/** A simulated cluster with one application. Its servers may restart after any write to the secret stores. */
 export class CertifiedCluster {
   readonly servers: Store;
   readonly operators: Store;
@@ -153,7 +153,7 @@ export class CertifiedCluster {
         if (!accepts(files, theirs)) this.refused.add(`${one} refuses ${other} after write ${this.writes}`);
   }
 
-  /** What `access issue` does for it, and the application starts with the new files. */
+  /** Simulates `access issue` and a restart of the application with the new files. */
   async issue(): Promise<void> {
     const at = { secrets: this.secrets, operators: this.operators };
     const { signing, name: by, trusted } = await consulAccess.issuingAuthority(at);
@@ -193,7 +193,7 @@ export class CertifiedCluster {
     await this.replace('forward').catch(async (error: unknown) => {
       if (!(error instanceof Killed)) throw error;
       await meanwhile?.();
-      // As `create` and `upgrade` do.
+      // `create` and `upgrade` also ensure the secrets, which must not disturb the rotation.
       await consulAccess.ensureSecrets(this, { servers: nodes, mode: 'off' }, certificatesFrom(now, 'prod'));
       await this.replace(then);
     });

@@ -4,16 +4,16 @@ import { GenericContainer, Wait } from 'testcontainers';
 import { consulImage } from './consul-image.js';
 import { leftovers } from './leftovers.js';
 
-/** How an agent on an application's machine is started. */
+/** The inputs for starting an application's client agent. */
 export interface ClientAgentSpec {
   readonly address: string;
-  /** What `agentConfiguration` gives. */
+  /** The result of `agentConfiguration`. */
   readonly configuration: object;
-  /** Authority of the servers, PEM. */
+  /** The servers' CA certificate, as PEM. */
   readonly authority: string;
 }
 
-/** An agent that is no server, on a machine of its own, with the files that an application is given. */
+/** A Consul client agent in a container, with the files that an application is issued. */
 export class ClientAgent extends MemberContainer implements AsyncDisposable {
   static async start({ address, configuration, authority }: ClientAgentSpec): Promise<ClientAgent> {
     const started = await new GenericContainer(await consulImage())
@@ -37,13 +37,13 @@ export class ClientAgent extends MemberContainer implements AsyncDisposable {
         ],
         ...['-dns-port', '-1', '-https-port', '8501'],
       ])
-      // It says more only once a server has certified it.
+      // Wait for any output, because the agent logs more only after it has received a certificate.
       .withWaitStrategy(Wait.forLogMessage(/./))
       .start();
     return new ClientAgent(started);
   }
 
-  /** All that it has said. */
+  /** The agent's complete log. */
   async said(): Promise<string> {
     return (await (await this.engine()).logs({ stdout: true, stderr: true })).toString();
   }
@@ -53,10 +53,10 @@ export class ClientAgent extends MemberContainer implements AsyncDisposable {
   }
 }
 
-/** The certificate that an agent uses at the moment; null while it listens nowhere. */
+/** The certificate that an agent currently serves, or null while it is not listening. */
 export function certificateOf(address: string): Promise<PeerCertificate | null> {
   return new Promise((resolve) => {
-    // It is looked at, not trusted.
+    // The certificate is only inspected, so it need not be verified.
     const socket = connect({ host: address, port: 8501, rejectUnauthorized: false }, () => {
       resolve(socket.getPeerCertificate());
       socket.destroy();

@@ -1,6 +1,6 @@
 import { type AddressRead, readAddress as readAny } from '@moult/member-probe';
 
-/** Consul's own default. */
+/** The default port of Consul's HTTP API. */
 export const defaultPort = 8500;
 
 /** Reads `host`, `host:port` or `http(s)://host[:port]`. The port is 8500 unless given, Consul's own default. */

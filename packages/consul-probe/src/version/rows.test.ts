@@ -35,7 +35,7 @@ test('the leader hands over since the version in the table', () => {
   expect([leadership(patchBefore), leadership(since)]).toEqual(['election', 'transfer']);
 });
 
-test('a running cluster begins to ask for tokens since the version in the table', async () => {
+test('ACLs can be enabled on a running cluster since the version in the table', async () => {
   const begin = async (version: string): Promise<string> => {
     const values = new Map<string, string>([[serverSecretNames.mode, 'off']]);
     const store = {

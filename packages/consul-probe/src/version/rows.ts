@@ -15,8 +15,8 @@ const vaultRights = (cured: string): string =>
   `with Vault as its authority the service mesh gets no certificates unless Vault lets Consul tune the intermediate PKI; ${cured} cures it`;
 
 /**
- * What is known of steps between versions of Consul, beside the rule that at most two minor versions are gone at a time. A
- * table for people is made from it: `docs/versions.md`.
+ * Exceptions to the rule that a Consul upgrade spans at most two minor versions, and known bad versions. `docs/versions.md` is generated
+ * from this table.
  */
 export const versionRows: readonly VersionRow[] = [
   {
@@ -224,7 +224,7 @@ export const versionRows: readonly VersionRow[] = [
   },
 ];
 
-/** The version of each minor one that an upgrade stops at on its way: its last, as far as it is known. */
+/** For each minor version, the latest known patch version, which a multi-step upgrade should stop at. */
 export const stops: Readonly<Record<string, string>> = {
   '1.8': '1.8.19',
   '1.9': '1.9.17',
@@ -245,8 +245,8 @@ export const stops: Readonly<Record<string, string>> = {
 };
 
 /**
- * The releases of Consul Enterprise with long-term support, from each of which one step leads to the next: their last versions, as far as they
- * are known. Consul itself has no such releases. https://developer.hashicorp.com/consul/docs/upgrade/lts
+ * The latest known patch versions of Consul Enterprise's long-term support (LTS) series. Each can be upgraded directly to the next. The
+ * Community Edition has no LTS. https://developer.hashicorp.com/consul/docs/upgrade/lts
  */
 export const longTermStops: Readonly<Record<string, string>> = {
   '1.15': '1.15.15',
@@ -254,7 +254,7 @@ export const longTermStops: Readonly<Record<string, string>> = {
   '1.21': '1.21.7',
 };
 
-/** What an upgrade does in another way while a server is older. A table for people is made from it, too. */
+/** Features that Moult uses only if every server has a minimum version. `docs/versions.md` lists them. */
 export const versionFloors: Readonly<Record<'handsOver' | 'beginsTokens', VersionFloor>> = {
   handsOver: {
     since: '1.15.0',

@@ -52,7 +52,7 @@ describe('the version path', () => {
   });
 });
 
-/** Where a server comes by that goes to what each refusal names, until the last step is allowed. */
+/** Follows the intermediate version that each refusal suggests, until the last step is allowed. */
 function way(from: string, to: string): readonly string[] {
   const ruling = versionPath(from, to);
   if (ruling.kind === 'allowed') return [to];
@@ -61,7 +61,7 @@ function way(from: string, to: string): readonly string[] {
   return next === from ? [] : [next, ...way(next, to)];
 }
 
-it('each refusal names a version that is open, as far as 2.1', () => {
+it('each refusal suggests an allowed version, up to 2.1', () => {
   const rest = ['1.14.11', '1.16.6', '1.18.2', '1.20.6', '1.22.7', '2.0.4', '2.1.0'];
   expect(way('1.10.1', '2.1.0')).toEqual(['1.12.9', ...rest]);
   expect(way('1.8.7', '2.1.0').at(-1)).toBe('2.1.0');
@@ -69,7 +69,7 @@ it('each refusal names a version that is open, as far as 2.1', () => {
 });
 
 // https://developer.hashicorp.com/consul/docs/upgrade/lts
-it('Consul Enterprise stops at releases with long-term support', () => {
+it('Consul Enterprise stops at versions with long-term support', () => {
   const rest = ['1.18.16+ent', '1.21.7+ent', '2.0.4+ent', '2.1.0+ent'];
   expect(way('1.15.14+ent', '2.1.0+ent')).toEqual(rest);
   expect(way('1.14.11+ent', '2.1.0+ent')).toEqual(['1.15.15+ent', ...rest]);
@@ -87,23 +87,23 @@ it.each([
   ['1.14.9', '1.14.10', 'root_pki_namespace'],
   ['1.14.11', '1.15.6', 'root_pki_namespace'],
   ['1.15.10', '1.16.2', 'root_pki_namespace'],
-])('from %s to %s is allowed with a word of warning: %s', (from, to, words) => {
+])('from %s to %s is allowed with a warning: %s', (from, to, words) => {
   const caution = expect.stringContaining(words) as string;
   expect(versionPath(from, to)).toEqual({ kind: 'allowed', caution });
 });
 
-it('nothing is said of the licence to who needs none, or has the version already', () => {
+it('there is no licence warning for the Community Edition, or if the version is already running', () => {
   expect(versionPath('1.22.7', '2.0.4')).toEqual({ kind: 'allowed' });
   expect(versionPath('2.0.3+ent', '2.0.4+ent')).toEqual({ kind: 'allowed' });
   expect(versionPath('1.13.1', '1.13.1')).toEqual({ kind: 'allowed' });
 });
 
-it('a server whose image is older is told the version that it has', () => {
+it('the refusal of a downgrade suggests the running version', () => {
   expect(versionPath('2.1.0', '1.12.9')).toMatchObject({ kind: 'refused', next: '2.1.0' });
 });
 
-describe('the way back', () => {
-  it('to the same version is open: only the machine under it changed', () => {
+describe('a rollback', () => {
+  it('to the same version is allowed, because only the instance changes', () => {
     expect(wayBack({ from: '1.8.7', to: '1.8.7', spread: 'upgraded' })).toEqual({ kind: 'allowed' });
   });
 

@@ -2,16 +2,22 @@ import { compareVersions, readVersion, rowAbout, type Version } from '@moult/mem
 import type { Ruling, WayBack } from '@moult/rolling-upgrade';
 import { longTermStops, stops, versionRows } from './rows.js';
 
-/** "At most 2 major versions" at once, by which the page means 1.12 to 1.14. https://developer.hashicorp.com/consul/docs/upgrade/instructions */
+/**
+ * HashiCorp allows "at most 2 major versions" per upgrade, meaning for example 1.12 to 1.14.
+ * https://developer.hashicorp.com/consul/docs/upgrade/instructions
+ */
 const maxMinors = 2;
 
-/** What versions of Consul Enterprise end with. */
+/** The suffix of Consul Enterprise versions. */
 const enterprise = '+ent';
 
 /** 1.22 is the last minor version before 2.0. https://developer.hashicorp.com/consul/docs/release-notes */
 const lastMinorOfOne = 22;
 
-/** Whether a server may go from one version to the other in one step, what to know of it, and if not, which one it may have next. */
+/**
+ * Whether a server may be upgraded from one version to the other in one step. An allowed step may have a warning; a refusal may name the
+ * version to go to first.
+ */
 export function versionPath(from: string, to: string): Ruling {
   if (from === to) return { kind: 'allowed' };
   const ruling = rulingOf(from, to);
@@ -31,7 +37,7 @@ function rulingOf(from: string, to: string): Ruling {
   const bad = rowAbout(versionRows, 'refused', { from, to });
   if (bad?.from === 'any')
     return refused(`${to} is not to be used: ${bad.because}`, stopAt(minorOf(next), to));
-  // The patch level that it has is in the way.
+  // The current patch version blocks the step, so suggest the latest patch of the same minor version.
   if (bad !== undefined) return refused(bad.because, stopAt(minorOf(old), to));
   if (rowAbout(versionRows, 'allowed', { from, to }) !== undefined) return { kind: 'allowed' };
   if (old.major === next.major && next.minor - old.minor <= maxMinors) return { kind: 'allowed' };
@@ -52,14 +58,17 @@ const isEnterprise = ({ from, to }: Step): boolean => from.includes(enterprise) 
 
 const minorOf = ({ major, minor }: Version): string => `${String(major)}.${String(minor)}`;
 
-/** The version to stop at, in the edition that is gone to: HashiCorp releases both with the same numbers, and Enterprise for longer. */
+/**
+ * The intermediate version for a minor series, in the target's edition. Both editions share version numbers, but Enterprise gets patches
+ * for longer.
+ */
 function stopAt(minor: string, to: string): string | undefined {
   if (!to.includes(enterprise)) return stops[minor];
   const stop = longTermStops[minor] ?? stops[minor];
   return stop === undefined ? undefined : `${stop}${enterprise}`;
 }
 
-/** The next minor version on a way that is too long for one step: the first one of another major version, or as far towards it as one step goes. */
+/** The next minor version of an upgrade that needs several steps: the first of the new major version, or the furthest that one step allows. */
 function stopBefore(step: Step, old: Version, next: Version): string {
   const first = `${String(next.major)}.0`;
   if (
@@ -71,7 +80,7 @@ function stopBefore(step: Step, old: Version, next: Version): string {
   return `${String(old.major)}.${String(longTerm ?? Math.min(old.minor + maxMinors, lastMinorOfOne))}`;
 }
 
-/** The next release with long-term support, if one step leads there: only those get fixes for longer than a year. */
+/** The next long-term support series, if one step reaches it. Only those get fixes for longer than a year. */
 function nextLongTerm(old: Version): number | null {
   const minors = Object.keys(longTermStops).map((stop) => Number(stop.split('.')[1]));
   const next = minors.find((minor) => minor > old.minor);
@@ -80,9 +89,8 @@ function nextLongTerm(old: Version): number | null {
 }
 
 /**
- * Whether data may be handed back to an older version. It may not, not even while some members still run the old one:
- * what has been written with the new version is not known to be readable by the old. The way back is the old image
- * with the volume snapshot that was taken before; the README says how that is put back by hand.
+ * Whether a rollback is allowed. A rollback to an older Consul never is, even in a mixed cluster, because it may be unable to read the
+ * newer data. The operator must restore the volume snapshots by hand; see docs/services/consul.md.
  */
 export function wayBack({ from, to, spread }: WayBack): Ruling {
   const [now, then] = [readVersion(from), readVersion(to)];

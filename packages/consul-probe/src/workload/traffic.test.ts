@@ -10,7 +10,7 @@ interface Said {
 
 const fresh = { 'x-consul-index': '7', 'x-consul-knownleader': 'true', 'x-consul-lastcontact': '0' };
 
-/** A client of an agent that answers as told; a thrown value is what the transport rejects with. */
+/** A client of a fake agent with scripted responses. If `answer` throws, the transport rejects. */
 function agent(answer: (path: string) => Said): ConsulClient {
   const transport: Transport = {
     label: 'consul-1',
@@ -33,7 +33,7 @@ function rejecting(error: Error): ConsulClient {
 
 const never = new AbortController().signal;
 
-describe('what became of a write to Consul', () => {
+describe('the outcome of a write to Consul', () => {
   const put = async (client: ConsulClient): Promise<string> =>
     (await consulTarget('consul-1', () => Promise.resolve(client)).put('k', 'v', never)).kind;
 
@@ -52,12 +52,12 @@ describe('what became of a write to Consul', () => {
     expect(await put(client)).toBe(outcome);
   });
 
-  test('is failed when there is no way to the member: nothing was sent', async () => {
+  test('is failed if the member is unreachable, because nothing was sent', async () => {
     const target = consulTarget('consul-1', () => Promise.reject(new Error('no instance')));
     expect((await target.put('k', 'v', never)).kind).toBe('failed');
   });
 
-  test('is failed when the way did not open before the deadline', async () => {
+  test('is failed if the connection did not open before the deadline', async () => {
     const target = consulTarget('consul-1', () => new Promise(() => undefined));
     const answer = await target.put('k', 'v', AbortSignal.timeout(20));
     expect(answer.kind).toBe('failed');
@@ -65,7 +65,7 @@ describe('what became of a write to Consul', () => {
 });
 
 describe('a compare-and-set on Consul', () => {
-  test('asks with the index of what was found, and hears no', async () => {
+  test('sends the index that was read, and reports a conflict', async () => {
     const asked: string[] = [];
     const client = agent((path) => {
       asked.push(path);
@@ -101,7 +101,7 @@ describe('a read of Consul', () => {
     });
   });
 
-  test('without an answer has failed: it can have had no effect', async () => {
+  test('without a response has failed, because a read has no effect', async () => {
     const target = consulTarget('consul-1', () => Promise.resolve(rejecting(new Error('reset'))));
     expect((await target.get('k', 'consistent', never)).kind).toBe('failed');
   });
@@ -122,7 +122,7 @@ test.each([
   expect(opened).toBe(ways);
 });
 
-describe('what a member of Consul says of the quorum', () => {
+describe('a Consul member’s quorum sample', () => {
   const server = (node: string, voter: boolean, leader = false): unknown => ({
     ID: `${node}-id`,
     Node: node,
@@ -168,7 +168,7 @@ describe('what a member of Consul says of the quorum', () => {
     expect(await look(member('consul-1', false))).toMatchObject({ result: { role: 'learner' } });
   });
 
-  test('is nothing when another machine answers in its place', async () => {
+  test('is rejected if another server responds in its place', async () => {
     expect(await look(member('consul-9', true))).toMatchObject({ kind: 'failed' });
   });
 });

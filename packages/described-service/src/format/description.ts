@@ -1,9 +1,9 @@
 import type { ServerPattern } from '@moult/service';
 
-/** A value that is compared with a field of an answer. */
+/** A value that is compared with a field of a response. */
 export type Scalar = boolean | number | string;
 
-/** An HTTP request (`get`, `put` or `post`) to a member's API, or a command (`run`) on its machine. */
+/** An HTTP request (`get`, `put` or `post`) to a member's API, or a command (`run`) on its instance. */
 export interface Call {
   readonly get?: string;
   readonly put?: string;

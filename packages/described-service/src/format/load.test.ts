@@ -26,7 +26,7 @@ test('the JSON Schema describes every key, and refuses others', () => {
   expect(Object.keys(properties).filter((key) => properties[key]?.description === undefined)).toEqual([]);
 });
 
-describe('files as people save them', () => {
+describe('files in different encodings and layouts', () => {
   test.each([
     ['a byte-order mark', `\uFEFF${text}`],
     ['CRLF', text.replaceAll('\n', '\r\n')],

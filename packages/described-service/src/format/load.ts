@@ -42,7 +42,7 @@ export async function loadDescription(file: DescriptionFile): Promise<LoadedDesc
   return parseDescription(file, bytes);
 }
 
-/** As `loadDescription`, for content in UTF-8 or UTF-16. Pure. */
+/** Parses and validates a description's content, in UTF-8 or UTF-16. Pure. */
 export function parseDescription(file: DescriptionFile, bytes: Uint8Array): LoadedDescription {
   const name = basename(file.path);
   if (bytes.length > maxBytes) throw invalid([`${name} is larger than ${String(maxBytes / 1024)} KiB.`]);
@@ -80,7 +80,7 @@ function syntaxMessage({ code, message }: { readonly code: string; readonly mess
 
 const tooDeep = `nested deeper than ${String(maxDepth)} levels`;
 
-/** Restores text that YAML has read as something else: `1.10` as 1.1, and `{address}` as a mapping. Returns what is not allowed. */
+/** Restores text that YAML has misread: `1.10` as 1.1, and `{address}` as a mapping. Returns an error for aliases or excessive nesting. */
 function normalize(
   document: Document,
 ): { readonly offset: number | undefined; readonly message: string } | undefined {

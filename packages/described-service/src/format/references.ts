@@ -7,7 +7,7 @@ export interface Problem {
   readonly message: string;
 }
 
-/** Checks the rules between the parts of a description that has the right shape. Pure. */
+/** Checks the cross-references of a description that has passed the schema. Pure. */
 export function referenceProblems(description: Description): readonly Problem[] {
   return [
     ...callsOf(description).flatMap(([at, call]) =>

@@ -14,10 +14,10 @@ function hostOf(text: string): string {
   return (bracketed ?? plain ?? text).toLowerCase();
 }
 
-/** Finds the nodes that members refer to. */
+/** Maps the addresses and host names that members report to node names. */
 export class NodeFinder {
   readonly #addresses: ReadonlyMap<string, string>;
-  /** Only names that led to a node are kept, because an instance keeps its address. */
+  /** Caches host names that resolved to a node. This is safe because an instance keeps its address. */
   readonly #resolved = new Map<string, string>();
 
   constructor({ adopted }: ClusterConnection) {
@@ -28,14 +28,14 @@ export class NodeFinder {
     return this.#addresses.get(node);
   }
 
-  /** The node at an address; undefined if there is none. A host name is resolved on the machine of the member that reported it. */
+  /** The node at an address, or undefined. A host name is resolved on the instance of the member that reported it. */
   async find(text: string, member: DescribedMember, input: CallInput): Promise<string | undefined> {
     const host = hostOf(text);
     const known = this.#nodeAt([host]) ?? this.#resolved.get(host);
     if (known !== undefined || isIP(host) !== 0 || !/^[a-z\d][\w.-]*$/.test(host)) return known;
     const lines = await member.send({ run: ['getent', 'ahosts', host] }, input).catch(() => '');
     const addresses = lines.split(/\s+/).filter((word) => isIP(word) !== 0);
-    // Debian's /etc/hosts gives a machine's own name a loopback address. That holds only for this member, so it is not kept.
+    // Debian's /etc/hosts maps an instance's own name to loopback. That is true only on this member, so it is not cached.
     if (addresses.length > 0 && addresses.every((one) => /^127\.|^::1$/.test(one))) return member.node;
     const node = this.#nodeAt(addresses);
     if (node !== undefined) this.#resolved.set(host, node);

@@ -3,7 +3,7 @@ import type { Description } from '../format/description.js';
 import { valueAt, valuesAt } from '../format/path.js';
 import { fill } from '../format/placeholders.js';
 
-/** The parsed answers to `ask`, by call. */
+/** The parsed responses to the description's `ask` calls, by call name. */
 export type Answers = Readonly<Record<string, unknown>>;
 
 /** The values that a description selects from a member's answers. Peers are still named as the member names them. */
@@ -17,7 +17,7 @@ export interface Reported {
   readonly same?: string;
 }
 
-/** Selects a member's values, or says which one is missing. Pure. */
+/** Extracts a member's values from its responses, or returns a message that names the missing one. Pure. */
 export function reportedIn(description: Description, answers: Answers, address: string): Reported | string {
   const missing = (['version', 'position', 'member', 'same'] as const).find((key) => {
     const path = description[key];

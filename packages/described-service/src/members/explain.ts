@@ -1,6 +1,6 @@
 import type { MemberState, MemberTrace } from './query.js';
 
-/** A member's answers and the conclusions from them, as lines. Answers are cut after `maxLength` characters. Pure. */
+/** Formats a member's responses and the state derived from them. Responses are truncated to `maxLength` characters. Pure. */
 export function explainMember({ node, calls, state }: MemberTrace, maxLength: number): readonly string[] {
   return [
     node,

@@ -57,7 +57,7 @@ export class DescribedMember {
     this.#secrets = new Map([...found.secrets].map(([name, value]) => [`${secretPrefix}${name}`, value]));
   }
 
-  /** Rejects if the node's machine is unreachable. */
+  /** Creates a client for a node's member. Rejects if its instance is unreachable. */
   static async open(
     description: Description,
     connection: ClusterConnection,
@@ -143,7 +143,7 @@ export class DescribedMember {
     return new Map([...this.values, ...Object.entries(values)]);
   }
 
-  /** An entry whose secret is not set is left out, because authentication may be disabled. */
+  /** Fills in secrets. An entry whose secret is not set is omitted, because authentication may be disabled. */
   #withSecrets(entries: Readonly<Record<string, Scalar>> = {}): Readonly<Record<string, string>> {
     const values = new Map([...this.values, ...this.#secrets]);
     return Object.fromEntries(

@@ -67,7 +67,7 @@ export async function queryMember(
     context.trace({ node: member.node, calls, state });
   };
   try {
-    // The marker may not exist yet, so its read is only shown.
+    // The marker may not exist yet, so a failed read of it appears only in the trace.
     const answers = results
       .filter(({ name }) => Object.hasOwn(ask, name))
       .map((result) => {
@@ -129,7 +129,7 @@ function noLeader(reported: string): string {
   return reported === '' ? 'it reports no leader' : `its leader ${reported} is not one of the nodes`;
 }
 
-/** The marker in a member's own data; undefined if the description has none or it cannot be read. */
+/** Reads the marker key from a member's own data. Undefined if the description has no marker or the read fails. */
 export async function readMarker(
   { marker }: Description,
   member: DescribedMember,

@@ -15,8 +15,8 @@ const deadlineMs = 10 * 60_000;
 const suffix = '.snap';
 
 /**
- * Takes and inspects a snapshot. A download is kept in `folder` and inspected on this machine; a command's snapshot stays on the leader's
- * machine and is inspected there. Returns the defect that the inspection found, or null.
+ * Takes and inspects a snapshot. A download is stored in `folder` and inspected locally; a command's snapshot stays on the leader's
+ * instance and is inspected there. Returns the defect that the inspection found, or null.
  */
 export async function takeSnapshot(
   snapshot: NonNullable<Description['snapshot']>,

@@ -36,7 +36,7 @@ export function parsed(content: string | Uint8Array): LoadedDescription {
   return parseDescription({ name: 'ledger', path: '/team/ledger.moult.yaml' }, Buffer.from(content));
 }
 
-/** `ledger` with other keys; undefined removes one. */
+/** The `ledger` description with some keys changed. Undefined removes a key. */
 export function described(changes: Record<string, unknown> = {}): LoadedDescription {
   return parsed(stringify({ ...ledger, ...changes }));
 }
@@ -53,7 +53,7 @@ export class LedgerCluster implements AsyncDisposable {
   marker = '{}';
   /** Fields of the status that differ on the second member. */
   second: Record<string, unknown> = {};
-  /** Answers instead of the second member. */
+  /** Overrides the second member's responses. */
   intercept: ((response: ServerResponse) => void) | null = null;
   readonly requests: string[] = [];
   readonly scripts: NodeScript[] = [];

@@ -20,7 +20,7 @@ describe('access to a real cluster of 3.5.16', () => {
   let secrets: MemorySecrets;
   let operators: MemorySecrets;
   let cluster: Cluster;
-  /** Connections that are opened before whoever opens them is killed. */
+  /** The number of connections to allow before simulating a kill. */
   let left: number;
 
   async function start(login: 'wanted' | 'not-wanted', knows: 'applications' | 'none' = 'applications') {
@@ -41,7 +41,7 @@ describe('access to a real cluster of 3.5.16', () => {
   });
   afterEach(() => cluster[Symbol.asyncDispose]());
 
-  /** A command that begins now, and knows nothing of those before it. */
+  /** The context of a new command, which shares no state with earlier ones. */
   function command(): EtcdAccessPlace {
     const reach: EtcdReach = {
       nodes: cluster.members.map(({ spec }) => spec.node),
@@ -60,7 +60,7 @@ describe('access to a real cluster of 3.5.16', () => {
     return { reach, nodes, secrets, operators };
   }
 
-  /** etcd's own client, with what an application was given. */
+  /** Runs etcdctl with an application's files. */
   async function ctl(
     { files }: Pick<EtcdAccessIssued, 'files'>,
     ...args: readonly string[]
@@ -80,7 +80,7 @@ describe('access to a real cluster of 3.5.16', () => {
     return (await member?.run([...call, ...args], given).catch((error: unknown) => String(error))) ?? '';
   }
 
-  /** The same for people, who connect with the operator's certificate. */
+  /** Runs etcdctl with the operator's certificate. */
   function people(...args: readonly string[]): Promise<string> {
     const own = secrets.kept.get(etcdSecretNames.operator) ?? '';
     const ca = secrets.kept.get(etcdSecretNames.clientAuthority) ?? '';
@@ -103,8 +103,8 @@ describe('access to a real cluster of 3.5.16', () => {
     }
   }
 
-  // Safety rule: without a user root that has a known password and the role, nobody gets in once it is on.
-  it('killed anywhere while a login is switched on, the operator gets in all the while', async () => {
+  // Safety rule: once authentication is enabled, only a root user with a known password and the root role can manage the cluster.
+  it('the operator keeps access if enabling authentication is killed at any point', async () => {
     await start('wanted');
     const before = await issued('before');
     let kills = 0;
@@ -120,15 +120,15 @@ describe('access to a real cluster of 3.5.16', () => {
     }
     expect(kills).toBeGreaterThan(12);
     expect(await etcdAccess.isAsked(command().reach)).toBe(true);
-    // What had a certificate before has its user, and its own keys alone.
+    // An application with an earlier certificate now has a user, limited to its own prefix.
     expect(await ctl(before, 'put', 'before/a', '1')).toContain('OK');
     expect(await ctl(before, 'put', 'other/a', '1')).toContain('permission denied');
   });
 
-  it('gives people a login that reads and writes every key, and changes neither users nor members', async () => {
+  it('gives operators a login that reads and writes every key, but cannot change users or members', async () => {
     await start('wanted');
     await etcdAccess.demandLogin(command(), 'if-wanted');
-    // As `create` finds a cluster from before there was one.
+    // Simulates a cluster that was created before the operator login existed.
     const asRoot = await authOf(command().reach);
     await asRoot.deleteUser('operator');
     operators.kept.delete('operator-password');
@@ -155,8 +155,8 @@ describe('access to a real cluster of 3.5.16', () => {
       expect(await people(...forbidden), forbidden.join(' ')).toContain('permission denied');
   });
 
-  // Safety rule: whoever is let in by neither stored password can never change it again.
-  it('killed anywhere while passwords are renewed, the operator gets in all the while', async () => {
+  // Safety rule: if neither stored password worked, the password could never be changed again.
+  it('the operator keeps access if a password rotation is killed at any point', async () => {
     await start('wanted');
     await etcdAccess.demandLogin(command(), 'if-wanted');
     const billing = await issued('billing');
@@ -181,7 +181,7 @@ describe('access to a real cluster of 3.5.16', () => {
     expect(await people('put', 'any/a', '1')).toContain('authentication failed');
   });
 
-  it('lets an application write below its prefix and nowhere else, until its access is ended', async () => {
+  it('lets an application write only below its prefix, until its access is revoked', async () => {
     await start('wanted');
     expect(await etcdAccess.demandLogin(command(), 'if-wanted')).toEqual({ kind: 'switched-on' });
     const billing = await issued('billing', '/billing/');
@@ -192,7 +192,7 @@ describe('access to a real cluster of 3.5.16', () => {
       expect(await ctl(billing, 'get', key), key).toContain('permission denied');
     }
     expect(await ctl(billing, 'user', 'list')).toContain('permission denied');
-    // Another prefix takes the place of the first, for both certificates.
+    // A new prefix replaces the first one, for both certificates.
     const again = await issued('billing', 'invoices/');
     expect(await ctl(billing, 'put', '/billing/a', '2')).toContain('permission denied');
     for (const one of [billing, again]) expect(await ctl(one, 'put', 'invoices/a', '1')).toContain('OK');
@@ -209,7 +209,7 @@ describe('access to a real cluster of 3.5.16', () => {
     }
   });
 
-  it('that asks nobody opens everything to a certificate, which cannot be ended', async () => {
+  it('without authentication gives a certificate full access, which cannot be revoked', async () => {
     await start('not-wanted');
     expect(await etcdAccess.demandLogin(command(), 'if-wanted')).toEqual({ kind: 'not-wanted' });
     const billing = await issued('billing');
@@ -224,7 +224,7 @@ describe('access to a real cluster of 3.5.16', () => {
     await operatorWrites('still');
   });
 
-  it('is not given while members have not read the authority that signs for applications', async () => {
+  it('is not issued until the members have loaded the applications’ CA', async () => {
     await start('not-wanted', 'none');
     const answer = await etcdAccess.issue(command(), { name: 'billing', prefix: null, days: 90 });
     expect(answer).toEqual({ kind: 'not-read', nodes: ['etcd-1', 'etcd-2', 'etcd-3'] });

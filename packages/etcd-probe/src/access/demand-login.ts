@@ -11,15 +11,15 @@ import { ensureOperatorLogin } from './operator-login.js';
 import type { EtcdAccessPlace, EtcdAccessRefusal } from './place.js';
 import type { EtcdAuth } from '../client/auth.js';
 
-/** Whether members now require a login, and since when. */
+/** The outcome of enabling authentication. */
 export type EtcdLoginDemanded =
   | { readonly kind: 'switched-on' }
   | { readonly kind: 'was-on' }
   | { readonly kind: 'not-wanted' };
 
 /**
- * Has members now require a login. `if-wanted`: only where the cluster was created so. Applications that have a certificate get their
- * users first, so that they go on, and people get one of their own. Killed anywhere, it is called again.
+ * Enables authentication; with `if-wanted`, only for a cluster that was created with it. Users for existing applications and for operators
+ * are created first, so that they keep their access. Safe to repeat after a kill.
  */
 export async function demandLogin(
   { reach, operators }: Pick<EtcdAccessPlace, 'reach' | 'operators'>,
@@ -43,7 +43,10 @@ export async function demandLogin(
   return { kind: 'switched-on' };
 }
 
-/** With a common name in its certificate, etcd's JSON gateway would refuse the operator: nobody could switch it off again. */
+/**
+ * Why authentication cannot be enabled, or null. etcd's JSON gateway would reject an operator certificate with a common name, which would
+ * lock Moult out.
+ */
 async function whyNot(reach: EtcdAccessPlace['reach']): Promise<EtcdAccessRefusal | null> {
   const own = (await reach.secrets()).get(etcdSecretNames.operator) ?? '';
   if (/^CN=/m.test(new X509Certificate(own).subject)) return { kind: 'named-operator' };
@@ -53,7 +56,7 @@ async function whyNot(reach: EtcdAccessPlace['reach']): Promise<EtcdAccessRefusa
   return old === undefined ? null : { kind: 'old-version', version: old.server };
 }
 
-/** Whether members of this version may ask for a login, by the table of versions. Pure. */
+/** Whether Moult supports authentication on this etcd version. Pure. */
 export function knowsLogin(text: string): boolean {
   const [version, first] = [readVersion(text), readVersion(versionFloors.login.since)];
   return version === null || first === null || compareVersions(version, first) >= 0;
@@ -61,12 +64,9 @@ export function knowsLogin(text: string): boolean {
 
 const root = 'root';
 
-/**
- * Has members now require a login, with this password of `root`. Killed anywhere, it is called again: until the last call nobody is
- * asked, and what was made by then is made anew. Clients without a login are refused from the last call on.
- */
+/** Enables authentication with this root password. Safe to repeat after a kill, because only the last call takes effect for clients. */
 async function switchOnAuth(auth: EtcdAuth, password: string): Promise<void> {
-  // One that exists may have another password, or may have none at all: then nobody could log in afterwards.
+  // Recreate root, because an existing user may have another password or none, which would lock Moult out.
   await auth.deleteUser(root);
   await auth.addUser({ name: root, password });
   await auth.addRole(root);

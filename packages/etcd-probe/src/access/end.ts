@@ -4,10 +4,7 @@ import { forgetGrant, listGrants } from './grants.js';
 import { roleOf } from './issue.js';
 import type { EtcdAccessPlace, EtcdAccessRefusal } from './place.js';
 
-/**
- * Takes an application's user and role away: no certificate of it opens anything from then on. Where members ask nobody for a login, only
- * what has ended already can be forgotten.
- */
+/** Revokes an application's access by deleting its user and role. Without authentication, only an expired grant can be removed. */
 export async function endAccess(
   { reach, operators }: Pick<EtcdAccessPlace, 'reach' | 'operators'>,
   name: string,
@@ -20,7 +17,7 @@ export async function endAccess(
     await auth.deleteUser(name);
     await auth.deleteRole(roleOf(name));
   } else if (ends > reach.now()) return { kind: 'open-to-all', ends };
-  // Last, so that a killed command leaves it in the list.
+  // Delete the record last, so that the application stays listed if the command is killed.
   await forgetGrant(operators, name);
   return { kind: 'ended' };
 }

@@ -15,7 +15,7 @@ interface ClusterSecretsSpec extends Pick<EtcdSecretsSpec, 'nodes' | 'validity'>
   readonly login: 'wanted' | 'not-wanted';
 }
 
-/** Where the secrets of a cluster are. */
+/** The secret stores of a cluster: one for the nodes, and one for operators only. */
 interface Stores {
   readonly nodes: SecretStore & RenewableSecrets;
   readonly operators: OperatorSecrets;
@@ -40,7 +40,7 @@ export async function ensureClusterSecrets(
   await trustAccessAuthority(nodes, operators, spec.validity);
 }
 
-/** With authentication on, members reject an operator certificate that has a common name, as a server's does. */
+/** Issues a new operator certificate. A server's cannot be reused, because with authentication on, members reject one with a common name. */
 async function signOperator(
   { nodes, operators }: Stores,
   { validity }: Pick<ClusterSecretsSpec, 'validity'>,

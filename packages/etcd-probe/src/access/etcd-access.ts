@@ -5,9 +5,9 @@ import { endAccess } from './end.js';
 import { issueAccess } from './issue.js';
 import { renewPasswords } from './renew-passwords.js';
 
-/** Who beside the operators may use a cluster, and who may do what in it. */
+/** Access control for etcd: authentication, passwords, and the certificates of applications. */
 export const etcdAccess: {
-  /** Whether members now require a login. */
+  /** Whether authentication is enabled. */
   readonly isAsked: (reach: EtcdReach) => Promise<boolean>;
   readonly issue: typeof issueAccess;
   readonly list: typeof listGrants;

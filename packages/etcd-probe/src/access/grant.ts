@@ -1,35 +1,35 @@
 import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
 
-/** What was issued to an application, as it is kept for operators; no key is in it. */
+/** The record of an application's access, stored for operators. It contains no private key. */
 export interface Grant {
   readonly name: string;
-  /** It reads and writes keys that begin so, where members ask for a login. */
+  /** The key prefix that the application may read and write if authentication is enabled. */
   readonly prefix: string;
-  /** When the last of its certificates ends (ISO 8601), by the authority that signed it. */
+  /** The latest expiry of its certificates (ISO 8601), for each CA that has signed one. */
   readonly ends: Readonly<Record<string, string>>;
 }
 
 const kept = z.object({ prefix: z.string().min(1), ends: z.record(z.string(), z.iso.datetime()) });
 
-/** Reads what was kept. Throws an Error that names the application. */
+/** Parses a stored grant. Throws an Error that names the application. */
 export function readGrant(name: string, text: string): Grant {
   const read = kept.safeParse(tryParseJson(text));
   if (read.success) return { name, ...read.data };
   throw new Error(`what was issued to ${name} cannot be read: ${z.prettifyError(read.error)}`);
 }
 
-/** The text to keep. Pure. */
+/** Serializes a grant for storage. Pure. */
 export function grantText({ prefix, ends }: Grant): string {
   return JSON.stringify({ prefix, ends });
 }
 
-/** When the last certificate ends, in milliseconds since the epoch. Pure. */
+/** The expiry of the grant's last certificate, in milliseconds since the epoch. Pure. */
 export function endOfGrant({ ends }: Grant): number {
   return Math.max(...Object.values(ends).map((end) => Date.parse(end)));
 }
 
-/** The application with one more certificate; authorities whose certificates have all ended are left out. Pure. */
+/** Adds a certificate to a grant, and drops the CAs whose certificates have all expired. Pure. */
 export function withCertificate(
   { name, prefix, ends }: Grant,
   certificate: { readonly by: string; readonly ends: number },
@@ -41,7 +41,7 @@ export function withCertificate(
   return { name, prefix, ends: { ...Object.fromEntries(living), [certificate.by]: last } };
 }
 
-/** Whether an application has a certificate of this authority that has not ended. Pure. */
+/** Whether an application has an unexpired certificate from this CA. Pure. */
 export function usesAuthority({ ends }: Grant, authority: string, now: number): boolean {
   return Date.parse(ends[authority] ?? '') > now;
 }

@@ -3,7 +3,7 @@ import { type Grant, grantText, readGrant } from './grant.js';
 
 const prefix = operatorSecretNames.application('');
 
-/** Everything that was issued to applications, by name. */
+/** Lists the grants of all applications. */
 export async function listGrants(
   operators: Pick<OperatorSecrets, 'list' | 'read'>,
 ): Promise<readonly Grant[]> {
@@ -12,12 +12,12 @@ export async function listGrants(
   return names.map((name) => readGrant(name.slice(prefix.length), texts.get(name) ?? ''));
 }
 
-/** Keeps what was issued to an application. */
+/** Stores an application's grant. */
 export async function keepGrant(operators: OperatorSecrets, grant: Grant): Promise<void> {
   await operators.replace(operatorSecretNames.application(grant.name), grantText(grant));
 }
 
-/** Forgets an application. */
+/** Deletes an application's grant. */
 export async function forgetGrant(operators: OperatorSecrets, name: string): Promise<void> {
   await operators.delete([operatorSecretNames.application(name)]);
 }

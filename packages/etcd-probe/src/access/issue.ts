@@ -92,7 +92,7 @@ export async function admit(auth: EtcdAuth, { name, prefix }: Grant): Promise<vo
   await auth.grantRole(name, roleOf(name));
 }
 
-/** Nodes whose member answers the operator and not an application. Rejects when none answers the operator. */
+/** The nodes that accept the operator's certificate but refuse the application's. Rejects if no member is reachable. */
 async function refusingNodes(reach: EtcdReach, tls: Tls): Promise<readonly string[]> {
   const answers = await Promise.all(
     reach.nodes.map(async (node) => {
@@ -111,7 +111,7 @@ async function refusingNodes(reach: EtcdReach, tls: Tls): Promise<readonly strin
   return heard.flatMap(({ node, isAccepted }) => (isAccepted ? [] : [node]));
 }
 
-/** This endpoint requires a client certificate but no authentication. */
+/** Whether a member accepts a client certificate. The version endpoint needs no login. */
 async function accepts(reach: EtcdReach, node: string, tls: Tls): Promise<boolean> {
   return transportTo(reach, node, tls)
     .then((transport) => etcdClient(transport).versions())

@@ -6,8 +6,8 @@ import { roleOf } from './issue.js';
 const user = 'operator';
 
 /**
- * Makes sure that people have a login: it reads and writes every key, and changes neither users nor members. `foreign`: somebody else has made
- * a user of this name, who stays as he is. Killed anywhere, it is called again.
+ * Ensures the user `operator`, who can read and write every key but cannot change users or members. Returns `foreign`, and changes nothing,
+ * if Moult did not create the existing user. Safe to repeat after a kill.
  */
 export async function ensureOperatorLogin(
   auth: EtcdAuth,
@@ -17,7 +17,7 @@ export async function ensureOperatorLogin(
   const roles = await auth.rolesOf(user);
   const isKnown = (await operators.list()).includes(operatorPassword);
   if (roles !== null && !isKnown) return 'foreign';
-  // Every change of users makes members refuse what is on its way, so nothing is made twice.
+  // Avoid needless changes, because any change to users makes members reject requests in flight.
   if (roles?.includes(roleOf(user)) === true) return 'ours';
   await operators.ensure(operatorPassword, newPassword);
   const password = (await operators.read([operatorPassword])).get(operatorPassword) ?? '';

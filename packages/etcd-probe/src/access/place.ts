@@ -3,31 +3,31 @@ import type { NamedNode } from '../secrets/new-etcd-secrets.js';
 import type { RenewableSecrets } from '../secrets/renew-etcd-secrets.js';
 import type { EtcdReach } from './reach.js';
 
-/** A cluster as whoever gives access to it needs it. */
+/** The connection, nodes and secret stores that the access control functions work on. */
 export interface EtcdAccessPlace {
   readonly reach: EtcdReach;
   readonly nodes: readonly NamedNode[];
-  /** What nodes read. */
+  /** The secrets that nodes read. */
   readonly secrets: RenewableSecrets;
-  /** What only operators may read. */
+  /** The secrets that only operators may read. */
   readonly operators: OperatorSecrets;
 }
 
-/** Why access is not given or ended. */
+/** The reason why an access control operation is refused. */
 export type EtcdAccessRefusal =
-  /** These nodes have started before there was an authority for applications, and have to start anew. */
+  /** These nodes must restart, because they started before the applications' CA existed. */
   | { readonly kind: 'not-read'; readonly nodes: readonly string[] }
-  /** It is the name of somebody else: a member, `root`, or a user that somebody made by hand. */
+  /** The name belongs to a member, to `root`, or to a user that Moult did not create. */
   | { readonly kind: 'name-taken' }
-  /** Nothing was issued under this name. */
+  /** No application has this name. */
   | { readonly kind: 'unknown' }
-  /** Members ask nobody for a login, so its certificate opens every key until it ends (milliseconds since the epoch). */
+  /** Authentication is disabled, so the certificate has full access until it expires (milliseconds since the epoch). */
   | { readonly kind: 'open-to-all'; readonly ends: number }
   /** The operator's certificate has a common name, with which members would refuse Moult itself. */
   | { readonly kind: 'named-operator' }
-  /** etcd 3.4 cannot be upgraded while it asks for a login, and loses passwords beside 3.5. */
+  /** etcd 3.4 cannot be upgraded with authentication enabled, and loses passwords in a mixed cluster with 3.5. */
   | { readonly kind: 'old-version'; readonly version: string }
-  /** Members ask nobody for a login, so there are no passwords. */
+  /** Authentication is disabled, so there are no passwords. */
   | { readonly kind: 'asks-nobody' }
-  /** Somebody else has switched the login on, and nobody has told Moult the password of `root`. */
+  /** Authentication was enabled outside Moult, which does not know the password of `root`. */
   | { readonly kind: 'foreign-root' };

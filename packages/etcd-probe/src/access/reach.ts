@@ -14,7 +14,7 @@ export interface EtcdReach extends Omit<ClusterConnection, 'forward'> {
   forward(node: string, port: number): Promise<Dial>;
 }
 
-/** Where members listen to their clients. */
+/** etcd's client port. */
 export const clientPort = 2379;
 
 /** A transport to a node's current member. The server's certificate must have the node's name. */
@@ -27,7 +27,7 @@ export async function transportTo(
   return httpTransport({ scheme: 'https', host: node, port: clientPort }, { tls, dial, label: node });
 }
 
-/** A client of that member, as the operator. */
+/** A client of a node's member, authenticated as the operator. */
 export async function memberOf(reach: EtcdReach, node: string): Promise<EtcdClient> {
   if (reach.adopted === undefined)
     return etcdClient(await transportTo(reach, node, await operatorTls(reach)), { login: loginOf(reach) });

@@ -23,7 +23,7 @@ const signedBy = (text: string, authorities: string): boolean =>
     new X509Certificate(text).verify(new X509Certificate(one).publicKey),
   );
 
-/** An application that got its files once, and reads nothing afterwards. */
+/** An application that keeps using the files that it was first issued. */
 interface Issued {
   readonly own: string;
   readonly ca: string;
@@ -48,7 +48,7 @@ describe('a cluster with applications', () => {
     return { own, ca: await authoritiesOfMembers(members) };
   }
 
-  /** Whether a member that reads now, and the application, accept each other. */
+  /** Whether the application and a member that starts now accept each other's certificates. */
   const agree = ({ own, ca }: Issued): boolean =>
     signedBy(own, valueOf(members, 'client-ca')) && signedBy(valueOf(members, 'server-etcd-2'), ca);
 
@@ -72,7 +72,7 @@ describe('a cluster with applications', () => {
     } while (from !== null);
   }
 
-  it('has an authority for them from the beginning, whose key no node reads', () => {
+  it('has a CA for them from the start, whose key no node can read', () => {
     expect(certificatesIn(valueOf(members, 'client-ca'))).toHaveLength(2);
     for (const [name, text] of members.kept) {
       if (name.endsWith('-ca')) expect(text).not.toContain('PRIVATE');
@@ -81,8 +81,8 @@ describe('a cluster with applications', () => {
     expect([...operators.kept.keys()]).toEqual(['authorities']);
   });
 
-  // Safety rule: with servers' certificates of the new authority alone, the application could not trust them.
-  it('keeps what was issued valid on both sides, in every stage of a renewal and after it', async () => {
+  // Safety rule: the application could not verify server certificates signed by the new CA.
+  it('keeps issued certificates valid on both sides, during and after a rotation', async () => {
     const before = await issue('before', created);
     const meanwhile: Issued[] = [];
     const first = valueOf(members, 'client-ca');
@@ -91,7 +91,7 @@ describe('a cluster with applications', () => {
       expect([before, ...meanwhile].map(agree)).not.toContain(false);
     });
     expect([before, ...meanwhile].map(agree)).not.toContain(false);
-    // All else is new: the authority of the operator, and the one that signs for applications from now on.
+    // The other CAs are new: the operator's, and the one that signs for applications from now on.
     const keysIn = (text: string): readonly string[] =>
       certificatesIn(text).map((one) =>
         new X509Certificate(one).publicKey.export({ type: 'spki', format: 'pem' }).toString(),
@@ -102,8 +102,8 @@ describe('a cluster with applications', () => {
     expect(operators.kept.has('authorities-next')).toBe(false);
   });
 
-  // Safety rule: certificates that outlive their authority end with it, and nobody is warned of that.
-  it('has certificates that are good as long as all authorities of members, also when the first ones end soon', async () => {
+  // Safety rule: a certificate stops working without warning when its CA expires.
+  it('has members’ CAs that outlive their certificates, even if the original CAs expire soon', async () => {
     const late = created + 3_600 * dayMs;
     const application = await issue('late', late);
     await renew(late);
@@ -115,12 +115,12 @@ describe('a cluster with applications', () => {
       signedBy(valueOf(members, 'server-etcd-2'), one),
     );
     expect(signing.map((one) => endOf(one) >= own)).toEqual([true]);
-    // Its authority is still known by the name under which certificates were issued.
+    // The extended CA keeps the id under which its certificates were recorded.
     await renew(late + 30 * dayMs);
     expect(agree(application)).toBe(true);
   });
 
-  it('renewed again within the life of a certificate keeps its authority, and drops it later', async () => {
+  it('keeps a CA through a second rotation while a certificate needs it, and drops it later', async () => {
     const before = await issue('before', created);
     await renew(created + 30 * dayMs);
     const second = await issue('second', created + 31 * dayMs);
@@ -132,7 +132,7 @@ describe('a cluster with applications', () => {
   });
 
   it.each<RenewalStage>(['both-trusted', 'new-certificates', 'new-trusted'])(
-    'taken back from the stage %s has the authorities from before, and all applications go on',
+    'rolled back from the stage %s has the previous CAs, and all applications keep working',
     async (turnsAt) => {
       const applications = [await issue('before', created)];
       const [before, authorities] = [new Map(members.kept), valueOf(operators, 'authorities')];
@@ -147,7 +147,7 @@ describe('a cluster with applications', () => {
     },
   );
 
-  it('is not renewed by somebody who may not read the key of their authority', async () => {
+  it('cannot be rotated without access to the key of their CA', async () => {
     const step = { from: null, to: 'prepared' } as const;
     const how = { nodes, now: created, validity: validAt(created) };
     await expect(renewClusterSecrets({ nodes: members, operators: undefined }, step, how)).rejects.toThrow(
@@ -155,7 +155,7 @@ describe('a cluster with applications', () => {
     );
   });
 
-  it('fits into parameters of 4 KB at every moment of two renewals', async () => {
+  it('fits into parameters of 4 KB throughout two rotations', async () => {
     let longest = 0;
     for (const store of [members, operators]) {
       store.onWrite = () => {
@@ -169,8 +169,8 @@ describe('a cluster with applications', () => {
   });
 });
 
-describe('a cluster from before there were applications', () => {
-  it('gets an authority that its nodes trust beside the old one, and its certificates stay', async () => {
+describe('an older cluster without a CA for applications', () => {
+  it('gets one that its nodes also trust, and keeps its certificates', async () => {
     const [members, operators] = [new MemorySecrets(), new MemorySecrets()];
     const spec = { nodes, login: 'wanted', validity: validAt(created) } as const;
     await ensureClusterSecrets({ nodes: members, operators }, spec);
@@ -183,7 +183,7 @@ describe('a cluster from before there were applications', () => {
     expect(members.kept.get('client-ca')).toContain(old);
     members.kept.set('client-ca', old);
     expect(members.kept).toEqual(before);
-    // Nor do its members ask for a login now, whatever new clusters do.
+    // No root password is created, so authentication stays disabled.
     expect([...operators.kept.keys()]).toEqual(['authorities']);
   });
 });

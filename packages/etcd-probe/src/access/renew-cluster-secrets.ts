@@ -13,7 +13,7 @@ import { certificatesIn } from '../secrets/pem.js';
 import type { RenewalStage, SecretSet } from '../secrets/renewal-stages.js';
 import { type RenewableSecrets, writeRenewalStage } from '../secrets/renew-etcd-secrets.js';
 
-/** Writes a stage of a renewal, as `writeRenewalStage` does; what was issued to applications stays good until it ends. */
+/** Writes one stage of a certificate rotation, like `writeRenewalStage`, and keeps applications' certificates valid until they expire. */
 export async function renewClusterSecrets(
   stores: { readonly nodes: RenewableSecrets; readonly operators: OperatorSecrets | undefined },
   step: { readonly from: RenewalStage | null; readonly to: RenewalStage | null },
@@ -42,7 +42,7 @@ export async function renewClusterSecrets(
   return inUse;
 }
 
-/** Without the authority's key, members would get certificates that no application accepts, and refuse all of theirs. */
+/** Refuses a rotation without the key of the applications' CA, because members and applications would then reject each other's certificates. */
 async function refuseForgotten(nodes: RenewableSecrets): Promise<void> {
   const { clientAuthority } = etcdSecretNames;
   const trusted = certificatesIn((await nodes.read([clientAuthority])).get(clientAuthority) ?? '');

@@ -8,15 +8,15 @@ import { knowsLogin } from './demand-login.js';
 import { ensureOperatorLogin } from './operator-login.js';
 import type { EtcdAccessPlace, EtcdAccessRefusal } from './place.js';
 
-/** Whose passwords are new. */
+/** The users whose passwords were rotated. */
 export interface EtcdPasswordsRenewed {
   readonly kind: 'renewed';
   readonly users: readonly string[];
 }
 
 /**
- * Gives the users whose passwords are kept for operators new ones; applications have none, and keep their access. Killed anywhere, it is called
- * again: until then Moult logs in with either password.
+ * Rotates the passwords of `root` and `operator`. Applications use certificates and are not affected. Safe to repeat after a kill; until
+ * then Moult tries both passwords.
  */
 export async function renewPasswords({
   reach,
@@ -26,16 +26,16 @@ export async function renewPasswords({
   const auth = etcdAuth(transport, { login: loginOf(reach) });
   if (!(await auth.isOn())) return { kind: 'asks-nobody' };
   if (!(await operators.list()).includes(operatorSecretNames.rootPassword)) return { kind: 'foreign-root' };
-  // Safety rule: members of 3.4 take a password that one of 3.5 sends them for an empty one.
+  // Safety rule: a 3.4 member treats a password change from a 3.5 member as an empty password.
   const { cluster } = await etcdClient(transport).versions();
   if (!knowsLogin(cluster)) return { kind: 'old-version', version: cluster };
   const change = (name: OwnUser) => async (password: string) => {
     await auth.changePassword({ name, password });
-    // Over the same member: another one may be a moment behind.
+    // Verify the password on the same member, because another one may lag.
     await etcdAuth(transport, { login: newLogin({ name, password }) }).rolesOf(name);
   };
   const isOurs = (await ensureOperatorLogin(auth, operators)) === 'ours';
-  // `root` comes last: everything here is asked as root.
+  // `root` comes last, because all these requests authenticate as root.
   const users: readonly OwnUser[] = isOurs ? ['operator', 'root'] : ['root'];
   for (const user of users) await renewPassword(operators, user, change(user));
   return { kind: 'renewed', users };

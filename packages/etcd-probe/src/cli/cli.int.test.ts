@@ -10,7 +10,7 @@ import { command, running } from '../test-support/command.js';
 import { healthy } from '../test-support/looks.js';
 import { describeMemberReason } from '../health/reason.js';
 
-/** How a member that does not answer is described, up to the cause. */
+/** The start of the description of an unreachable member, without the cause. */
 const unreachable = describeMemberReason({ kind: 'silent', because: '' });
 
 const moment = z.object({
@@ -48,13 +48,13 @@ describe('the command, against a real cluster that speaks TLS', () => {
     ...cluster.members.slice(0, count).flatMap(({ url }) => ['--address', url]),
   ];
 
-  it('check says healthy with code 0 and one sentence', async () => {
+  it('check reports a healthy cluster in one sentence with exit code 0', async () => {
     const { code, out, err } = await command('check', ...addresses());
     expect({ code, err }).toEqual({ code: 0, err: '' });
     expect(out).toMatch(/^Healthy: etcd-\d .* 3 voters.* term \d+.* 1 .*\n$/);
   });
 
-  it('check of only some members is not healthy: the others are not known', async () => {
+  it('check of only some members is unhealthy, because the others are unknown', async () => {
     const { code, out, err } = await command('check', ...addresses(2));
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toMatch(/^Unhealthy: etcd-3 \(https:\S+:2380\) .*not asked[^\n]+\.\n$/);
@@ -66,7 +66,7 @@ describe('the command, against a real cluster that speaks TLS', () => {
     expect(JSON.parse(out)).toMatchObject({ kind: 'healthy', reasons: [], sentences: [], healthyVoters: 3 });
   });
 
-  it('watch shows a leader’s end and what it cost, and stops cleanly at Ctrl-C', async () => {
+  it('watch shows a leader’s failure and the write outage, and stops cleanly at Ctrl-C', async () => {
     await using watching = running('watch', '--json', '--interval', '250ms', ...addresses());
     const seen = (what: string, fits: (one: Moment) => boolean): Promise<Moment> =>
       until(what, () =>
@@ -98,8 +98,8 @@ describe('the command, against a real cluster that speaks TLS', () => {
   });
 });
 
-describe('the command, against nothing', () => {
-  it('check says so in one sentence, with code 2', async () => {
+describe('the command, with no server listening', () => {
+  it('check reports it in one sentence, with exit code 2', async () => {
     const { code, out, err } = await command('check', '--address', '127.0.0.1:1');
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err.split('\n')).toHaveLength(2);

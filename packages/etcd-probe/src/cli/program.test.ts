@@ -66,13 +66,13 @@ describe('bad input gives one sentence and code 1:', () => {
     expect((await given('public', 'pem')).err).toMatch(/--cert-file \S+public: holds no certificate\n$/);
   });
 
-  it('certificates for an address in the open', async () => {
+  it('certificates for a plain HTTP address', async () => {
     const { err } = await run('check', '--address', 'a', '--ca-file', file('pem'));
     expect(err).toBe('etcd-probe: --address a is plain http, and certificates are given: write https://\n');
   });
 });
 
-it('a member that answers and does not let us ask is not called silent, and the option that helps is named', async () => {
+it('a member that denies access is not reported as unreachable, and --user is suggested', async () => {
   const server = createServer((_, response) => {
     response.writeHead(400).end('{"code":3,"message":"etcdserver: user name is empty"}');
   });
@@ -87,7 +87,7 @@ it('a member that answers and does not let us ask is not called silent, and the 
   expect(err).toMatch(/\nnext: .*--password-file/);
 });
 
-it('help is an answer, with code 0', async () => {
+it('help exits with code 0', async () => {
   const { code, out } = await run('check', '--help');
   expect(code).toBe(0);
   expect(out).toContain('--ca-file <path>');

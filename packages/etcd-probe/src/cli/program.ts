@@ -13,7 +13,7 @@ const probe: Probe<EtcdClient, ClusterReason, MemberNumbers> = {
   defaultPort,
   options: ownOptions,
   connect,
-  // A hash walks through all data; that is for `check`, not for every second.
+  // Hashing reads all data, so `check` does it and `watch` does not.
   look: async (clients, { how, ...limits }) =>
     judge(await look(clients, { ...limits, hashes: how === 'once' ? 'yes' : 'no' })),
   wording: {
@@ -23,7 +23,7 @@ const probe: Probe<EtcdClient, ClusterReason, MemberNumbers> = {
   },
 };
 
-/** Runs a command line and answers with the exit code. Bad input gives one sentence and code 1. */
+/** Runs the command line and returns the exit code. Invalid input prints one sentence and returns 1. */
 export function runProgram(args: readonly string[], around: ProgramContext): Promise<number> {
   return run(probe, args, around);
 }

@@ -12,7 +12,7 @@ export const ownOptions: readonly (readonly [string, string])[] = [
 
 type Options = ProbeArguments['options'];
 
-/** Clients for what was typed; opens nothing but the files that are named. */
+/** Creates a client for each address on the command line. It reads the named files but opens no connection. */
 export async function connect(typed: ProbeArguments): Promise<readonly EtcdClient[] | Bad> {
   const tls = await readTls(typed.options);
   if ('kind' in tls) return tls;

@@ -13,30 +13,30 @@ import type { Transport } from '../transport/transport.js';
 import type { Login } from './login.js';
 import { readRefusal } from './refusal.js';
 
-/** What goes with every call of one client. */
+/** The transport, login and default deadline of a client's requests. */
 export interface Caller {
   readonly transport: Transport;
-  /** null where access control is off. */
+  /** Null if authentication is disabled. */
   readonly login: Login | null;
   readonly deadlineMs: number;
 }
 
-/** One question: JSON is posted, a page without a body is fetched. */
+/** One HTTP request to a member: a POST with a JSON body, or a GET without one. */
 export interface Question extends CallOptions {
   readonly path: string;
   readonly body?: Readonly<Record<string, unknown>>;
-  /** Statuses that carry an answer beside 200. */
+  /** HTTP statuses, in addition to 200, that are not errors. */
   readonly accept?: readonly number[];
 }
 
-/** An answer that was read to its end. */
+/** A response whose body has been read completely. */
 export interface Answered {
   readonly asked: Asked;
   readonly status: number;
   readonly text: string;
 }
 
-/** Runs one question within its deadline, or the client's own. */
+/** Runs one request within its own deadline, or the client's default. */
 export function answeringInTime<T>(
   caller: Caller,
   question: Question,
@@ -47,7 +47,7 @@ export function answeringInTime<T>(
   return withinDeadline(asked, { ...question, deadlineMs }, (signal) => work(signal, asked));
 }
 
-/** Asks and hands the open answer to `read`, all of it within the deadline. */
+/** Sends a request and passes the streaming response to `read`, all within the deadline. */
 export function withAnswer<T>(
   caller: Caller,
   question: Question,
@@ -76,7 +76,7 @@ export function withAnswer<T>(
   });
 }
 
-/** Asks and reads the whole answer as text. */
+/** Sends a request and reads the whole response as text. */
 export function ask(caller: Caller, question: Question): Promise<Answered> {
   return withAnswer(caller, question, async (answer, asked) => ({
     asked,
@@ -85,7 +85,7 @@ export function ask(caller: Caller, question: Question): Promise<Answered> {
   }));
 }
 
-/** Asks and reads the answer through a schema. */
+/** Sends a request and parses the response with a schema. */
 export async function askFor<T>(caller: Caller, question: Question, schema: z.ZodType<T>): Promise<T> {
   return parseAnswer(await ask(caller, question), schema);
 }

@@ -6,13 +6,13 @@ import type { ClientOptions } from './client.js';
 import { endOfPrefix, kvRead } from './kv.js';
 import { EtcdRefused } from './refusal.js';
 
-/** Users, roles and the switch of etcd's access control, asked of one member. What is so already is done. */
+/** A client of etcd's authentication API on one member. Adding and deleting are idempotent. */
 export interface EtcdAuth {
-  /** Whether members want to know who asks. Any client may find that out. */
+  /** Whether authentication is enabled. Needs no login. */
   isOn(more?: CallOptions): Promise<boolean>;
-  /** Switches it on; the user `root` must exist and have the role `root`. */
+  /** Enables authentication. The user `root` must exist and have the role `root`. */
   enable(more?: CallOptions): Promise<void>;
-  /** `password`: null for a user that is known by the common name of its certificate alone. */
+  /** Adds a user. With a null `password`, the user authenticates only by the common name of a certificate. */
   addUser(
     user: { readonly name: string; readonly password: string | null },
     more?: CallOptions,
@@ -20,7 +20,7 @@ export interface EtcdAuth {
   hasUser(name: string, more?: CallOptions): Promise<boolean>;
   /** The roles of a user; null where there is no such user. */
   rolesOf(user: string, more?: CallOptions): Promise<readonly string[] | null>;
-  /** Tokens of that user end with it. */
+  /** Changes a user's password, which invalidates the user's tokens. */
   changePassword(
     user: { readonly name: string; readonly password: string },
     more?: CallOptions,
@@ -29,7 +29,7 @@ export interface EtcdAuth {
   addRole(name: string, more?: CallOptions): Promise<void>;
   deleteRole(name: string, more?: CallOptions): Promise<void>;
   grantRole(user: string, role: string, more?: CallOptions): Promise<void>;
-  /** Lets a role read and write keys that begin with a prefix, and no others; an empty one is for every key. */
+  /** Lets a role read and write only the keys with a prefix. An empty prefix means all keys. */
   allowPrefix(role: string, prefix: string, more?: CallOptions): Promise<void>;
 }
 
@@ -39,13 +39,13 @@ const defaultDeadlineMs = 10_000;
 const done = z.object({});
 const userRead = z.object({ roles: z.array(z.string()).default([]) });
 
-/** By this, as beginning and end, etcd means every key. https://etcd.io/docs/v3.5/learning/api/#key-ranges */
+/** As both start and end of a range, this value means all keys. https://etcd.io/docs/v3.5/learning/api/#key-ranges */
 const everyKey = Buffer.from('\0').toString('base64');
 const permissions = z.object({
   perm: z.array(z.object({ key: z.string().default(''), range_end: z.string().default('') })).default([]),
 });
 
-/** A client of one member for its access control. Its calls reject as those of `etcdClient` do. */
+/** Creates an authentication client for one member. Its calls reject like those of `etcdClient`. */
 export function etcdAuth(
   transport: Transport,
   { login, deadlineMs = defaultDeadlineMs }: ClientOptions = {},
@@ -102,7 +102,7 @@ async function rolesOf(caller: Caller, name: string, more: CallOptions): Promise
   }
 }
 
-/** Every version tells by refusing a key to somebody without a name; only 3.5 and later have a question for it. */
+/** Detects authentication by an anonymous read, because the status API for it exists only since 3.5. */
 async function asksWho(nobody: Caller, more: CallOptions): Promise<boolean> {
   try {
     await kvRead(nobody, { key: 'moult/created' }, 'linearizable', more);
@@ -113,7 +113,7 @@ async function asksWho(nobody: Caller, more: CallOptions): Promise<boolean> {
   }
 }
 
-/** Whether a change was refused because things are so already, in these words of etcd's. */
+/** Runs a change. Returns true if etcd refused it with this message, which means that it was already applied. */
 async function isSo(change: Promise<void>, words: string): Promise<boolean> {
   try {
     await change;

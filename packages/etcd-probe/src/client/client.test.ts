@@ -5,7 +5,7 @@ import { type FakeAnswer, fakeMember } from '../test-support/fake-member.js';
 const answering = (answer: FakeAnswer): ReturnType<typeof fakeMember> => fakeMember(() => answer);
 const refusing = (status: number, code: number, message: string): ReturnType<typeof fakeMember> =>
   answering({ status, json: { code, message } });
-/** The gateway of 3.4, to a path that it does not know. */
+/** The response of 3.4's gateway to an unknown path. */
 const unknownPath = (): ReturnType<typeof fakeMember> => answering({ status: 404, text: 'Not Found\n' });
 
 const failureOf = (asked: Promise<unknown>): Promise<unknown> =>
@@ -14,8 +14,8 @@ const failureOf = (asked: Promise<unknown>): Promise<unknown> =>
     (error: unknown) => error,
   );
 
-describe('a question', () => {
-  it('that is not answered in time is silence, with the deadline in it', async () => {
+describe('a request', () => {
+  it('that times out reports the member as unreachable, with the deadline', async () => {
     const client = fakeMember(() => new Promise(() => undefined)).client({ deadlineMs: 20 });
     expect(await failureOf(client.status())).toMatchObject({
       name: 'MemberSilent',
@@ -40,7 +40,7 @@ describe('a question', () => {
     });
   });
 
-  it('that is refused has etcd’s code and words, and on a page that is not etcd’s what it says', async () => {
+  it('that is refused has etcd’s code and message, or the text of a foreign page', async () => {
     const spoken = refusing(503, 14, 'etcdserver: request timed out').client();
     expect(await failureOf(spoken.members())).toMatchObject({
       name: 'EtcdRefused',
@@ -53,7 +53,7 @@ describe('a question', () => {
 });
 
 describe('a call that the member does not know', () => {
-  it('is unsupported, in the plain words of 3.4 and by the code of later ones', async () => {
+  it('is unsupported, by the plain text of 3.4 or the code of later versions', async () => {
     for (const fake of [unknownPath(), refusing(501, 12, 'unknown method'), refusing(404, 5, 'Not Found')]) {
       expect(await fake.client().transferLeader('2')).toBe('unsupported');
       expect(await fake.client().downgrade({ action: 'validate', to: '3.5' })).toEqual({
@@ -62,7 +62,7 @@ describe('a call that the member does not know', () => {
     }
   });
 
-  it('is not taken for one about something that was not found', async () => {
+  it('is not confused with another "not found" error', async () => {
     const client = refusing(404, 5, 'etcdserver: member not found, or gone').client();
     expect(await failureOf(client.transferLeader('2'))).toMatchObject({ name: 'EtcdRefused', code: 5 });
   });
@@ -73,7 +73,7 @@ describe('whether a member is alive', () => {
     ['it is', { text: 'ok\n' }, 'live'],
     ['it is not', { status: 503, text: '[-]serializable_read failed: timeout' }, 'not-live'],
     ['it has no such page', { status: 404, text: '404 page not found\n' }, 'unsupported'],
-  ])('is told when %s', async (_, answer, told) => {
+  ])('is reported when %s', async (_, answer, told) => {
     const fake = answering(answer);
     expect(await fake.client().live()).toBe(told);
     expect(fake.requests).toMatchObject([{ method: 'GET', path: '/livez' }]);
@@ -81,19 +81,22 @@ describe('whether a member is alive', () => {
 });
 
 describe('a downgrade', () => {
-  it.each(['validate', 'enable', 'cancel'] as const)('is asked to %s by its name in etcd', async (action) => {
-    const fake = answering({ json: { version: '3.6.0' } });
-    const asked = fake.client().downgrade({ action, to: '3.5' });
-    expect(await asked).toEqual({ kind: 'accepted', cluster: '3.6.0' });
-    expect(fake.requests).toMatchObject([
-      {
-        path: '/v3/maintenance/downgrade',
-        body: JSON.stringify({ action: action.toUpperCase(), version: '3.5' }),
-      },
-    ]);
-  });
+  it.each(['validate', 'enable', 'cancel'] as const)(
+    'sends the action %s under etcd’s name for it',
+    async (action) => {
+      const fake = answering({ json: { version: '3.6.0' } });
+      const asked = fake.client().downgrade({ action, to: '3.5' });
+      expect(await asked).toEqual({ kind: 'accepted', cluster: '3.6.0' });
+      expect(fake.requests).toMatchObject([
+        {
+          path: '/v3/maintenance/downgrade',
+          body: JSON.stringify({ action: action.toUpperCase(), version: '3.5' }),
+        },
+      ]);
+    },
+  );
 
-  it('to a version that is not the one before is refused in etcd’s words', async () => {
+  it('to any but the previous version is refused with etcd’s message', async () => {
     const client = refusing(400, 3, 'etcdserver: invalid downgrade target version').client();
     expect(await failureOf(client.downgrade({ action: 'enable', to: '3.3' }))).toMatchObject({ code: 3 });
   });
@@ -130,18 +133,18 @@ describe('a snapshot', () => {
     ['as 3.4 and 3.5 word it', { grpc_code: 14, http_code: 503, message: 'etcdserver: stopped' }, 14],
     ['as 3.6 words it', { code: 14, message: 'etcdserver: stopped', details: [] }, 14],
     ['without a code', { message: 'etcdserver: stopped' }, null],
-  ])('that breaks off with an error keeps the code of why, %s', async (_, error, code) => {
+  ])('that ends with an error keeps the error code, %s', async (_, error, code) => {
     const { ended } = await received([blob('ab'), JSON.stringify({ error })]);
     expect(ended).toMatchObject({ name: 'EtcdRefused', code, says: 'etcdserver: stopped' });
   });
 
-  it('that is larger than allowed is given up', async () => {
+  it('that exceeds the size limit is aborted', async () => {
     const { kept, ended } = await received([blob('abc'), blob('de')], 4);
     expect(kept).toBe('abc');
     expect(ended).toMatchObject({ name: 'MemberUnreadable', problem: 'a snapshot longer than 4 bytes' });
   });
 
-  it('with a line that is none is unreadable', async () => {
+  it('with an invalid line is unreadable', async () => {
     expect((await received([blob('ab'), '{"result":'])).ended).toMatchObject({ name: 'MemberUnreadable' });
   });
 });

@@ -34,24 +34,24 @@ import {
   type Versions,
 } from './status.js';
 
-/** How a client asks. */
+/** Options of an etcd client. */
 export interface ClientOptions {
-  /** Where access control is on: `newLogin`, one for all members of a cluster. */
+  /** The login from `newLogin`, if authentication is enabled. Share one among all members of a cluster. */
   readonly login?: Login;
-  /** Milliseconds for calls that name no deadline of their own. */
+  /** The default deadline of a call, in milliseconds. */
   readonly deadlineMs?: number;
 }
 
-/** What a client's calls accept beside their own arguments. */
+/** The options that every call accepts. */
 type More = CallOptions;
 
 /**
- * Questions to one member. Every call rejects with `EtcdSilent`, `EtcdRefused` or `EtcdUnreadable`, or with the
- * reason of the caller's own signal, and never outlives its deadline.
+ * A client of one etcd member. Every call finishes within its deadline. It rejects with `EtcdSilent`, `EtcdRefused` or `EtcdUnreadable`, or
+ * with the reason of the caller's abort signal.
  */
 export interface EtcdClient {
   readonly label: string;
-  /** `login`: it asks as somebody, so that whoever is answered knows that access control is on. Absent: as nobody. */
+  /** `login` if requests are authenticated, so that a successful one proves authentication is enabled. Undefined for an anonymous client. */
   readonly asks?: 'login' | undefined;
   status(more?: More): Promise<MemberStatus>;
   versions(more?: More): Promise<Versions>;
@@ -75,7 +75,7 @@ export interface EtcdClient {
   receiveSnapshot(sink: ByteSink, more?: More & { readonly maxBytes?: number }): Promise<SnapshotReceived>;
 }
 
-/** Two seconds: a member that takes longer to say how it is is not well. */
+/** A member that needs more than two seconds to report its status is not healthy. */
 const defaultDeadlineMs = 2_000;
 
 /** A client of one member. */

@@ -3,10 +3,10 @@ import { z } from 'zod';
 import { askFor, type Caller } from './ask.js';
 import { isUnknownCall } from './refusal.js';
 
-/** Asks whether the cluster may go back, has it make itself ready for that, or takes that back. */
+/** The actions of etcd's downgrade API: check, start or cancel a downgrade. */
 export type DowngradeAction = 'validate' | 'enable' | 'cancel';
 
-/** The version the cluster speaks, as the member answers with it; `unsupported` by one that does not know the call. */
+/** The response to a downgrade request: the cluster version, or `unsupported` if the member lacks the API. */
 export type Downgrade =
   | { readonly kind: 'accepted'; readonly cluster: string }
   | { readonly kind: 'unsupported' };
@@ -14,11 +14,11 @@ export type Downgrade =
 const accepted = z.object({ version: z.string().default('') });
 
 /**
- * etcd's own way back to the minor version before, since 3.6: once enabled, the cluster speaks the old version, and members may be
- * replaced by it one by one. Refused, with etcd's words, when the version is not the one before or another downgrade is under way.
+ * Calls etcd's downgrade API, available since 3.6. Once a downgrade is enabled, the cluster version drops and members can be replaced one
+ * by one. etcd refuses any but the previous minor version, and a second concurrent downgrade.
  * https://etcd.io/docs/v3.6/downgrades/downgrade_3_6/
  *
- * @param to the version to go back to, as `3.5`.
+ * @param to the target version, such as `3.5`.
  */
 export async function downgrade(
   caller: Caller,

@@ -7,20 +7,19 @@ import { EtcdRefused, grpcCodes } from './refusal.js';
 export interface HashRead {
   readonly kind: 'read';
   readonly revision: number;
-  /** Up to where old revisions were thrown away: two hashes can only be compared when this is equal too. */
+  /** The revision of the last compaction. Two hashes are comparable only if this is equal too. */
   readonly compactRevision: number;
   readonly hash: number;
 }
 
-/** The hash, or why this revision has none here. */
+/** A member's hash, or the reason why it has none for this revision. */
 export type HashKv = HashRead | { readonly kind: 'compacted' } | { readonly kind: 'not-there-yet' };
 
 const path = '/etcdserverpb.Maintenance/HashKV';
 
 /**
- * Asked by gRPC and not by the gateway, because the gateway of 3.4 has no way to it: both hashes are mapped to one path
- * there, and what answers is the other one, which also covers what members have each for themselves.
- * Message numbers: https://github.com/etcd-io/etcd/blob/main/api/etcdserverpb/rpc.proto
+ * Reads a member's hash over gRPC. The JSON gateway of 3.4 maps Hash and HashKV to one path and serves Hash, which includes member-specific
+ * data. Field numbers: https://github.com/etcd-io/etcd/blob/main/api/etcdserverpb/rpc.proto
  */
 export function hashKv(caller: Caller, revision: number, options: CallOptions): Promise<HashKv> {
   return answeringInTime(caller, { ...options, path }, (signal, asked) => {
@@ -36,7 +35,7 @@ export function hashKv(caller: Caller, revision: number, options: CallOptions): 
       if (fields === null) throw new MemberUnreadable(asked, 'it is no protobuf message');
       const hash = fields.get(2);
       if (hash === undefined) throw new MemberUnreadable(asked, 'a hash is missing');
-      // Numbers are unsigned on the wire: "never compacted" is -1, which comes as the highest of 64 bits.
+      // Varints are unsigned on the wire, so -1 ("never compacted") arrives as the largest 64-bit number.
       return {
         kind: 'read',
         revision,

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { askFor, type Caller } from './ask.js';
 import { count } from './wire.js';
 
-/** Who answers a read. `linearizable`: a quorum agrees first. `serializable`: the asked member alone, from its own data. */
+/** The consistency of a read. `linearizable`: confirmed by a quorum. `serializable`: from the queried member's own data. */
 export type Consistency = 'linearizable' | 'serializable';
 
 /** A key and its value. */
@@ -15,10 +15,10 @@ export interface KeyValue {
   readonly modRevision: number;
 }
 
-/** Keys found; none is an answer like any other. */
+/** The result of a read. A missing key gives an empty list, not an error. */
 export interface KeysRead {
   readonly entries: readonly KeyValue[];
-  /** Revision of the data of whoever answered. */
+  /** The current revision of the responding member's data. */
   readonly revision: number;
 }
 
@@ -59,7 +59,7 @@ export function kvRead(
   return askFor(caller, { ...options, path: '/v3/kv/range', body }, keys);
 }
 
-/** Writes a key, whatever it holds. Answers with the revision of the write. */
+/** Writes a key unconditionally and returns the revision of the write. */
 export async function kvWrite(
   caller: Caller,
   { key, value }: { readonly key: string; readonly value: string | Uint8Array },
@@ -70,14 +70,14 @@ export async function kvWrite(
     .revision;
 }
 
-/** A key as it must still be for a write to happen: by the revision that wrote it last, 0 where it does not exist. */
+/** A conditional write. `modRevision` is the key's expected last revision, or 0 if it must not exist. */
 export interface Unchanged {
   readonly key: string;
   readonly value: string | Uint8Array;
   readonly modRevision: number;
 }
 
-/** Writes a key if it still is as it was; `lost` means that it is not, and nothing was written. */
+/** Writes a key if its revision is still the expected one. Otherwise returns `lost` and writes nothing. */
 export async function kvWriteIf(
   caller: Caller,
   { key, value, modRevision }: Unchanged,
@@ -92,7 +92,7 @@ export async function kvWriteIf(
   return succeeded ? 'written' : 'lost';
 }
 
-/** Deletes one key; deleting an absent key is done already. */
+/** Deletes one key. A missing key is not an error. */
 export async function kvDelete(caller: Caller, key: string, options: CallOptions): Promise<void> {
   await askFor(
     caller,
@@ -105,7 +105,7 @@ function base64(value: string | Uint8Array): string {
   return Buffer.from(value).toString('base64');
 }
 
-/** In base64, the first key after all that start with this: its last byte counted up by one. UTF-8 never ends in 0xff. */
+/** The base64 `range_end` for a prefix: the prefix with its last byte incremented. UTF-8 never ends in 0xff. */
 export function endOfPrefix(prefix: string): string {
   const end = Buffer.from(prefix);
   const last = end.at(-1);

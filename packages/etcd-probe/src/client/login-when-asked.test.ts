@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { type FakeAnswer, fakeMember, type FakeMember } from '../test-support/fake-member.js';
 import { loginWhenAsked } from './login-when-asked.js';
 
-/** A member whose access control can be switched on and off while it runs. */
+/** A fake member whose authentication can be enabled and disabled at run time. */
 class Switched {
   isOn = false;
   logins = 0;
@@ -24,7 +24,7 @@ class Switched {
 
 const root = { name: 'root', password: 'x' };
 
-test('nobody logs in before a member wants it, all do with one login after that, and none when it is off again', async () => {
+test('clients log in only once a member requires it, share one login, and stop when authentication is disabled', async () => {
   const member = new Switched();
   let asked = 0;
   const login = loginWhenAsked(() => {
@@ -41,11 +41,11 @@ test('nobody logs in before a member wants it, all do with one login after that,
   expect([asked, member.logins, clients[0]?.asks]).toEqual([1, 1, 'login']);
   member.isOn = false;
   await readAll();
-  // A member that asks nobody takes any token; one that is told to log in is told that it is off.
+  // With authentication disabled, a member ignores tokens and rejects logins.
   expect(member.logins).toBe(1);
 });
 
-test('without a password to log in with, a refusal is told as the member says it', async () => {
+test('without credentials, the member’s refusal is passed on', async () => {
   const member = new Switched();
   member.isOn = true;
   const client = member.fake.client({ login: loginWhenAsked(() => Promise.resolve(null)) });

@@ -2,8 +2,8 @@ import { type Credentials, type Login, newLogin } from './login.js';
 import { EtcdRefused } from './refusal.js';
 
 /**
- * Asks as nobody until a member wants to know who asks, and logs in from then on: the same client works before access control is switched
- * on, after it, and while nobody knows. `find`: asked once when a login is wanted; null where there is none to make.
+ * A login that stays anonymous until a member requires authentication, so that one client works before and after it is enabled. `find`
+ * supplies the credentials when they are first needed, or null if there are none.
  */
 export function loginWhenAsked(find: () => Promise<Credentials | null>): Login {
   let login: Login | null = null;
@@ -23,7 +23,7 @@ export function loginWhenAsked(find: () => Promise<Credentials | null>): Login {
           finding ??= made().finally(() => (finding = undefined));
           const found = await finding;
           if (found === null) throw error;
-          // Of several that were refused at once, all use one login.
+          // Concurrent calls that were refused share one login.
           login ??= found;
         }
       }
@@ -39,7 +39,7 @@ export function loginWhenAsked(find: () => Promise<Credentials | null>): Login {
   };
 }
 
-/** What only `root` may do is refused to nobody as if it were a user with an empty name. */
+/** Whether an error asks for authentication. For root-only calls, etcd treats an anonymous client as a user with an empty name. */
 function isForSomebody(error: unknown): boolean {
   if (!(error instanceof EtcdRefused)) return false;
   return error.heard === 'no-rights' || error.says.includes('user name not found');

@@ -6,7 +6,7 @@ import { newLogin } from './login.js';
 
 const credentials = { name: 'root', password: 'hunter2' };
 
-/** A member that knows some tokens, and gives out one after the other. */
+/** A fake member that accepts the known tokens and issues numbered ones. */
 function member(
   known: Set<string>,
   label = 'fake',
@@ -35,7 +35,7 @@ function member(
   return { fake, logins: () => given };
 }
 
-/** What a client says when it is asked for a key: nothing, or why it has no answer. */
+/** Reads a key and returns the error message, if any. */
 const reading = (client: EtcdClient): Promise<string> =>
   client.readKey('a', 'serializable').then(
     () => 'read',
@@ -43,7 +43,7 @@ const reading = (client: EtcdClient): Promise<string> =>
   );
 
 describe('a login', () => {
-  it('is made once, however many questions come at the same time, and serves every client', async () => {
+  it('happens once for concurrent requests, and serves every client', async () => {
     const { fake, logins } = member(new Set());
     const login = newLogin(credentials);
     const [one, other] = [fake.client({ login }), fake.client({ login })];
@@ -55,7 +55,7 @@ describe('a login', () => {
     expect(logins()).toBe(1);
   });
 
-  it('is made again when a member has forgotten the token, and the question is asked again', async () => {
+  it('is repeated if a member has forgotten the token, and the request is retried', async () => {
     const known = new Set<string>();
     const { fake, logins } = member(known);
     const client = fake.client({ login: newLogin(credentials) });
@@ -65,7 +65,7 @@ describe('a login', () => {
     expect(logins()).toBe(2);
   });
 
-  it('that fails is refused in words, without the password, and not kept', async () => {
+  it('that fails gives a message without the password, and is not cached', async () => {
     const { fake } = member(new Set());
     const login = newLogin({ name: 'root', password: 'guessed-wrong' });
     const asked = fake.client({ login }).readKey('a', 'serializable');
@@ -80,7 +80,7 @@ describe('a login', () => {
     expect(JSON.stringify(login)).not.toContain('guessed-wrong');
   });
 
-  it('is made with the next password where the first one is refused, and with nothing else', async () => {
+  it('tries the next password only if the first one is wrong', async () => {
     const { fake, logins } = member(new Set());
     const asked = (first: string, nextPassword: string): Promise<string> =>
       reading(fake.client({ login: newLogin({ name: 'root', password: first, nextPassword }) }));
@@ -90,7 +90,7 @@ describe('a login', () => {
     expect(await asked('before', 'after')).toContain('root cannot log in');
   });
 
-  it('over a member that is down fails there alone: the others log in over their own', async () => {
+  it('through a member that is down fails only there, and the other clients log in through their own', async () => {
     const known = new Set<string>();
     const login = newLogin(credentials);
     const down = fakeMember(() => Promise.reject(new Error('connect ECONNREFUSED')));
@@ -103,7 +103,7 @@ describe('a login', () => {
     expect(one.logins() + other.logins()).toBe(2);
   });
 
-  it('over a member that is frozen is not waited for until the deadline of the others', async () => {
+  it('through a frozen member does not use up the other clients’ deadlines', async () => {
     const login = newLogin(credentials, { patienceMs: 20 });
     const frozen = fakeMember(() => new Promise(() => undefined));
     const { fake } = member(new Set(), 'b');
@@ -122,7 +122,7 @@ describe('a login', () => {
       7,
     ],
     ['a page of somebody else, which is not repeated', { status: 502, text: 'hunter2' }, null],
-  ])('that is refused keeps the code of why: %s', async (_, answer, code) => {
+  ])('that is refused keeps the error code: %s', async (_, answer, code) => {
     const client = fakeMember(() => answer).client({ login: newLogin(credentials) });
     const error: unknown = await client.readKey('a', 'serializable').catch((one: unknown) => one);
     expect(error).toMatchObject({ name: 'EtcdRefused', code });

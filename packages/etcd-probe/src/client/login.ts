@@ -13,8 +13,8 @@ export interface Credentials {
 }
 
 /**
- * Keeps a token between calls, for all clients of one cluster: every member knows a token that any of them gave out, and
- * members check passwords slowly on purpose (bcrypt). The token is in no property and in no error.
+ * Caches an authentication token for all clients of one cluster. Any member accepts it, and logins are slow on purpose (bcrypt). The token
+ * never appears in a property or an error.
  */
 export interface Login {
   /** Whether requests are authenticated. Default: always. */

@@ -7,7 +7,7 @@ import { id } from './wire.js';
 /** One entry of a member's list of members. */
 export interface ListedMember {
   readonly id: string;
-  /** null: it was added and has never started. */
+  /** Null if the member was added but has never started. */
   readonly name: string | null;
   readonly learner: boolean;
   readonly peerUrls: readonly string[];
@@ -35,12 +35,12 @@ const list: z.ZodType<readonly ListedMember[]> = z
     })),
   );
 
-/** The members as this member itself has them: 3.5 and later would otherwise ask the quorum. */
+/** Lists the members from this member's own data. By default, 3.5 and later would need a quorum for it. */
 export function memberList(caller: Caller, options: CallOptions): Promise<readonly ListedMember[]> {
   return askFor(caller, { ...options, path: '/v3/cluster/member/list', body: { linearizable: false } }, list);
 }
 
-/** An alarm that somebody raised and nobody took back. */
+/** An active alarm on a member. */
 export interface Alarm {
   readonly memberId: string;
   readonly alarm: string;
@@ -50,15 +50,15 @@ const alarms: z.ZodType<readonly Alarm[]> = z
   .object({ alarms: z.array(z.object({ memberID: id, alarm: z.string() })).default([]) })
   .transform((read) => read.alarms.map(({ memberID, alarm }) => ({ memberId: memberID, alarm })));
 
-/** Alarms as the cluster has them. Even this question is an entry of the raft log: for looks there is `status.errors`. */
+/** Lists the cluster's alarms. Even this read adds a Raft log entry, so polling uses `status.errors` instead. */
 export function clusterAlarms(caller: Caller, options: CallOptions): Promise<readonly Alarm[]> {
   return askFor(caller, { ...options, path: '/v3/maintenance/alarm', body: { action: 'GET' } }, alarms);
 }
 
-/** Handed over, or why not. */
+/** The outcome of a leadership transfer. */
 export type Transfer = 'transferred' | 'unsupported';
 
-/** Hands leadership to the member with this id. Only the leader does it; anybody else refuses. Since 3.3. */
+/** Transfers leadership to the member with this id. Only the leader accepts the request. Since etcd 3.3. */
 export async function transferLeader(
   caller: Caller,
   targetId: string,

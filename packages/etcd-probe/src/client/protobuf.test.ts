@@ -27,12 +27,12 @@ describe('a message', () => {
     );
   });
 
-  it('passes over fields of fixed length', () => {
+  it('skips fields of fixed length', () => {
     expect(fieldsOf(Buffer.from('0900000000000000000d000000001005', 'hex'))).toEqual(new Map([[2, 5n]]));
   });
 
   it.each(['08', '0a05', '0880808080808080808080808001', '0f', '0d00'])(
-    'cut short or not one (%s) is none',
+    'that is truncated or invalid (%s) gives null',
     (hex) => {
       expect(fieldsOf(Buffer.from(hex, 'hex'))).toBeNull();
     },

@@ -3,13 +3,13 @@ export function varintField(field: number, value: number): Uint8Array {
   return Uint8Array.from([...varint(BigInt(field << 3)), ...varint(BigInt(value))]);
 }
 
-/** The number fields of a message, by field; null when it is no message. Fields of other types are passed over. */
+/** Decodes the varint fields of a protobuf message by field number, and skips other fields. Null if the message is invalid. */
 export function fieldsOf(message: Uint8Array): ReadonlyMap<number, bigint> | null {
   const fields = new Map<number, bigint>();
   let at = 0;
   const next = (): bigint | null => {
     let value = 0n;
-    // 64 bits in groups of seven.
+    // A varint holds up to 64 bits in groups of seven.
     for (let shift = 0n; shift < 70n; shift += 7n) {
       const byte = message[at];
       if (byte === undefined) return null;

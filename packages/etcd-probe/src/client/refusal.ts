@@ -2,7 +2,7 @@ import { type Asked, type Heard, MemberRefused } from '@moult/member-probe';
 import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
 
-/** gRPC's words for what went wrong. https://grpc.io/docs/guides/status-codes/ */
+/** gRPC status codes. https://grpc.io/docs/guides/status-codes/ */
 export const grpcCodes = {
   invalidArgument: 3,
   deadlineExceeded: 4,
@@ -19,10 +19,10 @@ export const grpcCodes = {
 // 3.4 writes `error` and `message`, 3.5 `message` only.
 const refusal = z.object({ code: z.number().int(), message: z.string() });
 
-/** The member answered, and the answer is no. */
+/** An error response from an etcd member. */
 export class EtcdRefused extends MemberRefused {
   override readonly name = 'EtcdRefused';
-  /** gRPC's status, which etcd also puts into its JSON; null on the plain pages. */
+  /** The gRPC status code, which etcd also includes in JSON errors. Null for plain-text responses. */
   readonly code: number | null;
 
   constructor(asked: Asked, code: number | null, says: string) {
@@ -33,21 +33,21 @@ export class EtcdRefused extends MemberRefused {
   override get heard(): Heard | undefined {
     if (/not supported for learner/.test(this.says)) return 'learner';
     const isOfRights = this.code === grpcCodes.permissionDenied || this.code === grpcCodes.unauthenticated;
-    // Who asks without a login where access control is on is told so as a bad argument.
+    // With authentication enabled, etcd reports a missing login as an invalid argument.
     return isOfRights || /user name is empty|authentication failed/.test(this.says) ? 'no-rights' : undefined;
   }
 }
 
-/** A refusal as etcd words it; of a page that is not etcd's JSON, what it says. */
+/** Parses an error response: etcd's JSON, or else the HTTP status and the text. */
 export function readRefusal(asked: Asked, text: string, status: number): EtcdRefused {
   const read = refusal.safeParse(tryParseJson(text));
   if (read.success) return new EtcdRefused(asked, read.data.code, read.data.message);
-  // The gateway of 3.4 answers "Not Found" in plain words to a path that it does not know.
+  // The gateway of 3.4 responds to an unknown path with a plain-text "Not Found".
   const code = status === 404 ? grpcCodes.notFound : null;
   return new EtcdRefused(asked, code, `${String(status)} ${text.trim()}`);
 }
 
-/** Whether a member of any version says by this that it does not know the call. */
+/** Whether an error means that the member does not implement the call, in any etcd version. */
 export function isUnknownCall(error: unknown): boolean {
   return (
     error instanceof EtcdRefused &&

@@ -11,13 +11,13 @@ import { z } from 'zod';
 import { type Caller, withAnswer } from './ask.js';
 import { EtcdRefused } from './refusal.js';
 
-/** A snapshot larger than this is refused unless the caller says otherwise: 8 GiB, etcd's own highest suggestion for its data. */
+/** The default size limit of a snapshot: 8 GiB, etcd's suggested maximum database size. */
 export const defaultMaxSnapshotBytes: number = 8 * 1024 ** 3;
 
-/** Ten minutes: some gigabytes over a slow tunnel. */
+/** Ten minutes, enough for several gigabytes over a slow tunnel. */
 const snapshotDeadlineMs = 600_000;
 
-/** One line of the stream: 32 KiB of data as base64 in 3.4 and 3.5. */
+/** The size limit of one line of the stream. In 3.4 and 3.5 a line holds 32 KiB of data as base64. */
 const maxLineBytes = 8 * 1024 * 1024;
 
 const line = z.union([
@@ -33,8 +33,8 @@ const line = z.union([
 ]);
 
 /**
- * Has the member write its data file into the sink, followed by the SHA-256 that it sends last. The stream has one JSON
- * document a line. A broken download shows only when the file is inspected: an end is no proof of completeness.
+ * Streams a member's snapshot into the sink: its database file followed by a SHA-256. The response has one JSON document per line. Only
+ * inspecting the file detects a truncated download.
  */
 export function receiveSnapshot(
   caller: Caller,

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { ask, askFor, type Caller } from './ask.js';
 import { count, id } from './wire.js';
 
-/** What a member says of itself; never forwarded, so it is evidence about this member. */
+/** A member's own status. etcd never forwards this request, so it describes the queried member. */
 export interface MemberStatus {
   readonly clusterId: string;
   readonly memberId: string;
@@ -17,9 +17,9 @@ export interface MemberStatus {
   /** Revision of its own data. */
   readonly revision: number;
   readonly learner: boolean;
-  /** Alarms that stand, and whether it misses a leader: its own words. */
+  /** Active alarms, and an error if the member has no leader, as etcd words them. */
   readonly errors: readonly string[];
-  /** Bytes of its data file. */
+  /** The size of its database file in bytes. */
   readonly dbBytes: number;
 }
 
@@ -54,7 +54,7 @@ export function memberStatus(caller: Caller, options: CallOptions): Promise<Memb
   return askFor(caller, { ...options, path: '/v3/maintenance/status', body: {} }, status);
 }
 
-/** Version of the member, and the one the whole cluster has agreed to speak: that of its oldest member. */
+/** The member's server version, and the cluster version, which is that of the oldest member. */
 export interface Versions {
   readonly server: string;
   readonly cluster: string;
@@ -64,17 +64,17 @@ const versions: z.ZodType<Versions> = z
   .object({ etcdserver: z.string().min(1), etcdcluster: z.string().min(1) })
   .transform(({ etcdserver, etcdcluster }) => ({ server: etcdserver, cluster: etcdcluster }));
 
-/** Both versions. The page asks for no certificate of rights and no login. */
+/** Reads the server and cluster versions. `/version` needs no login. */
 export function memberVersions(caller: Caller, options: CallOptions): Promise<Versions> {
   return askFor(caller, { ...options, path: '/version' }, versions);
 }
 
-/** What `/health` says: the member read through the quorum just now, or why it did not. */
+/** The result of `/health`, for which the member performs a quorum read. */
 export type HealthPage = { readonly kind: 'well' } | { readonly kind: 'unwell'; readonly because: string };
 
 const health = z.object({ health: z.enum(['true', 'false']), reason: z.string().default('') });
 
-/** Asks the member to read through the quorum. Without a quorum it keeps us waiting, by its sources 1 s in 3.4 and 7 s in 3.5. */
+/** Queries `/health`. Without a quorum, the request blocks for 1 s in 3.4 and 7 s in 3.5, according to etcd's source. */
 export async function memberHealth(caller: Caller, options: CallOptions): Promise<HealthPage> {
   const answer = await ask(caller, { ...options, path: '/health', accept: [503] });
   const read = parseAnswer(answer, health);
@@ -83,12 +83,12 @@ export async function memberHealth(caller: Caller, options: CallOptions): Promis
 }
 
 /**
- * What `/livez` says: whether the member reads its own data, be there a quorum or not. `unsupported` where there is no such page:
- * 3.4.23 has none, 3.5.16 has it. https://github.com/etcd-io/etcd/issues/16007
+ * The result of `/livez`: whether the member can read its own data, with or without a quorum. 3.5.16 has the endpoint; 3.4.23 gives
+ * `unsupported`. https://github.com/etcd-io/etcd/issues/16007
  */
 export type Live = 'live' | 'not-live' | 'unsupported';
 
-/** Asks for it. There is no question for `/readyz` beside it: that reads through the quorum, as `/health` of every version does. */
+/** Queries `/livez`. `/readyz` is not used, because it does the same quorum read as `/health`. */
 export async function memberLive(caller: Caller, options: CallOptions): Promise<Live> {
   const { status: code } = await ask(caller, { ...options, path: '/livez', accept: [404, 503] });
   if (code === 404) return 'unsupported';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** A 64-bit number as the gateway writes it, in digits; left out when it is 0. Exact up to 2^53, far beyond any index. */
+/** A 64-bit number from the JSON gateway, which sends it as a string and omits 0. Exact up to 2^53, far beyond any index. */
 export const count: z.ZodType<number> = z
   .union([
     z
@@ -12,5 +12,5 @@ export const count: z.ZodType<number> = z
   .pipe(z.number().int())
   .default(0);
 
-/** An id: 64 bits that mean nothing as a number, so they stay digits. `0` is nobody. */
+/** A 64-bit id, kept as a string of digits. `0` means none. */
 export const id: z.ZodType<string> = z.string().regex(/^\d+$/, 'expected digits').default('0');

@@ -8,7 +8,7 @@ import { fakeMember, type FakeAnswer } from '../test-support/fake-member.js';
 import { etcdDriver } from './driver.js';
 import { etcdRules } from './rules.js';
 
-/** Answers of versions that do not run here, written by hand from the sources that each file names; its note says what they leave open. */
+/** Responses of etcd versions that the tests cannot run, written by hand. Each file names its sources and what they leave uncertain. */
 const folder = join(import.meta.dirname, '../../testdata/contract');
 
 const answer = z.strictObject({ json: z.unknown().optional(), text: z.string().exactOptional() });
@@ -18,14 +18,14 @@ const contract = z.strictObject({
   sources: z.array(z.url()).min(1),
   common: z.record(z.string(), answer),
   members: z.record(z.string(), z.record(z.string(), answer)),
-  /** How the status of every member words an alarm about the second. */
+  /** The text of an alarm about the second member, as it appears in every member's status. */
   alarm: z.string(),
   refusals: z.array(
     z.strictObject({ says: z.looseObject({}), status: z.number(), heard: z.enum(['no-rights', 'learner']) }),
   ),
-  /** To whoever asks the leader to hand over. */
+  /** The response to a leadership transfer request. */
   handOver: answer,
-  /** How a change may be refused, and what becomes of it. */
+  /** Error responses to a change, with the expected outcome of each. */
   changes: z.array(
     z.strictObject({ says: z.looseObject({}), status: z.number(), outcome: z.enum(['again', 'refused']) }),
   ),
@@ -72,7 +72,7 @@ const contracts = readdirSync(folder).map((name) =>
 describe.each(contracts)('etcd $version', (one) => {
   const nodes = Object.keys(one.members);
 
-  it('is judged as it is: members, leader, and the version that the cluster speaks', async () => {
+  it('is observed correctly: members, leader and cluster version', async () => {
     const seen = await driverOf(one, (_, said) => said).look(nodes);
     for (const { answer: said } of seen.members) {
       expect(said).toMatchObject({ healthy: true, version: one.version, leader: 'etcd-1', voters: nodes });
@@ -81,21 +81,24 @@ describe.each(contracts)('etcd $version', (one) => {
     expect(seen.facts).toMatchObject(one.judged);
   });
 
-  it('tells of an alarm, which is unsafe', async () => {
+  it('reports an alarm, which is unsafe', async () => {
     const raised = (path: string, said: FakeAnswer): FakeAnswer =>
       path === statusPath ? { json: { ...(said.json as object), errors: [one.alarm] } } : said;
     const { unsafe } = await driverOf(one, raised).look(nodes);
     expect(unsafe).toMatchObject([{ node: 'etcd-2', setting: 'alarm', value: 'NOSPACE' }]);
   });
 
-  it.each(one.refusals)('that says $says.message is not silent', async ({ says, status, heard }) => {
-    const refusing = (path: string, said: FakeAnswer): FakeAnswer =>
-      path === statusPath ? { status, json: says } : said;
-    const { members } = await driverOf(one, refusing).look(nodes);
-    expect(members[0]?.answer).toMatchObject({ kind: 'silent', heard });
-  });
+  it.each(one.refusals)(
+    'that responds $says.message is not reported as unreachable',
+    async ({ says, status, heard }) => {
+      const refusing = (path: string, said: FakeAnswer): FakeAnswer =>
+        path === statusPath ? { status, json: says } : said;
+      const { members } = await driverOf(one, refusing).look(nodes);
+      expect(members[0]?.answer).toMatchObject({ kind: 'silent', heard });
+    },
+  );
 
-  it('hands over when it is asked to, and says so', async () => {
+  it('transfers leadership on request', async () => {
     let isAsked = false;
     const moving = (path: string, said: FakeAnswer): FakeAnswer => {
       if (path === transferPath) isAsked = true;

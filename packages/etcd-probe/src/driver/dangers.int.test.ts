@@ -36,7 +36,7 @@ const digestOf = ({ answer }: MemberSeen): string =>
 const names = ['etcd-1', 'etcd-2', 'etcd-3'];
 
 describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) => {
-  it('that has outgrown its quota says so in the status of every member, and no roll is safe', async () => {
+  it('that has exceeded its quota reports it on every member, and is unsafe to upgrade', async () => {
     await using cluster = await Cluster.start({ version, args: ['--quota-backend-bytes=200000'] });
     const leader = await cluster.leader();
     const full = async (): Promise<true | null> => {
@@ -52,12 +52,12 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
     expect((await lookAt(cluster)).kind).toBe('unhealthy');
   });
 
-  it('with a learner that never started is healthy by its voters, and no roll of it is safe', async () => {
+  it('with a learner that never started is healthy, but unsafe to upgrade', async () => {
     await using cluster = await Cluster.start({ version });
     const endpoint = `--endpoints=${cluster.members.map(({ url }) => url).join()}`;
     const [member] = cluster.members;
     const late = ['member', 'add', 'late', '--learner', '--peer-urls=http://127.0.0.1:1'];
-    // etcd itself takes no new member before all have seen each other for five seconds.
+    // etcd accepts a new member only after all members have been connected for five seconds.
     await until('the learner', async () => {
       const added = member?.run(['/usr/bin/etcdctl', endpoint, ...late]).catch(() => null);
       return (await added) ?? null;
@@ -67,7 +67,7 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
     expect(await healthy(cluster)).toMatchObject({ healthyVoters: 3, failureTolerance: 1 });
   });
 
-  it('with a byte changed on the disk of one member is found out, and says which one differs', async () => {
+  it('with one corrupted byte on a member’s disk is detected, and the member is named', async () => {
     await using cluster = await Cluster.start({ version });
     const leader = await cluster.leader();
     await leader.client.writeKey({ key: 'precious', value: 'as-it-was-written' });
@@ -82,7 +82,7 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
     expect((await lookAt(cluster)).reasons).toMatchObject([{ kind: 'unequal-hashes' }]);
   });
 
-  it('without a quorum is silent nowhere it answers, healthy nowhere, and takes no change', async () => {
+  it('without a quorum has reachable but unhealthy members, and accepts no change', async () => {
     await using cluster = await Cluster.start({ version });
     const [one, other] = await cluster.followers();
     await one.kill();
@@ -97,7 +97,7 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
     expect(outcome).toEqual({ kind: 'again', because: expect.stringMatching(/\blead/) as unknown });
   });
 
-  it('with access control on is asked by password, and after a restart of a member with a new token', async () => {
+  it('with authentication is queried with a password, and with a new token after a member restarts', async () => {
     await using cluster = await Cluster.start({ version });
     const [member] = cluster.members;
     const ctl = async (...args: readonly string[]): Promise<string> =>
@@ -124,12 +124,12 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
       Array(3).fill({ kind: 'answered', healthy: true, sentinel: 'readable' }),
     );
     expect(unsafe).toEqual([]);
-    // Where no hash could be read nothing is unsafe either, and every digest is another one.
+    // Equal digests prove that the hashes were read: unread hashes give different digests and no unsafe setting.
     expect(new Set(members.map(digestOf)).size).toBe(1);
     const kept = member?.clientWith({ login });
     await kept?.readKey('k', 'linearizable');
     await member?.stop();
-    // A login that nobody has made yet, with the member gone that is asked first.
+    // The first login happens while the first member to be queried is down.
     const late = driverOf(cluster, newLogin({ name: 'root', password: 'not-a-secret' }));
     await until('the others to answer', async () => {
       const [gone, ...others] = (await late.look(names)).members.map(({ answer }) => answer.kind);
@@ -145,7 +145,7 @@ describe.each(['3.4.23', '3.5.16'] as const)('a real cluster of %s', (version) =
     await expect(wrong?.readKey('k', 'linearizable')).rejects.toThrow(/root cannot log in/);
   });
 
-  it('speaks to nobody without a certificate, nor with one of another authority, nor by another name', async () => {
+  it('refuses a connection without a certificate, with one from another CA, or under another name', async () => {
     await using cluster = await Cluster.start({ version, tls: 'yes' });
     const [member] = cluster.members;
     const secrets = member?.spec.secrets;

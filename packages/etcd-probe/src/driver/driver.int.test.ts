@@ -10,7 +10,7 @@ import { Cluster } from '../test-support/cluster.js';
 import { etcdDriver } from './driver.js';
 import { etcdRules } from './rules.js';
 
-/** A client whose member says of itself what the test has it say. */
+/** Wraps a client so that the test can override what its member reports about itself. */
 function by(ways: Ways, node: string, client: EtcdClient): EtcdClient {
   return {
     ...client,
@@ -21,7 +21,7 @@ function by(ways: Ways, node: string, client: EtcdClient): EtcdClient {
   };
 }
 
-// With TLS in one of the two, so that both ways are gone.
+// One of the two clusters uses TLS, so that both transports are tested.
 describe.each([
   ['3.4.23', 'yes'],
   ['3.5.16', 'no'],

@@ -9,8 +9,8 @@ const refusing =
   (status: number, code: number, message: string): Say =>
   () => ({ status, json: { code, message } });
 
-describe('handing over', () => {
-  it('goes to the member named, and is believed when the old leader says it leads no more', async () => {
+describe('a leadership transfer', () => {
+  it('goes to the given member, and is done when the old leader reports that it no longer leads', async () => {
     let leader = 1;
     const moving: Say = () => {
       leader = 2;
@@ -26,7 +26,7 @@ describe('handing over', () => {
     expect(idle).toEqual({ kind: 'again', because: 'a still leads' });
   });
 
-  it('is done when the member leads no more, and nothing is sent', async () => {
+  it('is done without a request if the member no longer leads', async () => {
     const { driver, changes } = fakeCluster({ leads: () => 2 });
     expect(await driver.transferLeadership('a', 'b', call)).toEqual({
       kind: 'done',
@@ -35,7 +35,7 @@ describe('handing over', () => {
     expect(changes()).toEqual([]);
   });
 
-  it('to somebody who is no member, or has no vote, is refused and not sent', async () => {
+  it('to an unknown member or a learner is refused without a request', async () => {
     const { driver, changes } = fakeCluster({ listed: [{ ID: '3', name: 'c', isLearner: true }] });
     expect(await driver.transferLeadership('a', 'd', call)).toMatchObject({ kind: 'refused' });
     expect(await driver.transferLeadership('a', 'c', call)).toMatchObject({ kind: 'refused' });
@@ -49,7 +49,7 @@ describe('handing over', () => {
 });
 
 describe('a change', () => {
-  it('is not sent after the lease has ended, nor is anything asked', async () => {
+  it('sends no request after the lease has expired', async () => {
     const { driver, asked } = fakeCluster({ now: () => 60_000 });
     expect(await driver.transferLeadership('a', 'b', call)).toEqual({
       kind: 'again',
@@ -58,11 +58,11 @@ describe('a change', () => {
     expect(asked()).toBe(0);
   });
 
-  it('is not sent when the lease ended between looking and writing', async () => {
+  it('is not sent if the lease expires between the read and the write', async () => {
     let asked = 0;
     const now = (): number => {
       asked += 1;
-      // As if the process had been frozen after the first look at the clock.
+      // Simulates a process that was frozen after it first read the clock.
       return asked > 1 ? 60_000 : 1_000;
     };
     const { driver, changes } = fakeCluster({ now });
@@ -70,7 +70,7 @@ describe('a change', () => {
     expect(changes()).toEqual([]);
   });
 
-  it('waits while nobody leads', async () => {
+  it('waits while there is no leader', async () => {
     const { driver } = fakeCluster({ leads: () => 0 });
     expect(await driver.saveSnapshot('plan', 'a', call)).toEqual({
       kind: 'again',
@@ -78,12 +78,12 @@ describe('a change', () => {
     });
   });
 
-  it('whose answer is lost may have been made, and says so', async () => {
+  it('whose response is lost reports that it may have been applied', async () => {
     const { driver } = fakeCluster({ extra: () => Promise.reject(new Error('socket hang up')) });
     expect(await driver.saveSnapshot('plan', 'a', call)).toMatchObject({ kind: 'unknown' });
   });
 
-  it('that rights do not allow is refused, one that finds no leader may be tried again', async () => {
+  it('without permission is refused, and one that finds no leader may be retried', async () => {
     const forbidden = fakeCluster({ extra: refusing(403, 7, 'etcdserver: permission denied') });
     expect(await forbidden.driver.saveSnapshot('plan', 'a', call)).toMatchObject({
       kind: 'refused',
@@ -94,8 +94,8 @@ describe('a change', () => {
   });
 });
 
-describe('a look', () => {
-  it('reports a member silent when another one answers in its place, and when there is no way to it', async () => {
+describe('an observation', () => {
+  it('reports a member as unreachable if another one responds in its place or the connection fails', async () => {
     const { members } = await fakeCluster().driver.look(['a', 'impostor', 'gone']);
     expect(
       members.map(({ node, answer }) => [node, answer.kind === 'silent' ? answer.because : 'answered']),
@@ -106,7 +106,7 @@ describe('a look', () => {
     ]);
   });
 
-  it('of a cluster that is well finds nothing unsafe, and the same data everywhere', async () => {
+  it('of a healthy cluster finds nothing unsafe, and the same data everywhere', async () => {
     const { members, unsafe, guard } = await fakeCluster().driver.look(['a', 'b']);
     expect(unsafe).toEqual([]);
     expect(guard).toEqual({ kind: 'not-needed' });
@@ -114,14 +114,14 @@ describe('a look', () => {
     expect(digests).toEqual(Array(2).fill('00000007 at 5, compacted to -1'));
   });
 
-  it('tells what the version rules depend on: access control, and the version that the members speak', async () => {
+  it('reports the inputs of the version rules: authentication and the cluster version', async () => {
     const extra = (): FakeAnswer => ({ json: { etcdserver: '3.6.11', etcdcluster: '3.5.0' } });
     const { facts } = await fakeCluster({ extra }).driver.look(['a', 'b']);
     expect(facts).toEqual({ 'access control': 'off', 'cluster version': '3.5.0' });
     expect((await fakeCluster().driver.look(['a', 'b'])).facts).toEqual({ 'access control': 'off' });
   });
 
-  it('of members with different data says who differs, as something under which no roll is safe', async () => {
+  it('of members with different data reports the differing member as unsafe', async () => {
     const other = { status: 0, says: '', message: Buffer.from('100818ffffffffffffffffff01', 'hex') };
     const { unsafe } = await fakeCluster({ hash: (node) => (node === 'b' ? other : sevenOf) }).driver.look([
       'a',
@@ -134,7 +134,7 @@ describe('a look', () => {
     ]);
   });
 
-  it('never takes two hashes that could not be read for the same data', async () => {
+  it('never treats two unreadable hashes as equal', async () => {
     const refused = { status: 7, says: 'permission denied', message: new Uint8Array() };
     const { members, unsafe } = await fakeCluster({ hash: () => refused }).driver.look(['a', 'b']);
     const digests = members.map(({ answer }) => (answer.kind === 'answered' ? answer.digest : ''));
@@ -144,7 +144,7 @@ describe('a look', () => {
 
   it('finds a learner, a member that never started, and an alarm, each once', async () => {
     const listed = [{ ID: '3', name: 'c', isLearner: true }, { ID: '255' }];
-    // 3.7 prints one or two spaces, by build.
+    // 3.7 prints one or two spaces, depending on the build.
     const errors = ['memberID:2  alarm:NOSPACE '];
     const { unsafe } = await fakeCluster({ listed, status: () => ({ errors }) }).driver.look(['a', 'b']);
     expect(unsafe.map(({ node, setting, value }) => `${node} ${setting} ${value}`)).toEqual([
@@ -154,12 +154,12 @@ describe('a look', () => {
     ]);
   });
 
-  it('walks through the data again only when that costs little, or when somebody was away', async () => {
+  it('hashes the data again only if that is cheap, or a member was unreachable', async () => {
     let now = 1_000;
     let hashes = 0;
     const hash = (): typeof sevenOf => {
       hashes += 1;
-      // Each walk takes a second.
+      // Each hash round takes one second of simulated time.
       now += 500;
       return sevenOf;
     };

@@ -36,7 +36,7 @@ export class GrowthCautions {
   }
 }
 
-/** etcd does not report its compaction settings, only the revision of the last compaction. */
+/** Whether a large database has never been compacted. etcd reports only the last compaction's revision, not its settings. */
 function isUncompacted({ hash, status }: Member): boolean {
   const isLarge = status.dbBytes >= largeBytes || status.revision >= manyRevisions;
   return isLarge && hash.kind === 'read' && hash.compactRevision <= 0;

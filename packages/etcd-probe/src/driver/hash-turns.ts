@@ -3,26 +3,25 @@ import { hashRound } from '../gather/hash-round.js';
 import type { HashSeen, MemberReport } from '../gather/seen.js';
 import type { DriverContext } from './options.js';
 
-/** A round of hashes, and what it cost. */
+/** One round of hashes with its start and duration. */
 interface Round {
   readonly at: number;
   readonly tookMs: number;
-  /** Who answered, and as which process: a member that was away has lost its place. */
+  /** The members that responded, with their versions. The round is reused only while this stays the same. */
   readonly who: string;
   readonly hashes: readonly HashSeen[];
 }
 
 /**
- * A hash walks through all data of a member, while a run looks once a second. So a round is followed by a pause of twenty
- * times what it took, and what it found holds until then, as long as the same members answer. At most a twentieth of a
- * member's time goes into hashes.
+ * Hashing reads all of a member's data, and a run observes once a second. A round's result is therefore reused for twenty times its
+ * duration, so that at most a twentieth of a member's time goes into hashing.
  */
 const pauseFactor = 20;
 
-/** No evidence is older than this, whatever a round costs. */
+/** The maximum age of a reused hash, however expensive a round is. */
 const maxAgeMs = 30_000;
 
-/** Takes turns between hashing anew and standing by what was found. */
+/** Rate-limits the hashing of members' data by reusing the last round's result. */
 export class HashTurns {
   readonly #context: DriverContext;
   #last: Round | null = null;
@@ -40,7 +39,7 @@ export class HashTurns {
     const last = this.#last;
     if (last !== null && last.who === who && holds(last, now())) return last.hashes;
     const began = now();
-    // Half of a call: the look before it has had its part already.
+    // Use half of the call's deadline, because the status queries have used part of it.
     const hashes = await hashRound(clients, reports, { deadlineMs: Math.floor(callMs / 2) });
     this.#last = { at: began, tookMs: now() - began, who, hashes };
     return hashes;

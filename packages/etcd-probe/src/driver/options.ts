@@ -1,8 +1,8 @@
 import { type DriverContext as Context, type DriverOptions } from '@moult/member-probe';
 import type { EtcdClient } from '../client/client.js';
 
-/** What the driver works with. */
+/** Options of the etcd driver. */
 export type EtcdDriverOptions = DriverOptions<EtcdClient>;
 
-/** The same with nothing left open. */
+/** The driver's options with all defaults filled in. */
 export type DriverContext = Context<EtcdClient>;

@@ -5,7 +5,7 @@ import { isTransient } from './outcome.js';
 
 const asked = { member: 'etcd-1', question: '/v3/kv/put' };
 
-// What etcd's server sends, and what its client library makes of it: https://github.com/etcd-io/etcd/blob/v3.6.0/api/v3rpc/rpctypes/error.go
+// The errors of etcd's server, and their gRPC codes: https://github.com/etcd-io/etcd/blob/v3.6.0/api/v3rpc/rpctypes/error.go
 const unknown = 2;
 
 test.each([

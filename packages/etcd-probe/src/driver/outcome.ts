@@ -1,7 +1,7 @@
 import type { MemberRefused } from '@moult/member-probe';
 import { EtcdRefused, grpcCodes } from '../client/refusal.js';
 
-/** There is no leader, or it is stepping down. */
+/** The gRPC codes that mean that there is no leader, or that it is stepping down. */
 const transientCodes: ReadonlySet<number | null> = new Set([
   grpcCodes.unavailable,
   grpcCodes.deadlineExceeded,
@@ -9,7 +9,7 @@ const transientCodes: ReadonlySet<number | null> = new Set([
 ]);
 
 /**
- * etcd sends these with the code for an unknown error, because its server returns errors that gRPC does not know.
+ * Transient errors that etcd sends with the gRPC code "unknown", so they are matched by message.
  * https://github.com/etcd-io/etcd/blob/v3.6.11/server/etcdserver/api/v3rpc/util.go
  */
 const transientWords = /too many requests|leader transfer took too long/i;

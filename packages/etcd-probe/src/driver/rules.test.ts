@@ -14,7 +14,7 @@ test('another minor version is refused while a member is not healthy, a patch le
   expect(rules.versionPath('3.4.23', '3.4.23', ['etcd-2'])).toEqual({ kind: 'allowed' });
 });
 
-test('what is refused for the path itself says so first', () => {
+test('a refusal of the version step takes precedence over health', () => {
   const refusal = versionPath('3.4.23', '3.6.5');
   expect(refusal.kind).toBe('refused');
   expect(rules.versionPath('3.4.23', '3.6.5', ['etcd-2'])).toEqual(refusal);

@@ -1,13 +1,13 @@
 import type { Ruling, ServiceRules } from '@moult/rolling-upgrade';
 import { isMinorStep, versionPath, wayBack } from '../version/version-path.js';
 
-/** What the rules depend on. */
+/** The cluster properties that the rules depend on. */
 export interface ClusterTraits {
   /** `--election-timeout` of the members, milliseconds: 1000 unless set. */
   readonly electionTimeoutMs: number;
 }
 
-/** What etcd's versions and data allow. Every version since 3.3 hands over leadership when asked. */
+/** etcd's traits and its rules for upgrades and rollbacks. Every version since 3.3 can transfer leadership. */
 export function etcdRules({ electionTimeoutMs }: ClusterTraits): ServiceRules {
   return {
     traits: { name: 'etcd', leadership: 'transfer', electionTimeoutMs },
@@ -22,8 +22,8 @@ export function etcdRules({ electionTimeoutMs }: ClusterTraits): ServiceRules {
 }
 
 /**
- * etcd asks for a healthy cluster before the next minor version: with a member out, the one that is upgraded is the second one
- * missing. https://etcd.io/docs/v3.5/upgrades/upgrade_3_5/ ("Preparation")
+ * etcd requires a healthy cluster for a minor version upgrade, because otherwise two members would be down at once.
+ * https://etcd.io/docs/v3.5/upgrades/upgrade_3_5/ ("Preparation")
  */
 function whileAllAreHealthy(step: {
   readonly from: string;

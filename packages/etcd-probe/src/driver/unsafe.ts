@@ -28,7 +28,7 @@ function neverStarted(seen: ClusterSeen): readonly UnsafeSetting[] {
   );
 }
 
-/** Newer versions put one or two spaces in between, by build. */
+/** Matches an alarm. Newer versions separate the fields with one or two spaces, depending on the build. */
 const raised = /^memberID:(\d+)\s+alarm:(\w+)$/;
 
 /** An alarm is in the status of every member, as `memberID:… alarm:NOSPACE`. */
@@ -66,7 +66,7 @@ function differing(seen: ClusterSeen): readonly UnsafeSetting[] {
   }));
 }
 
-/** Every member tells of the same learner and the same alarm; the operator hears it once. */
+/** Removes duplicates, because every member reports the same learners and alarms. */
 function once(all: readonly UnsafeSetting[]): readonly UnsafeSetting[] {
   return [...new Map(all.map((one) => [`${one.node} ${one.setting} ${one.value}`, one])).values()];
 }

@@ -17,7 +17,7 @@ describe('an upgrade of a real cluster from 3.4.23 to 3.5.16, member by member',
   let nodes: readonly string[];
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'etcd-upgrade-'));
-    // As the images set it: a member that comes back must not start an election.
+    // The images also set pre-vote, so that a returning member does not start an election.
     cluster = await Cluster.start({ version: '3.4.23', tls: 'yes', args: ['--pre-vote'] });
     nodes = cluster.members.map(({ spec }) => spec.node);
     driver = etcdDriver({
@@ -53,14 +53,14 @@ describe('an upgrade of a real cluster from 3.4.23 to 3.5.16, member by member',
     expect(await term()).toBe(before.term);
     expect(await follower.client.versions()).toEqual({ server: '3.5.16', cluster: '3.4.0' });
     const old = cluster.members.find(({ spec }) => spec.version === '3.4.23');
-    // The page, and the call for a way back, came with 3.5; who does not know them says so.
+    // `/livez` and the downgrade API were added in 3.5. An older member reports them as unsupported.
     expect([await old?.client.live(), await follower.client.live()]).toEqual(['unsupported', 'live']);
     const back = { action: 'validate', to: '3.4' } as const;
     expect(await old?.client.downgrade(back)).toEqual({ kind: 'unsupported' });
     await expect(follower.client.downgrade(back)).rejects.toThrow(/downgrade/);
   });
 
-  it('can be taken back while it is mixed', async () => {
+  it('can be rolled back while the cluster is mixed', async () => {
     const upgraded = cluster.members.find(({ spec }) => spec.version === '3.5.16');
     if (upgraded === undefined) throw new Error('an upgraded member was expected');
     await upgraded.replace('3.4.23');
@@ -68,7 +68,7 @@ describe('an upgrade of a real cluster from 3.4.23 to 3.5.16, member by member',
     expect(new Set(await digests()).size).toBe(1);
   });
 
-  it('costs one term: the leader hands over before it goes', async () => {
+  it('costs one term, because the leader transfers leadership before it stops', async () => {
     const before = await term();
     for (const follower of await cluster.followers()) {
       await follower.replace('3.5.16');
@@ -85,12 +85,12 @@ describe('an upgrade of a real cluster from 3.4.23 to 3.5.16, member by member',
     expect(new Set(await digests()).size).toBe(1);
   });
 
-  it('has risen at the end, and the old program refuses the data', async () => {
+  it('raises the cluster version at the end, and the old binary refuses the data', async () => {
     const [follower] = await cluster.followers();
     await until('the cluster to rise', async () =>
       (await follower.client.versions()).cluster === '3.5.0' ? true : null,
     );
-    // Its own words, and not only that it is silent: it could be that for any reason.
+    // Expect etcd's own error message, because the member could be unreachable for any reason.
     await follower.replace('3.4.23', /invalid downgrade; server version is lower than determined cluster/);
     const state = await until('the end of the old program', async () => {
       const { State } = await (await follower.engine()).inspect();

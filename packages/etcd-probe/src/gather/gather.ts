@@ -8,11 +8,14 @@ import type { ClusterSeen, HashSeen, MemberFacts, MemberReport } from './seen.js
 export interface LookOptions extends CallOptions {
   /** Milliseconds since the epoch. */
   readonly now: () => number;
-  /** `no` spares the members a walk through all their data. `yes` unless given. */
+  /** `no` skips the hashes, for which members read all their data. Default: `yes`. */
   readonly hashes?: 'yes' | 'no';
 }
 
-/** Queries all members in parallel, then hashes their data at a common revision. A member that fails is silent; rejects only if the signal aborts. */
+/**
+ * Queries all members in parallel, then hashes their data at a common revision. A member that fails is reported as unreachable (`silent`).
+ * Rejects only if the signal aborts.
+ */
 export async function look(clients: readonly EtcdClient[], options: LookOptions): Promise<ClusterSeen> {
   const at = options.now();
   const link = linkedSignal(options.signal);
@@ -47,7 +50,7 @@ export function withHash(report: MemberReport, hash: HashSeen | undefined): Memb
   return { ...report, answer: { ...report.answer, hash } };
 }
 
-/** Without a quorum the endpoint blocks. The member is then unhealthy, not unreachable. */
+/** Queries `/health`, which blocks without a quorum. The member is then unhealthy, not unreachable. */
 async function healthOf(client: EtcdClient, options: CallOptions): Promise<HealthPage> {
   try {
     return await client.health(options);
@@ -57,7 +60,7 @@ async function healthOf(client: EtcdClient, options: CallOptions): Promise<Healt
   }
 }
 
-/** A failure of this endpoint alone is no evidence against the member. */
+/** Queries `/livez`. A failed request alone does not make the member unhealthy. */
 async function liveOf(client: EtcdClient, options: CallOptions): Promise<Live | 'unread'> {
   try {
     return await client.live(options);

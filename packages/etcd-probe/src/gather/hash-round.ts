@@ -3,8 +3,8 @@ import type { EtcdClient } from '../client/client.js';
 import type { HashSeen, MemberReport } from './seen.js';
 
 /**
- * Asks every member that answered for the hash at one revision, the furthest that all of them have, so that writes going
- * on meanwhile make no difference. Clients and reports go by place; a null client was not reached.
+ * Reads every reachable member's hash at the highest revision that all of them have, so that concurrent writes make no difference.
+ * `clients` and `reports` correspond by index; a null client is unreachable.
  */
 export function hashRound(
   clients: readonly (EtcdClient | null)[],

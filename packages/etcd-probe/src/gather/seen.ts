@@ -3,27 +3,27 @@ import type { HashKv } from '../client/hash-kv.js';
 import type { ListedMember } from '../client/members.js';
 import type { HealthPage, Live, MemberStatus } from '../client/status.js';
 
-/** Facts about a member from its own mouth: nothing in here was forwarded to another one, except that `health` asks a quorum. */
+/** The state that a member reports about itself. Only `health` involves other members. */
 export interface MemberFacts {
   readonly kind: 'answered';
   readonly status: MemberStatus;
   /** Its own list of members. */
   readonly members: readonly ListedMember[];
   readonly health: HealthPage;
-  /** Whether it reads its own data, whatever the quorum does. */
+  /** Whether the member can read its own data, with or without a quorum. */
   readonly live: Live | 'unread';
   readonly hash: HashSeen;
 }
 
-/** What one member said when it was asked itself, or that it said nothing. */
+/** One member's response, or the reason why it was unreachable. */
 export type MemberReport = Report<MemberFacts>;
 
-/** The hash of its data at the revision all members were asked for, or why it is not known. */
+/** The hash of a member's data at the common revision, or the reason why it is unknown. */
 export type HashSeen = HashKv | { readonly kind: 'unread'; readonly because: string };
 
-/** Everything that was seen of a cluster in one look. */
+/** One observation of a cluster. */
 export interface ClusterSeen {
-  /** When the look began: nothing in it is older. */
+  /** The start of the observation; no report is older. */
   readonly at: number;
   readonly members: readonly MemberReport[];
 }

@@ -12,7 +12,7 @@ export interface Consensus extends CommonConsensus {
   readonly clusterId: string | null;
 }
 
-/** `furthest` is the highest applied index. */
+/** Computes the majority view. `furthest` is the highest applied index. */
 export function consensusOf(seen: ClusterSeen): Consensus {
   const facts = answersOf(seen);
   const clusterIds = facts.map(({ status }) => status.clusterId);

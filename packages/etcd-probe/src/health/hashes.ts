@@ -4,8 +4,8 @@ import { ownName } from './names.js';
 import type { UnequalHashes } from './reason.js';
 
 /**
- * Members whose data differs, or null. Hashes are compared only where revision and compaction are the same: a member that
- * is about to compact has another hash of the same data. What cannot be compared says nothing either way.
+ * The members whose data differs, or null. Only hashes with the same revision and compaction are compared, because compaction changes the
+ * hash of the same data.
  */
 export function unequalHashes({ members }: ClusterSeen): UnequalHashes | null {
   const read = members.flatMap(({ answer }) =>

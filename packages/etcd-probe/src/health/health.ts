@@ -6,35 +6,35 @@ import {
 } from '@moult/member-probe';
 import { type ClusterReason, describeReason, type MemberReason } from './reason.js';
 
-/** Numbers of one member, from its own mouth. */
+/** The metrics that one member reports about itself. */
 export interface MemberNumbers extends CommonNumbers {
   readonly role: 'leader' | 'follower' | 'learner' | 'lost';
-  /** Revision of its data. The names of voters are ids where one has never started. */
+  /** The current revision of the member's data. */
   readonly revision: number;
   readonly dbBytes: number;
 }
 
-/** One member judged. `unknown` is what silence is: it never counts as healthy. */
+/** The health of one member. An unreachable member is `unknown`, which never counts as healthy. */
 export type MemberHealth = Member<MemberReason, MemberNumbers>;
 
-/** A cluster judged: healthy, or not with every reason found. */
+/** The health of a cluster: healthy, or unhealthy with all reasons. */
 export type ClusterHealth = Cluster<ClusterReason, MemberHealth>;
 
-/** What still counts as healthy. */
+/** The thresholds of the health check. */
 export interface HealthBounds {
   /** Raft entries a member may be behind the furthest one. */
   readonly maxLag: number;
-  /** Milliseconds after which an answer says nothing about now. */
+  /** The maximum age of a response, in milliseconds. */
   readonly freshMs: number;
 }
 
 /**
- * 1000 entries: a tenth of what a leader keeps for slow followers (10 000 snapshot entries, 5 000 of them kept on), so a
- * member this far behind still catches up from the log. The engine has a bound of its own.
+ * A lag of 1000 entries is well below the 5000 that a leader keeps for slow followers after a snapshot, so such a member still catches up
+ * from the log. The upgrade engine has its own limit.
  */
 export const defaultBounds: HealthBounds = { maxLag: 1_000, freshMs: 5_000 };
 
-/** A judgement as lines a person reads: the verdict, one line a member, one line a reason. */
+/** Formats a cluster's health as text: the verdict, one line per member and one line per reason. */
 export function printHealth(health: ClusterHealth): string {
   return print(health, describeReason);
 }

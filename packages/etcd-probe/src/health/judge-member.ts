@@ -5,7 +5,7 @@ import type { HealthBounds, MemberHealth, MemberNumbers } from './health.js';
 import { leaderName, ownName, voterNames } from './names.js';
 import type { MemberReason } from './reason.js';
 
-/** The reference against which a member is judged. */
+/** The observation, majority view and thresholds with which a member is compared. */
 export interface Standard {
   readonly seen: ClusterSeen;
   readonly consensus: Consensus;
@@ -16,7 +16,7 @@ type Rule = (facts: MemberFacts, standard: Standard) => readonly MemberReason[];
 
 const rules: readonly Rule[] = [cluster, leader, voters, progress, complaints, health, alive];
 
-/** Judges one member by what it said itself. */
+/** Evaluates one member's health from its own report. */
 export function judgeMember(report: MemberReport, standard: Standard): MemberHealth {
   return judgeReport(report, {
     at: standard.seen.at,
@@ -51,7 +51,7 @@ function progress({ status }: MemberFacts, { consensus, bounds }: Standard): rea
   return progressReasons(status, consensus, bounds.maxLag);
 }
 
-/** Alarms stand in the status of every member, with the id of the one they are about. */
+/** Every member's status lists all alarms, each with the id of the affected member. */
 function complaints({ status }: MemberFacts): readonly MemberReason[] {
   return status.errors.map((says) => ({ kind: 'complains', says }));
 }
@@ -60,7 +60,7 @@ function health({ health: page }: MemberFacts): readonly MemberReason[] {
   return page.kind === 'well' ? [] : [{ kind: 'unwell', because: page.because }];
 }
 
-/** A member that lost its quorum is unwell and alive; one whose own data cannot be read stays so until it is started again. */
+/** A member without a quorum is unhealthy but live. One that cannot read its own data needs a restart. */
 function alive({ live }: MemberFacts): readonly MemberReason[] {
   return live === 'not-live' ? [{ kind: 'not-live' }] : [];
 }

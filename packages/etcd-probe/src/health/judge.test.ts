@@ -8,7 +8,7 @@ import { describeReason } from './reason.js';
 
 const reasons = (seen: ClusterSeen): readonly string[] => judge(seen).reasons.map(describeReason);
 
-/** The look with one member's status changed. */
+/** The observation with one member's status changed. */
 function withStatus(who: string, change: Partial<MemberStatus>): ClusterSeen {
   return seenWith((facts, name) =>
     name === who ? { ...facts, status: { ...facts.status, ...change } } : facts,
@@ -71,7 +71,7 @@ describe('a cluster is not healthy any more', () => {
     expect(reasons(seen)).toContain(sentence);
   });
 
-  it('when a voter was not asked, or one twice in place of another', () => {
+  it('when a voter was not queried, or one was queried twice in place of another', () => {
     const { at, members } = seenWith();
     expect(reasons({ at, members: members.slice(0, 2) })).toEqual([
       'etcd-3 (https://10.0.0.3:2380) is a voter and was not asked',
@@ -96,7 +96,7 @@ describe('a cluster is not healthy any more', () => {
     expect(judge({ at: 60_000, members }).members[0]).toMatchObject({ kind: 'unknown', numbers: null });
   });
 
-  it('when nobody was asked', () => {
+  it('when no member was queried', () => {
     expect(judge({ at: 0, members: [] }).kind).toBe('unhealthy');
   });
 
@@ -108,7 +108,7 @@ describe('a cluster is not healthy any more', () => {
   });
 });
 
-it('a learner that never started takes no vote from anybody: health is that of the voters', () => {
+it('a learner that never started does not affect the voters’ health', () => {
   const late = { id: '255', name: null, learner: true, peerUrls: ['https://10.0.0.4:2380'] };
   const seen = seenWith((facts) => ({ ...facts, members: [...facts.members, late] }));
   expect(judge(seen)).toMatchObject({ kind: 'healthy', healthyVoters: 3, failureTolerance: 1 });
@@ -123,7 +123,7 @@ it('hashes after different compactions are not compared: they differ for the sam
   expect(judge(seen).kind).toBe('healthy');
 });
 
-it('a member that is cut off and counts its term up alone makes nobody else look old', () => {
+it('a partitioned member that raises its term does not make the others look stale', () => {
   const seen = withStatus('etcd-3', { leaderId: null, term: 24 });
   const health = judge(seen);
   expect(health).toMatchObject({ term: 4, healthyVoters: 2, failureTolerance: 0 });

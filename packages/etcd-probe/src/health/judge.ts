@@ -9,8 +9,8 @@ import { nameOf } from './names.js';
 import type { ClusterReason } from './reason.js';
 
 /**
- * Judges an observation of a cluster. Pure. Every voter must have been queried, must have responded itself, and must agree with the
- * others. Anything unknown counts as unhealthy.
+ * Evaluates the health of an observed cluster. Pure. Every voter must have been queried, must have responded itself, and must agree with
+ * the others. Anything unknown counts as unhealthy.
  */
 export function judge(seen: ClusterSeen, bounds: HealthBounds = defaultBounds): ClusterHealth {
   const consensus = consensusOf(seen);

@@ -19,7 +19,7 @@ export type MemberReason =
   | { readonly kind: 'unwell'; readonly because: string }
   | { readonly kind: 'not-live' };
 
-/** Why the cluster as a whole is not healthy although every member asked might be. */
+/** A reason why the cluster is unhealthy, which may apply even if every queried member is healthy. */
 export type ClusterReason =
   | CommonClusterReason
   | { readonly kind: 'member'; readonly member: string; readonly reason: MemberReason }
@@ -47,7 +47,7 @@ const words: Words<MemberReason> = {
   'not-live': () => 'could not read its own data (/livez)',
 };
 
-/** One sentence's worth, without a full stop. */
+/** Describes a member's reason as a phrase without a full stop. */
 export function describeMemberReason(reason: MemberReason): string {
   return describeBy(words, reason);
 }

@@ -10,14 +10,14 @@ import { type AccessTrust, etcdSecretNames } from './new-etcd-secrets.js';
 import { certificatesIn, keptAuthoritiesIn, together, trustedIn } from './pem.js';
 import type { RenewableSecrets } from './renew-etcd-secrets.js';
 
-/** Where secrets are kept that only operators may read. `ClusterSecrets` of `@moult/aws` is one. */
+/** The store of secrets that only operators may read, such as `ClusterSecrets` of `@moult/aws`. */
 export type OperatorSecrets = RenewableSecrets & Pick<SecretStore, 'ensure'>;
 
 /** Names of the secrets that only operators may read. */
 export const operatorSecretNames = {
   /** The CAs that sign for applications, with their keys: the current one, then the previous one. */
   authorities: 'authorities',
-  /** Their replacements during an unfinished rotation. */
+  /** The next CAs during an unfinished rotation. */
   nextAuthorities: 'authorities-next',
   /** Password of the user `root`. Exists if the cluster is to require authentication. */
   rootPassword: 'root-password',
@@ -29,7 +29,7 @@ export const operatorSecretNames = {
   application: (name: string): string => `app-${name}`,
 } as const;
 
-/** The common name of these CAs. */
+/** The common name of the CAs that sign for applications. */
 export const accessAuthority = 'moult etcd applications';
 
 const { authorities, nextAuthorities } = operatorSecretNames;
@@ -72,8 +72,8 @@ export async function prepareAuthorities(
 }
 
 /**
- * Members' certificates are signed by the oldest CA and must not outlive it, so it gets another certificate for the same key. The first one is kept,
- * because records identify the CA by it.
+ * Extends a CA with a second certificate for the same key, because the members' certificates must not outlive it. The first certificate is
+ * kept, because records identify the CA by it.
  */
 async function lastingAsLong(authority: string, validity: Validity): Promise<string> {
   const [extended = ''] = certificatesIn(await extendKeptAuthority(authority, validity));

@@ -5,7 +5,7 @@ import { newEtcdSecrets } from './new-etcd-secrets.js';
 const notAfter = new Date('2027-03-01T12:00:00Z');
 const on = (date: string): number => new Date(date).getTime();
 
-test('certificates that end soon are mentioned with their day; a text that is none is unknown', async () => {
+test('certificates that expire soon give a warning with the date, and an invalid text gives none', async () => {
   const validity = { notBefore: new Date('2026-01-01T00:00:00Z'), notAfter };
   const secrets = await newEtcdSecrets({ nodes: [], validity });
   expect(certificateEnd(secrets, on('2026-06-01T00:00:00Z'))).toEqual([]);

@@ -4,12 +4,12 @@ import { etcdSecretNames } from './new-etcd-secrets.js';
 
 const dayMs = 86_400_000;
 
-/** From so many days before their end on the certificates are mentioned: enough to plan for a new set. */
+/** Warn this many days before the certificates expire, which leaves time to plan a rotation. */
 const mentionedDays = 60;
 
 /**
- * What to say of certificates that end soon, or have ended; nothing otherwise, nor of a text that is no certificate. All of a
- * cluster are made as one set and end together, so the operator's tells when those of the members end, too. Pure.
+ * A warning if the certificates expire soon or have expired; otherwise, or for an invalid text, none. It checks only the operator's
+ * certificate, because a cluster's certificates all expire together. Pure.
  */
 export function certificateEnd(secrets: ReadonlyMap<string, string>, now: number): readonly string[] {
   const end = endOf(secrets.get(etcdSecretNames.operator));

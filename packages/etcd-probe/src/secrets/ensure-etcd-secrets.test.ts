@@ -10,7 +10,7 @@ const spec = { nodes, validity };
 let made = 0;
 const passwords = { names: ['superuser-password', 'api-password'], make: () => `password ${String(made++)}` };
 
-/** The same secrets for somebody who is killed at his nth change. */
+/** A view of the store that simulates a kill at the nth write. */
 function killed(store: MemorySecrets, at: number): MemorySecrets {
   const other = new MemorySecrets();
   let writes = 0;
@@ -32,7 +32,7 @@ function ofOneMaking(kept: ReadonlyMap<string, string>): boolean {
 }
 
 describe('the secrets of a cluster', () => {
-  it('are made once, and found from then on', async () => {
+  it('are created once, and reused from then on', async () => {
     const store = new MemorySecrets();
     expect(await ensureEtcdSecrets(store, spec)).toBe('created');
     const first = new Map(store.kept);
@@ -42,7 +42,7 @@ describe('the secrets of a cluster', () => {
   });
 
   it.each([1, 2, 3, 5, 11, 12, 13])(
-    'killed at change %i are all of one making after the next attempt',
+    'killed at write %i form one consistent set after the next attempt',
     async (at) => {
       const store = new MemorySecrets();
       await expect(ensureEtcdSecrets(killed(store, at), spec, passwords)).rejects.toThrow('killed');
@@ -52,7 +52,7 @@ describe('the secrets of a cluster', () => {
     },
   );
 
-  it('of a program whose store deletes nothing alone are made anew as well after it was killed', async () => {
+  it('in a store without single deletes are also regenerated after a kill', async () => {
     const store = new MemorySecrets();
     const plain = (on: MemorySecrets): SecretStore => ({
       list: () => on.list(),
@@ -64,7 +64,7 @@ describe('the secrets of a cluster', () => {
     expect([store.kept.size, ofOneMaking(store.kept)]).toEqual([9, true]);
   });
 
-  it('of a finished set are not added to: a node more is refused, and nothing is changed', async () => {
+  it('of a finished set are not extended: an extra node is refused, and nothing changes', async () => {
     const store = new MemorySecrets();
     await ensureEtcdSecrets(store, spec);
     const before = new Map(store.kept);
@@ -74,8 +74,8 @@ describe('the secrets of a cluster', () => {
   });
 });
 
-// Safety rule: machines that run know no other certificates, and a database no other passwords.
-describe('a cluster that stands and has lost a secret', () => {
+// Safety rule: running instances accept no other certificates, and a database no other passwords.
+describe('a running cluster that has lost a secret', () => {
   it('gets another certificate for the operator, which members accept, and keeps all others', async () => {
     const store = new MemorySecrets();
     await ensureEtcdSecrets(store, spec, passwords);
@@ -87,7 +87,7 @@ describe('a cluster that stands and has lost a secret', () => {
   });
 
   it.each(['superuser-password', 'peer-etcd-2', 'client-ca'])(
-    'keeps all others without its %s, and the refusal says where that still is',
+    'keeps all others without its %s, and the error says where to find a copy',
     async (name) => {
       const store = new MemorySecrets();
       await ensureEtcdSecrets(store, spec, passwords);
@@ -100,7 +100,7 @@ describe('a cluster that stands and has lost a secret', () => {
     },
   );
 
-  it('and asks for a login gets a certificate without a common name, which etcd demands there', async () => {
+  it('with authentication gets a certificate without a common name, as etcd requires', async () => {
     const [store, operators] = [new MemorySecrets(), new MemorySecrets()];
     const ensure = (): Promise<void> =>
       ensureClusterSecrets({ nodes: store, operators }, { ...spec, login: 'wanted' });
@@ -115,7 +115,7 @@ describe('a cluster that stands and has lost a secret', () => {
     expect(operators.kept.get('root-password')).toBe(password);
   });
 
-  it('is not asked for a login that it never had, also if all certificates were removed to get new ones', async () => {
+  it('does not enable authentication, even if all certificates were removed to get new ones', async () => {
     const [store, operators] = [new MemorySecrets(), new MemorySecrets()];
     const stores = { nodes: store, operators };
     await ensureClusterSecrets(stores, { ...spec, login: 'not-wanted' });
@@ -127,7 +127,7 @@ describe('a cluster that stands and has lost a secret', () => {
     }
   });
 
-  it('gets another authority for applications once the one before has ended', async () => {
+  it('gets a new CA for applications once the previous one has expired', async () => {
     const [store, operators] = [new MemorySecrets(), new MemorySecrets()];
     const ensure = (now: string, notAfter: string): Promise<void> =>
       ensureClusterSecrets(

@@ -1,18 +1,18 @@
 import { etcdSecretNames, type EtcdSecretsSpec, type NamedNode, newEtcdSecrets } from './new-etcd-secrets.js';
 import { secretNamesOf } from './renewal-stages.js';
 
-/** Where a cluster's secrets are kept; a secret that exists is never overwritten. `ClusterSecrets` of `@moult/aws` is one. */
+/** A cluster's secret store, such as `ClusterSecrets` of `@moult/aws`. `ensure` never overwrites a secret. */
 export interface SecretStore {
   list(): Promise<readonly string[]>;
   ensure(name: string, make: () => string): Promise<'created' | 'found'>;
   deleteAll(): Promise<unknown>;
-  /** Absent: a lost certificate of the operator is not replaced. */
+  /** Without this method, a lost operator certificate is not replaced. */
   read?(names: readonly string[]): Promise<ReadonlyMap<string, string>>;
-  /** Absent: a set without the operator's certificate counts as one that was never finished. */
+  /** Without this method, a set that lacks the operator's certificate counts as unfinished. */
   delete?(names: readonly string[]): Promise<unknown>;
 }
 
-/** What else is of the same making: secrets that nobody signs, such as passwords. */
+/** Additional secrets, such as passwords, to create in the same set as the certificates. */
 export interface SecretsBeside {
   readonly names: readonly string[];
   readonly make: () => string;
@@ -20,19 +20,18 @@ export interface SecretsBeside {
 
 const { operator } = etcdSecretNames;
 
-/** It exists while a set is made. */
+/** A marker secret that exists while a set is being created. */
 const unfinished = 'unfinished';
 
-/** Whether nobody has used these secrets yet: there are none, or whoever made them was killed. Pure. */
+/** Whether the secrets have never been used: there are none, or their creation was interrupted. Pure. */
 export function isNewSet(present: readonly string[]): boolean {
   return present.length === 0 || present.includes(unfinished);
 }
 
 /**
- * Makes sure that a whole set of secrets is there, all of one making: certificates of two makings do not know each other. What a killed
- * attempt left is removed and made anew. Of a finished set nothing is ever removed: machines use it, and what was set with its passwords knows
- * no others. If the operator's certificate is missing, it is replaced. Rejects, and changes nothing, when others are: that is another
- * cluster's size, or somebody deleted them.
+ * Ensures a complete, consistent set of secrets, because certificates of different sets do not trust each other. An unfinished set is
+ * deleted and created again. A finished set is never deleted, because instances and stored passwords depend on it. A lost operator
+ * certificate is replaced. If any other secret is missing, it rejects without changes.
  */
 export async function ensureEtcdSecrets(
   store: SecretStore,
@@ -62,7 +61,7 @@ async function makeAll(
   names: readonly string[],
   make: (name: string) => string,
 ): Promise<void> {
-  // A store that cannot take it away again would keep it for ever.
+  // Skip the marker if the store could never delete it.
   if (store.delete !== undefined) await store.ensure(unfinished, () => 'yes');
   for (const name of names) {
     const made = await store.ensure(name, () => make(name));
@@ -72,7 +71,10 @@ async function makeAll(
   await store.delete?.([unfinished]);
 }
 
-/** Nobody can sign another one, because the authority's key is forgotten. Members take a server's from a client, too. */
+/**
+ * Replaces a lost operator certificate with a server's, which members also accept from clients. The CA's key was discarded, so no new one
+ * can be signed.
+ */
 async function replaceOperator(
   store: SecretStore,
   [first]: readonly NamedNode[],

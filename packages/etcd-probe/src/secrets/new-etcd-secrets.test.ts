@@ -15,7 +15,7 @@ describe('the secrets of a cluster', () => {
     secrets = await newEtcdSecrets({ nodes, validity });
   });
 
-  it('are two authorities, two certificates a node, and the operator’s', () => {
+  it('are two CAs, two certificates per node, and the operator’s', () => {
     expect([...secrets.keys()].sort()).toEqual([
       ...['client-ca', 'operator', 'peer-ca', 'peer-etcd-1', 'peer-etcd-2', 'server-etcd-1', 'server-etcd-2'],
     ]);
@@ -36,7 +36,7 @@ describe('the secrets of a cluster', () => {
     }
   });
 
-  it('of clients do not make a peer: another authority signed them', () => {
+  it('of clients are not valid for peers, because another CA signed them', () => {
     const [peers, clients] = [certificate('peer-ca').publicKey, certificate('client-ca').publicKey];
     expect(certificate('peer-etcd-1').verify(peers)).toBe(true);
     expect(certificate('peer-etcd-1').verify(clients)).toBe(false);
@@ -45,20 +45,20 @@ describe('the secrets of a cluster', () => {
     expect(certificate(etcdSecretNames.operator).keyUsage).toEqual(['1.3.6.1.5.5.7.3.2']);
   });
 
-  it('are good for the time asked for, and fit into a parameter of 4 KB', () => {
+  it('are valid for the requested time, and fit into a parameter of 4 KB', () => {
     for (const [name, text] of secrets) {
       expect(new Date(certificate(name).validTo).toISOString()).toBe(validity.notAfter.toISOString());
       expect(text.length).toBeLessThan(4096);
     }
   });
 
-  it('of an authority come without its key, and are different each time', async () => {
+  it('of a CA come without its key, and are different each time', async () => {
     expect(secrets.get('peer-ca')).not.toContain('PRIVATE');
     const others = await newEtcdSecrets({ nodes, validity });
     for (const [name, text] of secrets) expect(others.get(name)).not.toBe(text);
   });
 
-  it('are not made for a node without an address', async () => {
+  it('are not created for a node without an address', async () => {
     const made = newEtcdSecrets({ nodes: [{ name: 'etcd-1', serviceAddress: 'etcd-1.local' }], validity });
     await expect(made).rejects.toThrow('etcd-1: "etcd-1.local" is no address');
   });

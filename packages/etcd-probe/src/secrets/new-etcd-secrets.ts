@@ -13,14 +13,14 @@ export const etcdSecretNames = {
   peerAuthority: 'peer-ca',
   /** A separate CA for servers and clients, so that a client cannot impersonate a peer. */
   clientAuthority: 'client-ca',
-  /** Key and certificate of one node towards its peers, and towards clients. */
+  /** A node's key and certificate for peer connections; `server` names those for client connections. */
   peer: (node: string): string => `peer-${node}`,
   server: (node: string): string => `server-${node}`,
   /** The operator's key and certificate. */
   operator: 'operator',
 } as const;
 
-/** What a cluster's certificates are made for. */
+/** The nodes and the validity period of a cluster's certificates. */
 export interface EtcdSecretsSpec {
   readonly nodes: readonly NamedNode[];
   readonly validity: Validity;
@@ -31,11 +31,11 @@ export interface EtcdSecretsSpec {
 /** The subject of the operator's certificate. */
 export const operatorSubject: Subject = { name: null, dns: [], ips: [], uses: ['client'] };
 
-/** How members and applications know each other. */
+/** The trust settings between members and applications. */
 export interface AccessTrust {
   /** The certificates (PEM) of the CAs that sign for applications. */
   readonly trusted: string;
-  /** Signs the servers' certificates, because applications that exist know it; null while there are none. */
+  /** The CA that signs the servers' certificates, which existing applications already trust. Null if there is none yet. */
   readonly servers: Authority | null;
 }
 
@@ -69,8 +69,8 @@ export async function newEtcdSecrets({
 }
 
 /**
- * Both uses for both certificates: a peer calls and is called, and a server's JSON gateway is a client of its own gRPC
- * port, with the server's certificate.
+ * A node's certificate subject. It allows both server and client use, because peers connect in both directions and the JSON gateway is a
+ * client of its own gRPC port.
  */
 function subjectOf({ name, serviceAddress }: NamedNode): Subject {
   return {

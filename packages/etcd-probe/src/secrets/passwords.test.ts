@@ -7,8 +7,8 @@ const before = new Map([
   ['operator-password', 'of people'],
 ]);
 
-// Safety rule: nobody could give root another password once neither of the stored ones is etcd's.
-test('killed anywhere, one of the stored passwords is the one in etcd, and the next attempt ends with one', async () => {
+// Safety rule: if neither stored password were etcd's, root's password could never be changed again.
+test('after a kill at any write, one stored password is valid, and the next attempt leaves only one', async () => {
   for (let killedAt = 1; killedAt <= 5; killedAt += 1) {
     const secrets = new MemorySecrets(before);
     const given: string[] = ['old'];
@@ -26,7 +26,7 @@ test('killed anywhere, one of the stored passwords is the one in etcd, and the n
         return Promise.resolve().then(step);
       });
     await (killedAt === 5 ? renew() : expect(renew()).rejects.toThrow('killed'));
-    // The third write settles it: what was killed after that has ended.
+    // The third write completes the rotation, so a later kill leaves nothing unfinished.
     expect(unfinishedPasswords(secrets.kept)).toEqual(killedAt < 3 ? ['root'] : []);
     if (killedAt < 3) await renew();
     expect(credentialsOf('root', secrets.kept)).toEqual({ name: 'root', password: given.at(-1) });
@@ -35,7 +35,7 @@ test('killed anywhere, one of the stored passwords is the one in etcd, and the n
   }
 });
 
-test('every renewal brings another password, also after one that was killed at its end', async () => {
+test('every rotation sets a new password, even after one that was killed at its end', async () => {
   const secrets = new MemorySecrets(before);
   const given = new Set<string>();
   const renew = (): Promise<void> =>

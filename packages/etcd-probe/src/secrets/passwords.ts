@@ -4,7 +4,7 @@ import { type OperatorSecrets, operatorSecretNames } from './access-authority.js
 
 const { rootPassword, operatorPassword, nextPassword } = operatorSecretNames;
 
-/** A user of etcd whose password is kept for operators. `root`: for Moult. `operator`: for people. */
+/** An etcd user whose password Moult stores: `root` for Moult itself, `operator` for people. */
 export type OwnUser = 'root' | 'operator';
 
 const secretOf: Readonly<Record<OwnUser, string>> = { root: rootPassword, operator: operatorPassword };
@@ -15,15 +15,15 @@ export const passwordSecrets: readonly string[] = Object.values(secretOf).flatMa
   nextPassword(name),
 ]);
 
-/** Stands for no next password: SSM takes no empty value, and makes a deleted parameter again only after a while. */
+/** Marks that there is no next password. SSM accepts no empty value, and recreates a deleted parameter only after a delay. */
 const none = 'none';
 
-/** A new password, which nobody types. */
+/** A random password of 24 bytes in base64url. */
 export function newPassword(): string {
   return randomBytes(24).toString('base64url');
 }
 
-/** How to log in as a user; null where no password is stored. `secrets`: those that exist of `passwordSecrets`. Pure. */
+/** A user's credentials, or null if no password is stored. `secrets` holds those of `passwordSecrets` that exist. Pure. */
 export function credentialsOf(user: OwnUser, secrets: ReadonlyMap<string, string>): Credentials | null {
   const password = secrets.get(secretOf[user]);
   if (password === undefined) return null;
@@ -31,14 +31,14 @@ export function credentialsOf(user: OwnUser, secrets: ReadonlyMap<string, string
   return { name: user, password, ...(next === null ? {} : { nextPassword: next }) };
 }
 
-/** Users with a password whose renewal was interrupted. Pure. */
+/** The users whose password rotation was interrupted. Pure. */
 export function unfinishedPasswords(secrets: ReadonlyMap<string, string>): readonly OwnUser[] {
   return (['operator', 'root'] as const).filter((user) => nextOf(user, secrets) !== null);
 }
 
 /**
- * Gives a user a new password. `change` changes it in etcd, and rejects unless one can log in with it. Safety rule: at every moment one of the
- * two stored passwords is the one in etcd. Killed anywhere, it is called again, and goes on with the same new password.
+ * Rotates a user's password. `change` sets it in etcd and rejects unless a login with it works. Safety rule: at every moment, one of the
+ * two stored passwords is valid. After a kill, another call continues with the same new password.
  */
 export async function renewPassword(
   operators: Pick<OperatorSecrets, 'list' | 'read' | 'replace'>,
@@ -55,10 +55,10 @@ export async function renewPassword(
   await operators.replace(nextPassword(name), none);
 }
 
-/** The password that an interrupted renewal may have set; null where there is none. */
+/** The password that an interrupted rotation may have set, or null. */
 function nextOf(user: OwnUser, secrets: ReadonlyMap<string, string>): string | null {
   const name = secretOf[user];
   const next = secrets.get(nextPassword(name)) ?? none;
-  // Equal: killed after everything but the last write.
+  // If both are equal, the rotation was killed just before its last write.
   return next === none || next === secrets.get(name) ? null : next;
 }

@@ -14,7 +14,7 @@ const nodes = [1, 2, 3].map((number) => ({ name: `etcd-${number}`, serviceAddres
 const validity = { notBefore: new Date('2026-01-01T00:00:00Z'), notAfter: new Date('2036-01-01T00:00:00Z') };
 const names = secretNamesOf(nodes);
 
-/** Making certificates takes longer than all the rest: a few sets take turns, neighbours being of two makings. */
+/** Generating certificates is slow, so the tests cycle through a few sets. Consecutive sets always differ. */
 const made: SecretSet[] = [];
 let turn = 0;
 const set = {
@@ -24,7 +24,7 @@ const set = {
 
 class Killed extends Error {}
 
-/** A store that calls somebody after every write, and is killed when that one throws. */
+/** A secret store that calls a hook after every write. A hook that throws simulates a kill. */
 class Store implements RenewableSecrets {
   readonly kept: Map<string, string>;
   onWrite: () => void = () => undefined;
@@ -59,7 +59,7 @@ class Store implements RenewableSecrets {
     return Promise.resolve().then(this.onWrite);
   }
 
-  /** What a machine reads when its service starts now. */
+  /** The secrets that an instance would load if its service started now. */
   get now(): SecretSet {
     return new Map(names.map((name) => [name, this.kept.get(name) ?? '']));
   }
@@ -67,7 +67,7 @@ class Store implements RenewableSecrets {
 
 const answers = new Map<string, Map<string, boolean>>();
 
-/** Whether one of the authorities in the first text has signed the certificate in the second; asked once for each pair. */
+/** Whether a CA in the first text has signed the certificate in the second. The result is cached. */
 function trusts(authorities: string, text: string): boolean {
   const known = answers.get(authorities) ?? new Map<string, boolean>();
   answers.set(authorities, known);
@@ -82,7 +82,7 @@ function signedBy(text: string, authorities: string): boolean {
   return each.some((one) => signed.verify(new X509Certificate(one).publicKey));
 }
 
-/** Who does not accept whom, of members with what they have read and an operator who reads now. */
+/** The refused connections among members, with the secrets that they loaded, and an operator with the current ones. */
 function refusals(members: ReadonlyMap<string, SecretSet>, operator: SecretSet): readonly string[] {
   const { peerAuthority, clientAuthority, peer, server, operator: own } = etcdSecretNames;
   const of = (set: SecretSet, name: string): string => set.get(name) ?? '';
@@ -96,7 +96,7 @@ function refusals(members: ReadonlyMap<string, SecretSet>, operator: SecretSet):
   ]);
 }
 
-/** What is noted of a renewal: a stage that was written, and the one that is being written. */
+/** The recorded progress of a rotation: the last completed stage, and the one being written. */
 interface Noted {
   readonly stage: RenewalStage | null;
   readonly writing: { readonly to: RenewalStage | null } | null;
@@ -104,7 +104,7 @@ interface Noted {
 
 const nothing: Noted = { stage: null, writing: null };
 
-/** The stages in their order, as a command takes them: what was begun to be written first, and each only when all have read the last. */
+/** Runs the stages as the command does: an interrupted one first, and each only after all nodes have loaded the previous one. */
 async function renew(
   store: Store,
   { from = nothing, direction = 'forward' }: { from?: Noted; direction?: RenewalDirection },
@@ -121,7 +121,7 @@ async function renew(
   } while (stage !== null);
 }
 
-describe('a renewal', () => {
+describe('a rotation', () => {
   let old: SecretSet;
   beforeAll(async () => {
     const spec = { nodes, validity };
@@ -129,7 +129,7 @@ describe('a renewal', () => {
     for (let count = 0; count < 3; count += 1) made.push(await newEtcdSecrets(spec));
   });
 
-  /** A cluster whose nodes may start at any moment, killed at the nth write, and begun again where it was noted to be. */
+  /** Runs a rotation that is killed at the nth write and resumed from its record, while nodes restart at any moment. */
   async function killedAt(
     write: number,
     directions: readonly [RenewalDirection, RenewalDirection] = ['forward', 'forward'],
@@ -143,7 +143,7 @@ describe('a renewal', () => {
     };
     store.onWrite = () => {
       writes += 1;
-      // One of them starts anew right now, another one with every later write.
+      // After every write, another member restarts.
       members.set(`etcd-${(writes % 3) + 1}`, store.now);
       look();
       if (writes === write) throw new Killed();
@@ -167,7 +167,7 @@ describe('a renewal', () => {
     return { store, writes, refused };
   }
 
-  it('ends with new authorities and certificates alone, and every member accepts every other one all the while', async () => {
+  it('ends with only new CAs and certificates, and members accept each other throughout', async () => {
     const { store, refused } = await killedAt(Infinity);
     expect([...refused]).toEqual([]);
     expect([...store.kept.keys()].sort()).toEqual([...names].sort());
@@ -176,7 +176,7 @@ describe('a renewal', () => {
     expect(trusts(store.kept.get(clientAuthority) ?? '', old.get(operator) ?? '')).toBe(false);
   });
 
-  it('killed at any write goes on to the same end, and no member refuses another one meanwhile', async () => {
+  it('killed at any write still completes, and no member refuses another', async () => {
     const { writes } = await killedAt(Infinity);
     expect(writes).toBeGreaterThan(50);
     for (let write = 1; write <= writes; write += 1) {
@@ -186,7 +186,7 @@ describe('a renewal', () => {
     }
   }, 60_000);
 
-  it('killed at any write can be taken back: the secrets are the old ones, or all new where none was left', async () => {
+  it('killed at any write can be rolled back to the old secrets, or completes if those were already deleted', async () => {
     const { writes } = await killedAt(Infinity);
     const ends = new Set<string>();
     for (let write = 1; write <= writes; write += 1) {
@@ -198,7 +198,7 @@ describe('a renewal', () => {
     expect([...ends]).toEqual(['9 of 9', '0 of 9']);
   }, 60_000);
 
-  it('shows that the check can fail: a stage that nobody has read yet breaks the cluster', async () => {
+  it('the check can fail: skipping the restart after a stage breaks the cluster', async () => {
     const store = new Store(old);
     const members = new Map(nodes.map(({ name }) => [name, store.now]));
     let stage: RenewalStage | null = null;
@@ -211,7 +211,7 @@ describe('a renewal', () => {
     expect(refusals(members, store.now)).toContain('etcd-2 refuses etcd-1');
   });
 
-  it('needs no more than a parameter of 4 KB has room for', async () => {
+  it('fits into parameters of 4 KB', async () => {
     const store = new Store(old);
     let longest = 0;
     store.onWrite = () => {

@@ -1,31 +1,30 @@
 import type { NamedNode } from './new-etcd-secrets.js';
 import { type RenewalStage, secretNamesOf, secretsAt, type SecretSet } from './renewal-stages.js';
 
-/** Where secrets are kept that are renewed. `ClusterSecrets` of `@moult/aws` is one. */
+/** A store whose secrets can be rotated, such as `ClusterSecrets` of `@moult/aws`. */
 export interface RenewableSecrets {
   list(): Promise<readonly string[]>;
-  /** Rejects when one does not exist. */
+  /** Reads secrets by name. Rejects if one does not exist. */
   read(names: readonly string[]): Promise<ReadonlyMap<string, string>>;
-  /** Writes a secret, whatever it holds. */
+  /** Creates or overwrites a secret. */
   replace(name: string, value: string): Promise<void>;
-  /** What is gone already is no error. */
+  /** Deletes secrets. A missing one is not an error. */
   delete(names: readonly string[]): Promise<unknown>;
 }
 
-/** A set of secrets that is to be renewed. */
+/** The set of secrets to rotate. */
 export interface RenewedSet {
   readonly nodes: readonly Pick<NamedNode, 'name'>[];
-  /** Makes the new one; asked once, when the renewal begins. */
+  /** Generates the new set. Called once, when the rotation begins. */
   make(): Promise<SecretSet>;
 }
 
-/** Copies of both sets, kept until the end; no machine reads them. */
+/** The name prefixes of the copies of both sets, which are kept until the rotation ends. Instances do not read them. */
 const copies = { before: 'renewal-old-', after: 'renewal-new-' } as const;
 
 /**
- * Writes the secrets of a stage; every node must have read those of the stage before. Killed at any write, it is called again with
- * the same two, whatever is wanted by then: machines may have read what was written. Answers whether they have something to
- * read.
+ * Writes the secrets of a rotation stage; every node must have loaded the previous stage. After a kill, call it again with the same `from`
+ * and `to`, even for a rollback, because nodes may have loaded a partial write. Returns whether nodes have new secrets to load.
  */
 export async function writeRenewalStage(
   store: RenewableSecrets,
@@ -44,7 +43,7 @@ export async function writeRenewalStage(
   return 'changed';
 }
 
-/** What a renewal that ended, or was killed here, has left was never in use, or is not any more. */
+/** Stores copies of the old and the new set. Leftover copies of an earlier rotation are not in use, so they are removed. */
 async function prepare(store: RenewableSecrets, set: RenewedSet): Promise<void> {
   const before = await store.read(secretNamesOf(set.nodes));
   const after = await set.make();

@@ -2,22 +2,22 @@ import { etcdSecretNames, type NamedNode } from './new-etcd-secrets.js';
 import { together } from './pem.js';
 
 /**
- * How far a renewal is. Each stage says what the stored secrets hold, which a machine reads when its service starts; the next
- * one may only be written once every node has read this one.
+ * A stage of a certificate rotation. It describes the stored secrets, which a node loads when its service starts. The next stage may be
+ * written only after every node has loaded this one.
  */
 export type RenewalStage =
-  /** Both sets are stored beside the secrets in use, which are the old ones. */
+  /** Copies of both sets are stored, and the old secrets are in use. */
   | 'prepared'
-  /** The old and the new authorities are trusted; certificates are the old ones. */
+  /** The old and the new CAs are trusted, and the old certificates are in use. */
   | 'both-trusted'
-  /** Both are trusted still; certificates are the new ones. */
+  /** Both sets of CAs are trusted, and the new certificates are in use. */
   | 'new-certificates'
-  /** Only the new authorities are trusted. */
+  /** Only the new CAs are trusted. */
   | 'new-trusted'
   /** All nodes agree on one set; the copies of both are being removed. */
   | 'clean-up';
 
-/** Whether a renewal goes on to the new certificates, or back to the old ones. */
+/** Whether a rotation proceeds to the new certificates or rolls back to the old ones. */
 export type RenewalDirection = 'forward' | 'back';
 
 const says: Readonly<Record<RenewalStage, string>> = {
@@ -28,13 +28,13 @@ const says: Readonly<Record<RenewalStage, string>> = {
   'clean-up': 'one set of certificates is in use, and the copies are being removed',
 };
 
-/** A stage in words. Throws an Error for a name that is none. Pure. */
+/** Describes a stage for the operator. Throws an Error for an unknown name. Pure. */
 export function stageSays(name: string): string {
   const stage = stageNamed(name);
   return stage === null ? '' : says[stage];
 }
 
-/** The stage that a note names. Throws an Error for one that this version does not know. */
+/** Parses a recorded stage name. Throws an Error for an unknown one. */
 export function stageNamed(name: string | null): RenewalStage | null {
   if (name === null || isStage(name)) return name;
   throw new Error(`"${name}" is no stage of a renewal: a newer version of Moult has begun it`);
@@ -61,12 +61,12 @@ const next: Readonly<Record<RenewalDirection, Next>> = {
     'new-certificates': 'both-trusted',
     'both-trusted': 'prepared',
     prepared: 'clean-up',
-    // Some of the old ones may be gone already.
+    // A cleanup cannot be rolled back, because some copies may already be deleted.
     'clean-up': null,
   },
 };
 
-/** The stage to write after one that every node has read; null before a renewal and after it. Pure and total. */
+/** The stage to write once every node has loaded `stage`. Null is the state before and after a rotation. Pure and total. */
 export function stageAfter(stage: RenewalStage | null, direction: RenewalDirection): RenewalStage | null {
   return next[direction][stage ?? 'none'];
 }
@@ -74,10 +74,7 @@ export function stageAfter(stage: RenewalStage | null, direction: RenewalDirecti
 /** A set of secrets by their names. */
 export type SecretSet = ReadonlyMap<string, string>;
 
-/**
- * What is stored for the machines and the operator at a stage. Any two neighbouring stages understand each other, whichever
- * secrets of either a machine has read: that is what makes it safe to be killed between two writes. Pure.
- */
+/** The secrets to store at a stage. Any mix of the secrets of two adjacent stages is compatible, so a kill between two writes is safe. Pure. */
 export function secretsAt(
   stage: Exclude<RenewalStage, 'clean-up'>,
   { before, after }: { readonly before: SecretSet; readonly after: SecretSet },

@@ -21,7 +21,7 @@ describe('a sentinel on one member', () => {
     expect(judgeSentinel(sentinel, { revision: 40, entries: [] })).toEqual({ kind: 'missing', revision: 40 });
   });
 
-  it('says nothing yet on a member that has not come to the write', () => {
+  it('is undecided on a member that has not applied the write', () => {
     expect(judgeSentinel(sentinel, { revision: 39, entries: [] })).toEqual({
       kind: 'behind',
       revision: 39,
@@ -43,12 +43,12 @@ describe('the sentinels of a cluster on one member', () => {
     expect(sentinelsOn(both, both)).toBe('readable');
   });
 
-  it('are missing when it lacks one that it should have, and when nobody ever wrote one', () => {
+  it('are missing if it lacks one, or if none was ever written', () => {
     expect(sentinelsOn(both, { revision: 20, entries: both.entries.slice(1) })).toBe('missing');
     expect(sentinelsOn({ revision: 20, entries: [] }, both)).toBe('missing');
   });
 
-  it('are unread while it has not come so far, and while the cluster’s own list is not known', () => {
+  it('are unread while it lags or the cluster’s list is unknown', () => {
     expect(sentinelsOn(both, { revision: 19, entries: both.entries.slice(0, 1) })).toBe('unread');
     expect(sentinelsOn(null, both)).toBe('unread');
   });

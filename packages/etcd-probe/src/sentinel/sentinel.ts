@@ -2,11 +2,11 @@ import { type CallOptions, sentinelState } from '@moult/member-probe';
 import type { EtcdClient } from '../client/client.js';
 import type { KeysRead, KeyValue } from '../client/kv.js';
 
-/** A value written through the cluster, to be found again on one member. */
+/** A marker key that is written to the cluster and later read from each member, to prove that the member kept its data. */
 export interface Sentinel {
   readonly key: string;
   readonly value: string;
-  /** Revision of the write: a member that has come to it has the value. */
+  /** The revision of the write. A member that has reached it must have the value. */
   readonly revision: number;
 }
 
@@ -17,15 +17,12 @@ export type SentinelSeen =
   | { readonly kind: 'missing'; readonly revision: number }
   | { readonly kind: 'different'; readonly modRevision: number };
 
-/** Written now or earlier; or the key holds something else. */
+/** The outcome of writing a sentinel: `written` now or earlier, or `taken` if the key holds another value. */
 export type SentinelWritten =
   | { readonly kind: 'written'; readonly sentinel: Sentinel }
   | { readonly kind: 'taken'; readonly because: string };
 
-/**
- * Writes the value if the key does not exist, and reads back, from a quorum, where it was written. The same value
- * again finds the first write.
- */
+/** Writes a sentinel unless its key exists, and gets its revision with a linearizable read. Idempotent. */
 export async function writeSentinel(
   client: EtcdClient,
   { key, value }: { readonly key: string; readonly value: string },
@@ -47,7 +44,7 @@ export async function readSentinel(
   return judgeSentinel(sentinel, await member.readKey(sentinel.key, 'serializable', options));
 }
 
-/** Pure. The keys and their revision must come from one response. */
+/** Compares a member's keys with a sentinel. The keys and their revision must come from one response. Pure. */
 export function judgeSentinel(sentinel: Sentinel, { entries, revision }: KeysRead): SentinelSeen {
   const entry = entries.find(({ key }) => key === sentinel.key);
   if (entry !== undefined) {
@@ -59,7 +56,7 @@ export function judgeSentinel(sentinel: Sentinel, { entries, revision }: KeysRea
 }
 
 /**
- * Whether a member has every sentinel that the cluster has. `unread`: it has not come so far yet, or the cluster's own
+ * Whether a member has every sentinel key that the cluster has. `unread`: the member has not applied those writes yet, or the cluster's
  * list could not be read.
  */
 export function sentinelsOn(cluster: KeysRead | null, own: KeysRead): 'readable' | 'missing' | 'unread' {

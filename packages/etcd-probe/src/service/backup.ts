@@ -40,7 +40,10 @@ export const etcdBackup: BackupSupport = {
   repairLogins,
 };
 
-/** Creates a member from a snapshot. The new cluster token shuts out old members. etcd 3.4 has neither etcdutl nor `--bump-revision`. */
+/**
+ * A script that restores a member from a snapshot. The new cluster token shuts out old members. etcd 3.4 has neither etcdutl nor
+ * `--bump-revision`.
+ */
 export function etcdLoadScript(
   { cluster: { nodes }, node, restore, ageMs, volume, source }: LoadInput,
   flags = '',
@@ -61,7 +64,7 @@ mv -T ${volume}/etcd.restored ${volume}/etcd
 `;
 }
 
-/** The data has the passwords of the backup. They are changed to the stored ones, so that a rotated password does not become valid again. */
+/** Changes the restored data's passwords to the stored ones, so that a rotated password does not become valid again. */
 async function repairLogins({ reach, operators, saved }: RestoreContext): Promise<void> {
   for (const [name, grant] of saved) if (isGrant(name)) await operators.ensure(name, () => grant);
   const before = credentialsOf('root', saved);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { newEtcdSecrets } from '../secrets/new-etcd-secrets.js';
 import { etcdService } from './etcd-service.js';
 
-test('a look says that certificates end soon, also of a cluster of which no member answers', async () => {
+test('an observation warns of expiring certificates, even if no member responds', async () => {
   const now = new Date('2027-02-17T00:00:00Z').getTime();
   const validity = {
     notBefore: new Date('2026-01-01T00:00:00Z'),
@@ -15,7 +15,7 @@ test('a look says that certificates end soon, also of a cluster of which no memb
   const look = (from: typeof reach) =>
     etcdService.driver(etcdService.rules(), from, tmpdir()).look(['etcd-1']);
   expect((await look(reach)).cautions).toEqual([expect.stringContaining('end on 2027-03-01') as unknown]);
-  // Secrets that cannot be read are a reason for silence, which the members' own reports tell.
+  // Unreadable secrets add no warning, because the members' reports already show the error.
   const locked = { ...reach, secrets: () => Promise.reject(new Error('AccessDenied')) };
   expect(await look(locked)).not.toHaveProperty('cautions');
 });

@@ -95,7 +95,7 @@ export const etcdService = {
     credentialsOf('operator', secrets) ?? credentialsOf('root', secrets),
   /** A client of the node's current member, whose certificate must contain the node's name. */
   member: (reach: EtcdReach, node: string): Promise<EtcdClient> => memberOf(reach, node),
-  /** `snapshots` is a folder. */
+  /** Creates the etcd driver. `snapshots` is the folder for its snapshots. */
   driver: (rules: ServiceRules, reach: EtcdReach, snapshots: string): ServiceDriver => {
     const driver = etcdDriver({
       rules,
@@ -104,11 +104,11 @@ export const etcdService = {
       snapshots: snapshotFolder(snapshots),
       now: reach.now,
     });
-    // The cautions are about certificates and passwords that Moult manages.
+    // The warnings concern certificates and passwords that Moult manages, which an adopted cluster does not have.
     if (reach.adopted !== undefined) return driver;
     return { ...driver, look: async (nodes) => withCertificates(await driver.look(nodes), reach) };
   },
-  /** The command that inspects a member manually, as root on its machine. */
+  /** The command that inspects a member manually, as root on its instance. */
   byHand:
     'etcdctl --cacert /run/etcd/secrets/client-ca --cert /run/etcd/secrets/server-* --key /run/etcd/secrets/server-* member list',
 };

@@ -13,7 +13,7 @@ const readMs = 10_000;
 /** The port of applications, with mutual TLS. */
 export const etcdClientPorts: readonly ClientPort[] = [{ name: 'client', port: 2379, protocol: 'tcp' }];
 
-/** The members' certificates are also valid for loopback, where the tunnels end. */
+/** Configures etcdctl for tunnels. The members' certificates are also valid for loopback, where the tunnels end. */
 const client: ClientSupport = {
   port: 2379,
   addresses: 'each',

@@ -4,7 +4,7 @@ import { firstToAnswer, loginOf } from '../access/reach.js';
 import { askFor, type Caller } from '../client/ask.js';
 import { memberList } from '../client/members.js';
 
-/** A membership change waits for the quorum, and may need a login first (ms). */
+/** The deadline of a membership change, which waits for the quorum and may need a login first (ms). */
 const deadlineMs = 8_000;
 
 /** Replaces a member as etcd's guide to runtime reconfiguration does: remove the old one, then add a new one at the same address. */
@@ -14,13 +14,13 @@ export const etcdRebuild: Rebuild = {
   remove: async (context) => {
     const caller = await callerOf(context);
     const members = await memberList(caller, {});
-    // One that has never started is the new member of an earlier attempt.
+    // Skip a member that has never started: it is the new member from an earlier attempt.
     const old = members.find(({ name, peerUrls }) => name !== null && peerUrls.includes(peerUrl(context)));
     if (old === undefined) return;
     await askFor(caller, { path: '/v3/cluster/member/remove', body: { ID: old.id } }, z.object({}));
   },
   clear: ['etcd'],
-  // The images join an existing cluster if they find a log file at any depth. etcd ignores this one, and replaces the directory with its log.
+  // The image joins an existing cluster if it finds a WAL file at any depth. etcd ignores this dummy file and replaces the directory.
   create: ['founded', 'etcd/member/wal/rebuild/join.wal'],
   copy: ['auto-compact'],
   add: async (context) => {

@@ -5,12 +5,12 @@ interface LeafEntry {
   readonly value: Buffer;
 }
 
-/** One page of the file, read. */
+/** A parsed page of a bbolt database file. */
 export type Page =
   | { readonly kind: 'branch'; readonly children: readonly number[] }
   | { readonly kind: 'leaf'; readonly entries: readonly LeafEntry[] };
 
-/** What is wrong with a file: found while walking through it, told in one sentence. */
+/** A structural defect in a bbolt file, described in one sentence. */
 export class BoltDamaged extends Error {
   override readonly name = 'BoltDamaged';
 }
@@ -20,14 +20,14 @@ const elementBytes = 16;
 const flags = { branch: 1, leaf: 2 } as const;
 const bucketEntry = 1;
 
-/** How many pages follow the first of this one, and its own number, from its head. */
+/** Reads a page's id and its number of overflow pages from its header. */
 export function readHead(bytes: Buffer): { readonly id: number; readonly overflow: number } {
   return { id: number64(bytes, 0), overflow: bytes.readUInt32LE(12) };
 }
 
 /**
- * Reads a page of a bbolt file. The layout is told by its source, https://github.com/etcd-io/bbolt: a head of id, flags,
- * count and overflow; then elements whose positions count from their own beginning.
+ * Parses a bbolt page: a header of id, flags, count and overflow, then elements whose offsets are relative to themselves. Source:
+ * https://github.com/etcd-io/bbolt
  */
 export function readPage(bytes: Buffer, what: string): Page {
   if (bytes.byteLength < pageHeadBytes) throw new BoltDamaged(`${what} is cut short`);
@@ -54,7 +54,7 @@ function leafEntry(bytes: Buffer, at: number, what: string): LeafEntry {
   };
 }
 
-/** An unsigned number of 64 bits; exact as far as any file reaches. */
+/** Reads an unsigned 64-bit number. Exact up to 2^53, beyond any file size. */
 export function number64(bytes: Buffer, at: number): number {
   return Number(bytes.readBigUInt64LE(at));
 }

@@ -1,7 +1,7 @@
 import type { StoredFile } from '@moult/member-probe';
 import { BoltDamaged, number64, pageHeadBytes, readHead, readPage } from './bolt-page.js';
 
-/** A bucket, empty or not, and then each of its keys. */
+/** An item of a bbolt file: a bucket, or one key of the preceding bucket. */
 export type BoltEntry =
   | { readonly kind: 'bucket'; readonly name: Buffer }
   | { readonly kind: 'key'; readonly bucket: Buffer; readonly key: Buffer; readonly value: Buffer };
@@ -9,19 +9,19 @@ export type BoltEntry =
 interface Meta {
   readonly pageSize: number;
   readonly root: number;
-  /** Pages from here on were never used. */
+  /** The high-water mark: the id of the first page that was never used. */
   readonly end: number;
   readonly transaction: bigint;
 }
 
 const magic = 0xed0cdaed;
 const layout = 2;
-/** etcd's file is a tree of at most a handful of levels; more is a file that leads in circles. */
+/** etcd's B+tree has only a few levels, so a deeper one is corrupt. */
 const maxDepth = 64;
 
 /**
- * Every bucket of a bbolt file and every key in it, in order. Pages are read one by one, so the size of the file does not matter.
- * Throws `BoltDamaged` as soon as something cannot be as it is.
+ * Yields every bucket of a bbolt file and its keys, in order. Pages are read one at a time, so any file size works. Throws `BoltDamaged` at
+ * the first defect.
  */
 export async function* boltEntries(file: StoredFile): AsyncGenerator<BoltEntry> {
   const meta = await readMeta(file);
@@ -39,14 +39,14 @@ export async function* boltEntries(file: StoredFile): AsyncGenerator<BoltEntry> 
 interface Tree {
   readonly file: StoredFile;
   readonly meta: Meta;
-  /** Pages walked through: one that is met twice leads in circles. */
+  /** The visited pages. A page that is reached twice means a cycle. */
   readonly seen: Set<number>;
 }
 
 type Leaf = ReturnType<typeof readPage> & { kind: 'leaf' };
 type LeafEntries = Leaf['entries'][number];
 
-/** Small buckets lie inside their own entry, after its head of root page and sequence. */
+/** Yields a bucket's entries. A small bucket is stored inline, after its header of root page and sequence. */
 async function* bucketOf(tree: Tree, value: Buffer): AsyncGenerator<LeafEntries> {
   if (value.byteLength < 16) throw new BoltDamaged('a bucket without a head');
   const root = number64(value, 0);
@@ -84,10 +84,10 @@ async function pageAt({ file, meta, seen }: Tree, id: number): Promise<ReturnTyp
   return readPage(await file.read(at, (head.overflow + 1) * meta.pageSize), what);
 }
 
-/** Two copies, written in turn: the valid one with the higher transaction counts. */
+/** Reads the meta page. bbolt alternates between two copies, and the valid one with the higher transaction id counts. */
 async function readMeta(file: StoredFile): Promise<Meta> {
   const first = metaIn(await file.read(0, 4096));
-  // The second lies one page further, whose size only a copy can tell; every size that an operating system has is tried.
+  // The second copy is at offset `pageSize`. If the first copy is damaged, try every common page size.
   const sizes = first === null ? [4096, 8192, 16_384, 65_536] : [first.pageSize];
   const others = await Promise.all(sizes.map(async (size) => metaIn(await file.read(size, 4096))));
   const metas = [first, ...others].filter((one) => one !== null);
@@ -113,7 +113,7 @@ function metaIn(page: Buffer): Meta | null {
   };
 }
 
-/** http://www.isthe.com/chongo/tech/comp/fnv/, 64 bits, variant 1a. */
+/** The 64-bit FNV-1a hash: http://www.isthe.com/chongo/tech/comp/fnv/ */
 function fnv1a64(bytes: Uint8Array): bigint {
   let hash = 0xcbf29ce484222325n;
   for (const byte of bytes) hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n);

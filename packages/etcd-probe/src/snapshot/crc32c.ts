@@ -7,7 +7,7 @@ const table: Uint32Array = Uint32Array.from({ length: 256 }, (_, byte) => {
   return value;
 });
 
-/** Goes on with a checksum; the first is 0. */
+/** Updates a CRC-32C checksum with more bytes. Start with 0. */
 export function crc32c(before: number, bytes: Uint8Array): number {
   let value = ~before;
   for (const byte of bytes) value = (table[(value ^ byte) & 255] ?? 0) ^ (value >>> 8);

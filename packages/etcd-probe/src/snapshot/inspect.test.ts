@@ -7,7 +7,7 @@ import { memoryFile } from '../test-support/memory-file.js';
 import { inspectSnapshot, type SnapshotVerdict } from './inspect.js';
 
 const folder = join(import.meta.dirname, '../../testdata/snapshots');
-/** Recorded from a real member, with what `etcdctl snapshot status` says of it. */
+/** Snapshots recorded from real members. status.json has the output of `etcdctl snapshot status` for each. */
 const recorded = (version: string): Buffer => gunzipSync(readFileSync(join(folder, `etcd-${version}.db.gz`)));
 const stated = JSON.parse(readFileSync(join(folder, 'status.json'), 'utf8')) as Record<
   string,
@@ -15,7 +15,7 @@ const stated = JSON.parse(readFileSync(join(folder, 'status.json'), 'utf8')) as 
 >;
 const whole = recorded('3.5.16');
 
-/** The file after a change, with a checksum that fits again: what only a reader of the tree can find. */
+/** A changed snapshot with a recomputed checksum, so that only parsing the tree can detect the change. */
 function resealed(change: (data: Buffer) => Buffer): Buffer {
   const data = change(Buffer.from(whole.subarray(0, -32)));
   return Buffer.concat([data, createHash('sha256').update(data).digest()]);
@@ -26,7 +26,7 @@ const inspect = (bytes: Buffer): Promise<SnapshotVerdict> => inspectSnapshot(mem
 const noValidHead = 'neither copy of its head is valid';
 
 describe('a snapshot', () => {
-  it.each(Object.keys(stated))('of %s is whole, and holds what etcdctl says', async (version) => {
+  it.each(Object.keys(stated))('of %s is intact, and matches etcdctl’s status', async (version) => {
     const { hash, revision, totalKey } = stated[version] ?? { hash: 0, revision: 0, totalKey: 0 };
     const file = recorded(version);
     const bytes = file.byteLength - 32;
@@ -50,17 +50,17 @@ describe('a snapshot', () => {
     }
   });
 
-  it('of a part of the data, sealed again, is refused: pages are missing', async () => {
+  it('with missing pages and a valid checksum is refused', async () => {
     const verdict = await inspect(resealed((data) => data.subarray(0, 3 * 4096)));
     expect(verdict).toMatchObject({ kind: 'bad', because: expect.stringMatching(/page \d+/) as unknown });
   });
 
-  it('without a valid head is refused', async () => {
+  it('without a valid meta page is refused', async () => {
     const verdict = await inspect(resealed((data) => data.fill(0, 0, 2 * 4096)));
     expect(verdict).toEqual({ kind: 'bad', because: noValidHead });
   });
 
-  it('with a head that its own checksum does not fit is refused', async () => {
+  it('whose meta pages fail their checksum is refused', async () => {
     const verdict = await inspect(
       resealed((data) => {
         // The root's page number, in both copies.
@@ -71,19 +71,19 @@ describe('a snapshot', () => {
     expect(verdict).toEqual({ kind: 'bad', because: noValidHead });
   });
 
-  it('with one head torn is read by the other', async () => {
+  it('with one torn meta page is read from the other', async () => {
     const torn = resealed((data) => data.fill(0, 0, 4096));
     expect((await inspect(torn)).kind).toBe('good');
   });
 
-  it('whose tree leads back to itself is refused, and not walked for ever', async () => {
+  it('whose tree has a cycle is refused', async () => {
     const pages = (whole.byteLength - 32) / 4096;
     const branch = Array.from({ length: pages }, (_, page) => page).find(
       (page) => whole.readUInt16LE(page * 4096 + 8) === 1,
     );
     if (branch === undefined) throw new Error('a branch was expected');
     const circle = resealed((data) => {
-      // The first child of the branch: sixteen bytes of head, eight of position and size.
+      // The offset of the branch's first child: 16 bytes of page header, then 8 of position and size.
       data.writeBigUInt64LE(BigInt(branch), branch * 4096 + 24);
       return data;
     });

@@ -4,29 +4,28 @@ import { boltEntries } from './bolt.js';
 import { BoltDamaged } from './bolt-page.js';
 import { crc32c } from './crc32c.js';
 
-/** What a snapshot holds. `hash` and `keys` are those that `etcdctl snapshot status` prints. */
+/** A summary of a snapshot. `hash` and `keys` match the output of `etcdctl snapshot status`. */
 export interface SnapshotContent {
   readonly revision: number;
   readonly keys: number;
   readonly hash: number;
-  /** Bytes of the data file, without the checksum behind it. */
+  /** The size of the database in bytes, without the trailing checksum. */
   readonly bytes: number;
 }
 
-/** Whole and readable, with what it holds; or what is wrong with it, in one sentence. */
+/** The result of inspecting a snapshot: its summary if it is intact, or a one-sentence description of the defect. */
 export type SnapshotVerdict =
   | ({ readonly kind: 'good' } & SnapshotContent)
   | { readonly kind: 'bad'; readonly because: string };
 
 const sumBytes = 32;
-/** A data file is a number of disk sectors, so what is over is the checksum. */
+/** A database file is a whole number of disk sectors, so the remainder is the checksum. */
 const sectorBytes = 512;
 const pieceBytes = 1024 * 1024;
 
 /**
- * Inspects a snapshot as a member sends it: its data file, and the SHA-256 of that at the end. Nothing is trusted because
- * it arrived: every byte is hashed again, and every key is read from the tree they stand in. Rejects only when the file
- * itself cannot be read.
+ * Verifies an etcd snapshot: a database file followed by its SHA-256. It recomputes the checksum and reads every key. Rejects only if the
+ * file cannot be read.
  */
 export async function inspectSnapshot(file: StoredFile): Promise<SnapshotVerdict> {
   const bytes = file.size - sumBytes;
@@ -59,7 +58,7 @@ async function contentOf(file: StoredFile): Promise<Omit<SnapshotContent, 'bytes
     hash = crc32c(crc32c(hash, key), value);
     keys += 1;
     if (!bucket.equals(keyBucket)) continue;
-    // Keys of this bucket are revisions: eight bytes, highest first, and what happened within one behind them.
+    // The keys of this bucket start with the revision as 8 big-endian bytes, followed by the sub-revision.
     if (key.byteLength < 8) throw new BoltDamaged('a key that is no revision');
     revision = Number(key.readBigUInt64BE(0));
   }

@@ -3,8 +3,8 @@ import type { EtcdClient } from '../client/client.js';
 import { inspectSnapshot, type SnapshotVerdict } from './inspect.js';
 
 /**
- * Has the member make a snapshot, keeps it and inspects what was kept, not what passed by. A bad one is discarded.
- * A good one of this name that reaches the revision asked for is found again instead of being made twice.
+ * Takes a snapshot, stores it and inspects the stored file. A bad one is discarded. An existing good snapshot with this name is reused if
+ * it reaches the requested revision.
  */
 export function saveSnapshot(
   client: EtcdClient,

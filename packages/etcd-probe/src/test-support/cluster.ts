@@ -4,16 +4,16 @@ import type { FixtureVersion } from './etcd-image.js';
 import { leftovers } from './leftovers.js';
 import { Member, type MemberSpec } from './member.js';
 
-// The engine here has no registry to take testcontainers' own reaper image from; `sweep` does its work.
+// The Testcontainers reaper image may not be available; `sweep` removes leftover containers instead.
 process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true';
 
 /** How a cluster is set up. */
 export interface ClusterOptions {
   readonly version?: FixtureVersion;
   readonly tls?: 'yes' | 'no';
-  /** Makes the secrets that members speak TLS with; new ones without applications, unless given. */
+  /** Creates the members' TLS secrets. Default: a new set without a CA for applications. */
   readonly secrets?: (nodes: readonly NamedNode[]) => Promise<ReadonlyMap<string, string>>;
-  /** Added to every member's command line. */
+  /** Extra arguments for every member's command line. */
   readonly args?: readonly string[];
 }
 
@@ -25,7 +25,7 @@ export class Cluster implements AsyncDisposable {
     this.members = members;
   }
 
-  /** Starts the members and waits until one of them leads and all of them know. */
+  /** Starts the members and waits until all follow one leader. */
   static async start(options: ClusterOptions = {}): Promise<Cluster> {
     await leftovers.sweep();
     const specs = await specsOf(options, await freeNetwork(2379));
@@ -43,7 +43,7 @@ export class Cluster implements AsyncDisposable {
     return found;
   }
 
-  /** The member that leads, as it says itself. */
+  /** Waits for a member that reports being the leader, and returns it. */
   async leader(): Promise<Member> {
     return until('a leader', async () => {
       const asked = await Promise.all(

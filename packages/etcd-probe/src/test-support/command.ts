@@ -8,7 +8,7 @@ export function running(...args: readonly string[]): RunningCommand {
   return new RunningCommand(main, args);
 }
 
-/** Runs it to its end. */
+/** Runs `etcd-probe` until it exits. */
 export function command(...args: readonly string[]): Promise<Ended> {
   return runToEnd(main, args);
 }

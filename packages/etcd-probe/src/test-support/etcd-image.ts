@@ -3,7 +3,7 @@ import { fixtureImage, type PinnedPackage } from '@moult/member-fixture';
 /** Versions the fixture can run. */
 export type FixtureVersion = '3.4.23' | '3.5.16';
 
-/** Both were linked against a C library at least as old as this one. */
+/** A glibc that is new enough for both etcd versions. */
 const libc: PinnedPackage = {
   suite: 'bookworm',
   name: 'libc6',

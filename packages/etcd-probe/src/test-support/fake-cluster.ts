@@ -5,23 +5,23 @@ import { etcdRules } from '../driver/rules.js';
 import type { GrpcAnswer } from '../transport/transport.js';
 import { fakeMember, type FakeAnswer, type Say, sevenAsHash } from './fake-member.js';
 
-/** How two fake members differ from two that are well. */
+/** How the two fake members differ from healthy ones. */
 export interface FakeOptions {
-  /** Who leads, by number. */
+  /** The leader's member id. */
   readonly leads?: () => number;
   readonly now?: () => number;
   readonly hash?: (node: string) => GrpcAnswer;
-  /** Laid over the status of a member. */
+  /** Fields that override a member's status. */
   readonly status?: (node: string) => Readonly<Record<string, unknown>>;
-  /** Added to both lists of members. */
+  /** Extra entries for both members' member lists. */
   readonly listed?: readonly Readonly<Record<string, unknown>>[];
   readonly extra?: Say;
 }
 
-/** A driver of two fake members, and what it asked of them. */
+/** A driver for two fake members, with a record of its requests. */
 export interface FakeCluster {
   readonly driver: ServiceDriver;
-  /** Paths of everything that was asked for, but looks. */
+  /** The paths of all requests except the read-only ones of an observation. */
   readonly changes: () => readonly string[];
   readonly asked: () => number;
 }
@@ -49,7 +49,7 @@ export function fakeCluster(options: FakeOptions = {}): FakeCluster {
     rules: etcdRules({ electionTimeoutMs: 1_000 }),
     nodes: ['a', 'b'],
     connect: (node) => {
-      // The way to `impostor` leads to `a`, as a tunnel to a wrong machine would.
+      // The connection to `impostor` leads to `a`, like a tunnel to the wrong instance.
       const member = members.get(node === 'impostor' ? 'a' : node);
       return member === undefined
         ? Promise.reject(new Error('no way there'))

@@ -2,14 +2,14 @@ import type { TransportAnswer, TransportRequest } from '@moult/member-probe';
 import { etcdClient, type ClientOptions, type EtcdClient } from '../client/client.js';
 import type { GrpcAnswer, GrpcRequest, Transport } from '../transport/transport.js';
 
-/** What a fake member says to one request: JSON with 200 unless told otherwise. */
+/** A fake member's response to one request. The default status is 200. */
 export interface FakeAnswer {
   readonly status?: number;
   readonly json?: unknown;
   readonly text?: string;
 }
 
-/** A member that answers by hand, and what it was asked. */
+/** An etcd member with scripted responses, and the requests that it received. */
 export interface FakeMember {
   readonly requests: (TransportRequest | GrpcRequest)[];
   client(options?: ClientOptions): EtcdClient;
@@ -17,7 +17,7 @@ export interface FakeMember {
 
 export type Say = (request: TransportRequest) => FakeAnswer | Promise<FakeAnswer>;
 
-/** A hash as a member sends it: hash 7, never compacted. */
+/** A HashKV response with the hash 7 and no compaction. */
 export const sevenAsHash: GrpcAnswer = {
   status: 0,
   says: '',

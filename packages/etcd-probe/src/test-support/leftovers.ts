@@ -1,4 +1,4 @@
 import { Leftovers } from '@moult/member-fixture';
 
-/** What members of this fixture are made of has names that begin like this. */
+/** Names and cleans up the containers and volumes of this fixture. */
 export const leftovers: Leftovers = new Leftovers('etcd-probe-fixture');

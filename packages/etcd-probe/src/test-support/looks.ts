@@ -4,13 +4,13 @@ import { judge } from '../health/judge.js';
 import { until } from '@moult/member-fixture';
 import type { Cluster } from './cluster.js';
 
-/** One look at all members, judged. */
+/** Observes all members once and evaluates the cluster's health. */
 export async function lookAt(cluster: Cluster): Promise<ClusterHealth> {
   const clients = cluster.members.map(({ client }) => client);
   return judge(await look(clients, { now: Date.now, deadlineMs: 1_500 }));
 }
 
-/** Looks until the cluster is healthy. */
+/** Polls until the cluster is healthy. */
 export function healthy(cluster: Cluster): Promise<ClusterHealth> {
   return until('health', async () => {
     const health = await lookAt(cluster);

@@ -15,7 +15,7 @@ export interface MemberSpec {
   readonly address: string;
   readonly args: readonly string[];
   readonly volume: string;
-  /** The cluster's secrets, where it speaks TLS. */
+  /** The cluster's TLS secrets, or null without TLS. */
   readonly secrets: ReadonlyMap<string, string> | null;
 }
 
@@ -40,7 +40,7 @@ export class Member extends MemberContainer {
     return `${schemeOf(this.#spec)}://${this.#spec.address}:2379`;
   }
 
-  /** A client that presents the operator's certificate where the cluster speaks TLS. */
+  /** A client of this member, with the operator's certificate if the cluster uses TLS. */
   get client(): EtcdClient {
     return this.clientWith({});
   }
@@ -53,7 +53,7 @@ export class Member extends MemberContainer {
     );
   }
 
-  /** Runs a program of the image beside etcd; answers with what it printed. */
+  /** Runs a program in the member's container and returns its output. */
   async run(
     command: readonly string[],
     files: readonly { content: Buffer; target: string }[] = [],
@@ -64,14 +64,14 @@ export class Member extends MemberContainer {
     return output;
   }
 
-  /** Changes bytes in the data file of a stopped member, as a failing disk does: same length, no word to anybody. */
+  /** Replaces bytes in a stopped member's database file, to simulate silent disk corruption. */
   async corrupt(from: string, to: string): Promise<void> {
     const engine = await this.engine();
     const folder = '/data/etcd/member/snap';
     const chunks: Buffer[] = [];
     for await (const chunk of await engine.getArchive({ path: `${folder}/db` }))
       chunks.push(Buffer.from(chunk));
-    // A tar archive with one file: its content stands there as it is.
+    // The tar archive is uncompressed, so the file's bytes can be replaced in place.
     const archive = Buffer.concat(chunks).toString('latin1');
     if (from.length !== to.length || !archive.includes(from))
       throw new Error(`${from} is not in the data file`);
@@ -79,8 +79,8 @@ export class Member extends MemberContainer {
   }
 
   /**
-   * A new machine with the old data and the old address, as a roll does it; of another version, if told so. It is there
-   * when it has said `words`.
+   * Replaces the container and keeps the data and the address, as an upgrade does, optionally with another version. Waits until the log
+   * matches `words`.
    */
   async replace(version: FixtureVersion = this.#spec.version, words: RegExp = anyStart): Promise<void> {
     await this.replaceBy(() => startContainer({ ...this.#spec, version }, words));
@@ -98,7 +98,7 @@ function operatorTls(secrets: MemberSpec['secrets']): Tls {
   return { ca: secrets.get(etcdSecretNames.clientAuthority) ?? '', cert: own, key: own };
 }
 
-/** What a member says that is on its way, of any version. */
+/** Matches a startup log line of any etcd version. */
 const anyStart = /serving client|ready to serve|starting etcd|raft/i;
 
 async function startContainer(

@@ -1,6 +1,6 @@
 import type { StoredFile } from '@moult/member-probe';
 
-/** A kept snapshot that is in memory. */
+/** A stored snapshot backed by a buffer. */
 export function memoryFile(bytes: Buffer): StoredFile {
   return {
     size: bytes.byteLength,

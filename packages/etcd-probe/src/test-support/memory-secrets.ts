@@ -1,7 +1,7 @@
 import type { SecretStore } from '../secrets/ensure-etcd-secrets.js';
 import type { RenewableSecrets } from '../secrets/renew-etcd-secrets.js';
 
-/** Secrets in memory; whoever writes is killed when `onWrite` throws. */
+/** An in-memory secret store. An `onWrite` hook that throws simulates a kill of the writer. */
 export class MemorySecrets implements SecretStore, RenewableSecrets {
   readonly kept: Map<string, string>;
   onWrite: () => void = () => undefined;

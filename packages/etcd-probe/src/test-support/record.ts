@@ -6,8 +6,7 @@ import { snapshotFolder } from '../snapshot/store.js';
 import { saveSnapshot } from '../snapshot/save.js';
 import { Cluster } from './cluster.js';
 
-// Records a snapshot of a real member of each version, with what etcd's own tool says of it. Run with
-//   npx nx run etcd-probe:record
+// Records a snapshot from a real member of each version, with etcdctl's status of it. Run it with `npx nx run etcd-probe:record`.
 
 const kept = join(import.meta.dirname, '../../testdata/snapshots');
 const work = await mkdtemp(join(tmpdir(), 'etcd-record-'));
@@ -37,6 +36,6 @@ async function record(version: '3.4.23' | '3.5.16'): Promise<unknown> {
     [{ content, target: '/tmp/snapshot.db' }],
   );
   process.stdout.write(`${version}: ${said}\n`);
-  // 3.5 adds a word about its other tool.
+  // 3.5 also prints a deprecation notice, so extract the JSON.
   return JSON.parse(/\{.*\}/.exec(said)?.[0] ?? '') as unknown;
 }

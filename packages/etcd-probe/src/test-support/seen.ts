@@ -7,7 +7,7 @@ const members = [1, 2, 3].map((number) => ({
   peerUrls: [`https://10.0.0.${String(number)}:2380`],
 }));
 
-/** What a member of a cluster that is well says; `etcd-1` leads. */
+/** The facts of a member of a healthy cluster that `etcd-1` leads. */
 function facts(number: number): MemberFacts {
   return {
     kind: 'answered',
@@ -31,7 +31,7 @@ function facts(number: number): MemberFacts {
   };
 }
 
-/** A look at three members that are well, each changed as a test likes; null for silence. */
+/** An observation of three healthy members. `change` modifies a member's facts, or returns null to make it unreachable. */
 export function seenWith(
   change: (facts: MemberFacts, name: string) => MemberFacts | null = (same) => same,
 ): ClusterSeen {

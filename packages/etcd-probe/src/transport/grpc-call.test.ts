@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { grpcCall } from './grpc-call.js';
 import type { GrpcAnswer } from './transport.js';
 
-/** One call to a server of HTTP/2 at the other end of a stream in memory. */
+/** Makes one gRPC call to an HTTP/2 server over an in-memory stream. */
 async function calling(answer: (stream: ServerHttp2Stream, asked: Buffer) => void): Promise<GrpcAnswer> {
   const server = createServer();
   server.on('stream', (stream) => {
@@ -24,7 +24,7 @@ async function calling(answer: (stream: ServerHttp2Stream, asked: Buffer) => voi
   );
 }
 
-/** An answer whose trailers say how it ended. */
+/** Sends a response with the gRPC status in its trailers. */
 function answering(
   stream: ServerHttp2Stream,
   body: string,
@@ -45,7 +45,7 @@ it('a call sends one framed message, and has the message of the answer', async (
   expect(answer).toEqual({ status: 0, says: '', message: Buffer.from('1007', 'hex') });
 });
 
-it('a refusal that is nothing but headers is read, its words decoded', async () => {
+it('a headers-only error is read, and its message is decoded', async () => {
   const answer = await calling((stream) =>
     stream.respond(
       { ':status': 200, 'grpc-status': '11', 'grpc-message': 'mvcc: required revision%3A compacted' },
@@ -68,7 +68,7 @@ it.each<[string, string, Readonly<Record<string, string>>, string]>([
   await expect(calling((stream) => answering(stream, body, trailers))).rejects.toThrow(because);
 });
 
-it('an answer may have 16 MiB, like every other of a member, and of a byte more it is refused', async () => {
+it('a response may have 16 MiB, and one byte more is refused', async () => {
   const framed = (length: number): string => {
     const frame = Buffer.alloc(length);
     frame.writeUInt32BE(length - 5, 1);
@@ -87,6 +87,6 @@ it.each<[string, (stream: ServerHttp2Stream) => void]>([
   ['resets the stream', (stream) => stream.close(2)],
   ['closes the stream in order, and says nothing', (stream) => stream.close(0)],
   ['breaks the connection', (stream) => stream.session?.destroy()],
-])('a member that %s is known to be silent without a deadline', async (_, leave) => {
+])('a member that %s is detected as unreachable before the deadline', async (_, leave) => {
   await expect(calling(leave)).rejects.toThrow();
 });

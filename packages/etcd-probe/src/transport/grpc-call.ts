@@ -3,13 +3,12 @@ import type { Duplex } from 'node:stream';
 import { type Address, maxAnswerBytes, printAddress } from '@moult/member-probe';
 import type { GrpcAnswer, GrpcRequest } from './transport.js';
 
-/** A compression flag and the message length. */
+/** The size of a gRPC frame header: a compression flag and the message length. */
 export const frameHeadBytes = 5;
 
 /**
- * One gRPC call with one message each way, over a stream that is open: an HTTP/2 request whose trailers say how it ended.
- * `@grpc/grpc-js` opens its connections itself, so it cannot go through a channel of SSH.
- * Framing: https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md
+ * Makes a unary gRPC call over an open stream. `@grpc/grpc-js` is not used, because it opens its own connections and cannot use an SSH
+ * channel. Framing: https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md
  */
 export function grpcCall(stream: Duplex, address: Address, asked: GrpcRequest): Promise<GrpcAnswer> {
   const session = connect(printAddress(address), { createConnection: () => stream });

@@ -8,7 +8,7 @@ import {
 import { grpcCall } from './grpc-call.js';
 import type { Transport } from './transport.js';
 
-/** HTTP/1.1, and gRPC where it must be, to one member. Every question has a connection of its own. */
+/** A transport to one member over HTTP/1.1, plus gRPC for the calls that need it. Each request opens its own connection. */
 export function httpTransport(address: Address, options: HttpTransportOptions = {}): Transport {
   const connection = connectionOptions(address, options);
   return {

@@ -16,16 +16,16 @@ export interface GrpcRequest {
   readonly signal: AbortSignal;
 }
 
-/** What came of it: gRPC's own status (0 is success) and words, and the message of a success. */
+/** The result of a gRPC call: the status code (0 is success), the status message, and the response message. */
 export interface GrpcAnswer {
   readonly status: number;
   readonly says: string;
   readonly message: Uint8Array;
 }
 
-/** How questions reach one member: by HTTP, and by gRPC where it must be. Rejects with whatever went wrong underneath. */
+/** Sends HTTP and gRPC requests to one member. Rejects with the underlying connection error. */
 export interface Transport {
-  /** What an operator should read when this member does not answer: its address, or the node behind the tunnel. */
+  /** The member's name in error messages: its address, or the node behind the tunnel. */
   readonly label: string;
   request(request: TransportRequest): Promise<TransportAnswer>;
   grpc(request: GrpcRequest): Promise<GrpcAnswer>;

@@ -17,7 +17,7 @@ test('the tables of versions in the documents are those in the code', async () =
   expect(cells(await readFile(document, 'utf8'))).toEqual(cells(tables.join('\n')));
 });
 
-test('members may ask for a login since the version in the table', () => {
+test('authentication is supported since the version in the table', () => {
   expect(['3.4.999', versionFloors.login.since].map(knowsLogin)).toEqual([false, true]);
 });
 

@@ -4,17 +4,14 @@ const changes = (minor: string): string =>
   `https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-${minor}.md`;
 const issue = (number: number): string => `https://github.com/etcd-io/etcd/issues/${String(number)}`;
 
-/** The version of each minor one that an upgrade stops at on its way: its last, as far as it is known. */
+/** For each minor version, the latest known patch version, which a multi-step upgrade should stop at. */
 export const stops: Readonly<Record<string, string>> = { '3.4': '3.4.45', '3.5': '3.5.36', '3.6': '3.6.16' };
 
 const defragmenting = 'data may be damaged when a snapshot is applied while a member defragments';
 const emptyPasswords =
   'while access control is on, a password set during the upgrade is taken for an empty one by members of 3.4; switch access control off for the upgrade';
 
-/**
- * What is known of steps between versions of etcd, beside the rule that one minor version is gone at a time. A table for
- * people is made from it: `docs/versions.md`.
- */
+/** Restrictions in addition to the rule that an etcd upgrade spans one minor version. `docs/versions.md` is generated from this table. */
 export const versionRows: readonly VersionRow[] = [
   {
     from: 'any',
@@ -114,7 +111,7 @@ export const versionRows: readonly VersionRow[] = [
   },
 ];
 
-/** What an operator can do once every member is new enough. A table for people is made from it, too. */
+/** Features that need a minimum version on every member. `docs/versions.md` lists them. */
 export const versionFloors: Readonly<Record<'login', VersionFloor>> = {
   login: {
     since: '3.5.0',

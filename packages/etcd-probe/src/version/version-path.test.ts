@@ -67,10 +67,10 @@ describe('the version path', () => {
   });
 });
 
-describe('while access control is on', () => {
+describe('with authentication enabled', () => {
   const facts = { 'access control': 'on' };
 
-  it('3.4 does not go to 3.5, nor back: passwords set meanwhile would be taken for empty ones', () => {
+  it('3.4 to 3.5 and back is refused, because passwords set meanwhile would become empty', () => {
     expect(versionPath('3.4.23', '3.5.16', facts)).toMatchObject({ kind: 'refused' });
     expect(wayBack({ from: '3.5.16', to: '3.4.23', spread: 'mixed', facts })).toMatchObject({
       kind: 'refused',
@@ -79,43 +79,43 @@ describe('while access control is on', () => {
   });
 });
 
-it('a version with a fault that its successor cures is named, and still gone to', () => {
+it('a version with a known bug is allowed with a warning', () => {
   expect(versionPath('3.4.23', '3.5.16')).toEqual({
     kind: 'allowed',
     caution: `etcd 3.5.16: part of a write transaction may be applied, and ${defragmentationFault}; 3.5.23 cures both.`,
   });
 });
 
-// https://github.com/etcd-io/etcd/tree/main/CHANGELOG: cured in 3.4.38, 3.5.23 and 3.6.5.
+// Fixed in 3.4.38, 3.5.23 and 3.6.5: https://github.com/etcd-io/etcd/tree/main/CHANGELOG
 it.each([
   ['3.4.23', '3.4.37', 'caution'],
   ['3.4.23', '3.4.38', 'nothing'],
   ['3.5.6', '3.5.16', 'caution'],
   ['3.5.16', '3.5.22', 'caution'],
   ['3.5.16', '3.5.23', 'nothing'],
-])('from %s to %s, %s is said of defragmentation', (from, to, said) => {
+])('from %s to %s, the ruling on the defragmentation bug is %s', (from, to, said) => {
   const ruling = versionPath(from, to);
   expect(ruling.kind).toBe('allowed');
   expect('caution' in ruling && ruling.caution.includes('defragments')).toBe(said === 'caution');
 });
 
-describe('the way back', () => {
-  it('is open once the operator has lowered the cluster, although every program is the new one', () => {
+describe('a rollback', () => {
+  it('is allowed once the operator has lowered the cluster version, though every binary is the new one', () => {
     const asked = { from: '3.6.11', to: '3.5.32', spread: 'upgraded' } as const;
     expect(wayBack({ ...asked, facts: { 'cluster version': '3.5.0' } })).toEqual({ kind: 'allowed' });
     expect(wayBack({ ...asked, facts: { 'cluster version': '3.6.0' } })).toMatchObject({ kind: 'refused' });
   });
 
-  it.each(['mixed', 'upgraded'] as const)('within one minor version is open while %s', (spread) => {
+  it.each(['mixed', 'upgraded'] as const)('within one minor version is allowed while %s', (spread) => {
     expect(wayBack({ from: '3.5.16', to: '3.5.12', spread })).toEqual({ kind: 'allowed' });
     expect(wayBack({ from: '3.5.16', to: '3.5.16', spread })).toEqual({ kind: 'allowed' });
   });
 
-  it('to the previous minor version is open as long as one member still runs it', () => {
+  it('to the previous minor version is allowed while one member still runs it', () => {
     expect(wayBack({ from: '3.5.16', to: '3.4.23', spread: 'mixed' })).toEqual({ kind: 'allowed' });
   });
 
-  it('is closed once all have risen: then there is the volume snapshot', () => {
+  it('is refused once all members are upgraded, and points to the volume snapshot', () => {
     expect(wayBack({ from: '3.5.16', to: '3.4.23', spread: 'upgraded' })).toEqual({
       kind: 'refused',
       because:
@@ -123,7 +123,7 @@ describe('the way back', () => {
     });
   });
 
-  it('from 3.6 on may also be opened by etcd itself', () => {
+  it('from 3.6 on can also use etcd’s downgrade API', () => {
     expect(wayBack({ from: '3.6.5', to: '3.5.32', spread: 'upgraded' })).toMatchObject({
       kind: 'refused',
       because: expect.stringContaining(
@@ -132,7 +132,7 @@ describe('the way back', () => {
     });
   });
 
-  it.each(['mixed', 'upgraded'] as const)('over two minor versions is closed while %s', (spread) => {
+  it.each(['mixed', 'upgraded'] as const)('over two minor versions is refused while %s', (spread) => {
     expect(wayBack({ from: '3.6.5', to: '3.4.23', spread })).toMatchObject({ kind: 'refused' });
   });
 });
@@ -143,11 +143,11 @@ it.each([
   ['3.5.31', '3.6.5', '3.5.36'],
   ['3.6.5', '3.7.0', '3.6.16'],
   ['3.4.23', '3.5.2', '3.5.36'],
-])('who may not go from %s to %s is told to go to %s, and may', (from, to, next) => {
+])('the refusal of %s to %s suggests %s, which is allowed', (from, to, next) => {
   expect(versionPath(from, to)).toMatchObject({ kind: 'refused', next });
   expect(versionPath(from, next).kind).toBe('allowed');
 });
 
-it('where the cluster itself is in the way, no version helps', () => {
+it('no version is suggested if the cluster’s state is the obstacle', () => {
   expect(versionPath('3.4.23', '3.5.36', { 'access control': 'on' })).not.toHaveProperty('next');
 });

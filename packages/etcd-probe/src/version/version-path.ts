@@ -2,7 +2,7 @@ import { compareVersions, readVersion, rowAbout, type Version, type VersionStep 
 import type { Ruling, WayBack } from '@moult/rolling-upgrade';
 import { stops, versionRows } from './rows.js';
 
-/** Whether a member may go from one version to the other in one step, and if not, which one it may have next. */
+/** Whether a member may be upgraded from one version to the other in one step. A refusal may name the version to go to first. */
 export function versionPath(from: string, to: string, facts?: VersionStep['facts']): Ruling {
   if (from === to) return allowed;
   const [old, next] = [readVersion(from), readVersion(to)];
@@ -17,7 +17,7 @@ export function versionPath(from: string, to: string, facts?: VersionStep['facts
     const stop = `${String(old.major)}.${String(old.minor + 1)}`;
     return refused(`etcd goes one minor version at a time; go to ${stop} first`, stops[stop]);
   }
-  // What the cluster is like is in the way, or the patch level that it has.
+  // Either the cluster's state or its current patch version blocks the step. A newer patch helps only in the second case.
   if (rule !== undefined) return refused(rule.because, rule.where === undefined ? stopAt(old) : undefined);
   const warning = rowAbout(versionRows, 'warned', { from, to, facts });
   return warning === undefined ? allowed : { kind: 'allowed', caution: `etcd ${to}: ${warning.because}.` };
@@ -32,10 +32,9 @@ export function isMinorStep(from: string, to: string): boolean {
 }
 
 /**
- * Whether a data directory may be handed back to an older version. As long as one member still runs the old minor version,
- * the whole cluster speaks it and writes nothing the old one cannot read, so the old program may come back. Once all run the
- * new one, the cluster version is raised for good, https://etcd.io/docs/v3.5/upgrades/upgrade_3_5/ ("Rollback"); from 3.6 on an operator
- * can lower it again, https://etcd.io/docs/v3.6/downgrades/downgrade_3_6/, and then the members say so.
+ * Whether a rollback to an older version is allowed. While one member still runs the old minor version, the cluster version stays there and
+ * the data remains compatible. Once all are upgraded, it is raised permanently: https://etcd.io/docs/v3.5/upgrades/upgrade_3_5/
+ * ("Rollback"). Since 3.6, an operator can lower it again: https://etcd.io/docs/v3.6/downgrades/downgrade_3_6/
  */
 export function wayBack({ from, to, spread, facts }: WayBack): Ruling {
   const [now, then] = [readVersion(from), readVersion(to)];
@@ -54,7 +53,7 @@ function oneMinorBack(
   { from, to, spread, facts }: Pick<WayBack, 'from' | 'to' | 'spread'> & Pick<VersionStep, 'facts'>,
   { minor }: Version,
 ): Ruling {
-  // A version that nobody should go to may still be gone back to: it ran.
+  // A version that is refused as an upgrade target is still allowed for a rollback, because the cluster already ran it.
   const ofThisStep = versionRows.filter((row) => row.from !== 'any');
   const rule = rowAbout(ofThisStep, 'refused', { from, to, facts });
   if (rule !== undefined) return refused(rule.because);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { EtcdKeys } from './traffic.js';
 import { etcdKeys } from './grpc-keys.js';
 
-/** Keys of a member that gives one answer: a message in hexadecimal digits, and how the call ended. */
+/** A key client for a fake member with one fixed response: a message in hexadecimal and a gRPC status. */
 function member(
   message: string,
   ended: Readonly<Record<string, string>> = { 'grpc-status': '0' },
@@ -45,7 +45,7 @@ test('a key is written only if its last revision is still the same, also where i
   expect(await member('0a021807').keys.writeKeyIf(change)).toBe('lost');
 });
 
-test('a refusal has the code and the words of etcd, and an answer that breaks off is none', async () => {
+test('a refusal has etcd’s code and message, and a truncated response is an error', async () => {
   const refused = member('', { 'grpc-status': '7', 'grpc-message': 'etcdserver: permission%20denied' });
   const error: unknown = await refused.keys.writeKey({ key: 'a', value: 'b' }).catch((one: unknown) => one);
   expect(error).toBeInstanceOf(EtcdRefused);

@@ -66,7 +66,10 @@ export function etcdKeys(transport: Transport): EtcdKeys {
 
 type Call = (method: 'Put' | 'Range' | 'Txn', message: object, signal?: AbortSignal) => Promise<unknown>;
 
-/** Decodes the response. Rejects with `EtcdRefused`, or with `MemberSilent` if there is no response. */
+/**
+ * Returns a function that makes a KV call and decodes the response. It rejects with `EtcdRefused`, or with `MemberSilent` if there is no
+ * response.
+ */
 function calling(transport: Transport): Call {
   return async (method, message, signal = new AbortController().signal) => {
     const path = `/etcdserverpb.KV/${method}`;

@@ -40,7 +40,7 @@ function asApplication({
 
 /** The rehearsal workload of etcd. */
 export const workload: Workload = {
-  // Leadership is transferred, so there is no election. The second is a margin for a busy host.
+  // Leadership is transferred without an election. One second is a margin for a busy host.
   maxOutageMs: 1_000,
   target: (node, connection) =>
     etcdTarget(

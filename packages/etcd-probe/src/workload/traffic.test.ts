@@ -11,7 +11,7 @@ const never = new AbortController().signal;
 const header = { cluster_id: '1', member_id: '11', revision: '7', raft_term: '3' };
 const text = (value: string): string => Buffer.from(value).toString('base64');
 
-/** A client of a member whose gateway answers as told, with everything it was asked. */
+/** A client of a fake gateway with scripted responses. Requests are recorded in `heard`. */
 function member(answer: (path: string) => Said, heard: unknown[] = []): EtcdClient {
   return etcdClient({
     label: 'etcd-1',
@@ -33,7 +33,7 @@ function rejecting(error: Error): EtcdClient {
   return etcdClient({ label: 'etcd-1', grpc: reject, request: reject });
 }
 
-describe('what became of a write to etcd', () => {
+describe('the outcome of a write to etcd', () => {
   const refused = (code: number, message: string): EtcdClient =>
     member(() => ({ status: 503, body: { code, message } }));
 
@@ -59,7 +59,7 @@ describe('what became of a write to etcd', () => {
   });
 });
 
-test('a compare-and-set asks with the revision of what was found, and hears no', async () => {
+test('a compare-and-set sends the revision that was read, and reports a conflict', async () => {
   const heard: unknown[] = [];
   const client = member(() => ({ body: { header } }), heard);
   const target = etcdTarget('etcd-1', () => Promise.resolve(client));
@@ -68,7 +68,7 @@ test('a compare-and-set asks with the revision of what was found, and hears no',
   expect(heard).toMatchObject([['/v3/kv/txn', { compare: [{ key: text('k'), mod_revision: '41' }] }]]);
 });
 
-test('a consistent read asks the quorum, a member’s own is from its own data, and an absent key has version 0', async () => {
+test('a consistent read is linearizable, an own read is serializable, and a missing key has version 0', async () => {
   const heard: unknown[] = [];
   const kvs = [{ key: text('k'), value: text('v'), create_revision: '2', mod_revision: '5' }];
   const target = etcdTarget('etcd-1', () =>
@@ -87,7 +87,7 @@ test('a consistent read asks the quorum, a member’s own is from its own data, 
   expect(await empty.get('k', 'own', never)).toEqual({ kind: 'ok', result: { value: null, version: 0 } });
 });
 
-describe('what a member of etcd says of the quorum', () => {
+describe('an etcd member’s quorum sample', () => {
   const list = [
     { ID: '11', name: 'etcd-1' },
     { ID: '12', name: 'etcd-2' },
@@ -101,7 +101,7 @@ describe('what a member of etcd says of the quorum', () => {
   const look = (node: string): Promise<unknown> =>
     etcdQuorumProbe(node, () => Promise.resolve(member(said))).look(never);
 
-  test('is its own term, index, role, leader and version, and the version that all speak', async () => {
+  test('has its term, index, role, leader and version, and the cluster version', async () => {
     expect(await look('etcd-1')).toEqual({
       kind: 'ok',
       result: {
@@ -116,7 +116,7 @@ describe('what a member of etcd says of the quorum', () => {
     });
   });
 
-  test('is whole at first and at every fifth look; in between it is the member’s own word alone', async () => {
+  test('is complete the first and every fifth time, and otherwise has only the member’s status', async () => {
     const heard: unknown[] = [];
     const quorumProbe = etcdQuorumProbe('etcd-1', () => Promise.resolve(member(said, heard)));
     const whole: boolean[] = [];
@@ -130,7 +130,7 @@ describe('what a member of etcd says of the quorum', () => {
     expect(heard).toHaveLength(7 + 2 * 2);
   });
 
-  test('is nothing when another machine answers in its place', async () => {
+  test('is rejected if another member responds in its place', async () => {
     expect(await look('etcd-2')).toMatchObject({ kind: 'failed' });
   });
 });

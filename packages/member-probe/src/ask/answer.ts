@@ -2,13 +2,13 @@ import type { z } from 'zod';
 import type { TransportAnswer } from '../transport/transport.js';
 import { type Asked, MemberUnreadable } from './errors.js';
 
-/** Longest answer that is read of a member unless a limit is given, in bytes: far above a listing of keys or members. */
+/** The default size limit of a member's response, in bytes. It is far above any list of keys or members. */
 export const maxAnswerBytes: number = 16 * 1024 * 1024;
 
-/** Longest refusal that is read, in bytes. */
+/** The size limit of an error response, in bytes. */
 export const maxRefusalBytes = 4096;
 
-/** Reads an answer to its end; one that is longer is unreadable. */
+/** Reads a response body as text. Throws `MemberUnreadable` if it exceeds `maxBytes`. */
 export async function textOf(
   answer: TransportAnswer,
   asked: Asked,
@@ -24,7 +24,7 @@ export async function textOf(
   return Buffer.concat(chunks).toString('utf8');
 }
 
-/** Reads an answer's JSON through a schema; the error names the field. */
+/** Parses a response's JSON with a schema. The error names the invalid field. */
 export function parseAnswer<T>(
   { asked, text }: { readonly asked: Asked; readonly text: string },
   schema: z.ZodType<T>,

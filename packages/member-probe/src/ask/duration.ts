@@ -10,8 +10,8 @@ const unitMs: Readonly<Record<string, number>> = {
 };
 
 /**
- * Reads a duration as Go prints it ("63.79ms", "1h2m0.5s", "0", "-1ns") in milliseconds; null when it is none.
- * Format: https://pkg.go.dev/time#ParseDuration
+ * Parses a Go duration ("63.79ms", "1h2m0.5s", "0", "-1ns") into milliseconds; null if it is invalid. Format:
+ * https://pkg.go.dev/time#ParseDuration
  */
 export function goDurationMs(text: string): number | null {
   if (text === '0') return 0;

@@ -1,14 +1,14 @@
 import { errorMessage } from '@moult/rolling-upgrade';
 
-/** Which question an error is about. */
+/** Identifies the request that an error is about. */
 export interface Asked {
   /** The member, as the transport labels it. */
   readonly member: string;
-  /** What was asked, as messages show it. A password or a token is never part of it. */
+  /** The request as messages show it. It never contains a password or a token. */
   readonly question: string;
 }
 
-/** No answer: nothing listens, the deadline passed, or the connection broke half-way. Whether a change was made is unknown. */
+/** The member was unreachable: the connection was refused, timed out or broke. Whether a change took effect is unknown. */
 export class MemberSilent extends Error {
   override readonly name = 'MemberSilent';
   readonly asked: Asked;
@@ -28,28 +28,25 @@ export class MemberSilent extends Error {
   }
 }
 
-/**
- * What a member that says nothing of itself does say. `no-rights`: it answers, but refuses requests. `learner`: it has no
- * vote yet, and answers little before it has. Whoever does not answer at all says neither.
- */
+/** Why a reachable member did not report its state. `no-rights`: it denied access. `learner`: it is not a voter yet and serves few requests. */
 export type Heard = 'no-rights' | 'learner';
 
-/** A member that said nothing of itself, and why. */
+/** A member whose state could not be read, with the reason. */
 export interface Silence {
   readonly kind: 'silent';
   readonly because: string;
   readonly heard?: Heard;
 }
 
-/** The member answered, and the answer is no. A service's own kind of it says by which code. */
+/** An error response from a member. Each service subclasses it to add its error code. */
 export class MemberRefused extends Error {
   override readonly name: string = 'MemberRefused';
   readonly asked: Asked;
-  /** The member's own words, shortened to 300 characters. */
+  /** The member's error message, truncated to 300 characters. */
   readonly says: string;
   readonly reason: string;
 
-  /** `shown`: put before the words in messages, where a code tells a person something. */
+  /** `shown` is a prefix for the message, such as an HTTP status. */
   constructor(asked: Asked, says: string, shown = '') {
     const words = says.trim().slice(0, 300);
     const what = [shown, words || (shown === '' ? 'refused without a word' : 'without a word')];
@@ -60,13 +57,13 @@ export class MemberRefused extends Error {
     this.says = words;
   }
 
-  /** What the refusal tells of the member or of our rights; a service's own kind knows its words. */
+  /** Classifies the error as denied access or a learner's refusal. Subclasses override it. */
   get heard(): Heard | undefined {
     return undefined;
   }
 }
 
-/** The member answered, and the answer cannot be what the service says: not JSON, a field of another type, too long. */
+/** The member's response is invalid: not JSON, with a field of the wrong type, or too long. */
 export class MemberUnreadable extends Error {
   override readonly name = 'MemberUnreadable';
   readonly asked: Asked;
@@ -86,14 +83,14 @@ function about({ question }: Asked, what: string): string {
   return `${what} (${question})`;
 }
 
-/** Connection errors hide their reason: an AggregateError has no message of its own when every address failed. */
+/** The message of a connection error. When every address fails, Node.js throws an AggregateError without a message. */
 function innermost(error: unknown): string {
   if (error instanceof AggregateError && error.errors.length > 0) return innermost(error.errors[0]);
   if (!(error instanceof Error)) return 'the connection failed';
   return error.message === '' ? error.name : error.message;
 }
 
-/** What went wrong, for a message that names the member itself. */
+/** An error's message without the member's name, for callers that add the name themselves. */
 export function reasonOf(error: unknown): string {
   if (error instanceof MemberSilent || error instanceof MemberRefused || error instanceof MemberUnreadable) {
     return error.reason;
@@ -101,7 +98,7 @@ export function reasonOf(error: unknown): string {
   return errorMessage(error);
 }
 
-/** What a question that failed says of the member that was asked. */
+/** Converts a failed request into a report that the member's state is unknown. */
 export function silenceOf(error: unknown): Silence {
   const heard = error instanceof MemberRefused ? error.heard : undefined;
   return { kind: 'silent', because: reasonOf(error), ...(heard === undefined ? {} : { heard }) };

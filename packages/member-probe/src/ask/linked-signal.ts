@@ -1,18 +1,18 @@
 import { setMaxListeners } from 'node:events';
 
-/** A signal and what lets go of it. */
+/** An abort signal, and a function that removes its timer and listener. */
 export interface LinkedSignal {
   readonly signal: AbortSignal;
   readonly release: () => void;
 }
 
 /**
- * A signal of one's own that follows the caller's and, if given, a deadline in milliseconds. Not `AbortSignal.any`,
- * whose results stay registered with a caller's signal that lives for days.
+ * Creates a signal that aborts with the caller's signal or after an optional deadline (ms). `AbortSignal.any` would leak, because its
+ * results stay registered with an outer signal that lives for days.
  */
 export function linkedSignal(outer: AbortSignal | undefined, deadlineMs?: number): LinkedSignal {
   const controller = new AbortController();
-  // One look listens a dozen times at once, which is no leak: everything is released when it ends.
+  // One observation adds a dozen listeners at once. That is not a leak, so disable Node's warning.
   setMaxListeners(0, controller.signal);
   const pass = (): void => controller.abort(outer?.reason);
   if (outer?.aborted === true) pass();

@@ -6,19 +6,19 @@ export interface ByteSink {
   write(chunk: Uint8Array): Promise<void>;
 }
 
-/** What was received. */
+/** The size and checksum of a downloaded snapshot. */
 export interface SnapshotReceived {
   readonly bytes: number;
-  /** Of the bytes as received, hexadecimal. */
+  /** The SHA-256 of the received bytes, in hexadecimal. */
   readonly sha256: string;
 }
 
-/** Takes the pieces of one answer. */
+/** Consumes the chunks of one response. */
 export type Take = (pieces: AsyncIterable<Uint8Array>, asked: Asked) => Promise<SnapshotReceived>;
 
 /**
- * Streams what a member sends into the sink. An answer longer than `maxBytes` is unreadable; what the sink itself rejects with
- * is passed on as it is: a full disk here is not a member's silence.
+ * Streams a snapshot into the sink. Rejects with `MemberUnreadable` beyond `maxBytes`. The sink's own errors are passed on unchanged, so
+ * that a full local disk is not reported as an unreachable member.
  */
 export async function receiveSnapshot(
   { sink, maxBytes }: { readonly sink: ByteSink; readonly maxBytes: number },

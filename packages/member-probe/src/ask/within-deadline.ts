@@ -6,9 +6,9 @@ import { untilAborted } from './until-aborted.js';
 export interface CallOptions {
   /** Ends the call; the promise then rejects with the signal's reason. */
   readonly signal?: AbortSignal;
-  /** Milliseconds until an unanswered call is given up, the reading of the answer included. */
+  /** The call's timeout in milliseconds, including the time to read the response. */
   readonly deadlineMs?: number;
-  /** Called right before the question is sent; throwing there keeps it from being sent, and the error is passed on. */
+  /** Called right before the request is sent. If it throws, nothing is sent and the call rejects with that error. */
   readonly beforeSend?: () => void;
 }
 
@@ -16,8 +16,8 @@ export interface CallOptions {
 type Bounded = Pick<CallOptions, 'signal'> & { readonly deadlineMs: number };
 
 /**
- * Runs one question within its deadline, and turns everything that can go wrong into one of three errors. The deadline
- * covers all of it, so a body that never ends does not outlive it.
+ * Runs one request within its deadline, which also covers reading the body. Failures become `MemberSilent`, `MemberRefused` or
+ * `MemberUnreadable`.
  */
 export async function withinDeadline<T>(
   asked: Asked,
@@ -39,7 +39,7 @@ export async function withinDeadline<T>(
   }
 }
 
-/** Carries the caller's own objection past the errors that speak of a member. */
+/** Wraps an error from `beforeSend`, so that it is not converted into an error about the member. */
 class NotSent extends Error {}
 
 /** Runs `beforeSend`, which checks the lease. Call it within {@link withinDeadline}, right before sending. */

@@ -33,7 +33,7 @@ export interface Subject {
   readonly name: string | null;
   readonly dns: readonly string[];
   readonly ips: readonly string[];
-  /** A member needs both, as a client and a server of its peers. */
+  /** The extended key usages. A member needs both, because it is a client and a server of its peers. */
   readonly uses: readonly ('server' | 'client')[];
 }
 

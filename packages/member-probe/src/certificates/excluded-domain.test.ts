@@ -9,10 +9,10 @@ import { excludesDomain } from './excluded-domain.js';
 
 const validity = { notBefore: new Date(Date.now() - 60_000), notAfter: new Date(Date.now() + 3_600_000) };
 
-/** The host's; it checks certificates as every program does that uses TLS. */
+/** The host's openssl verifies certificates as other TLS programs do. */
 const tool = 'openssl';
 
-/** What is said of a certificate for this name by an authority that excludes a domain. */
+/** Issues a certificate for this name from a CA that excludes a domain, and returns openssl's verdict. */
 async function verified(dns: string): Promise<string> {
   const authority = await readAuthority(
     await newKeptAuthority('agents', validity, { excludes: 'prod.consul', uri: 'spiffe://a.consul' }),
@@ -32,14 +32,14 @@ async function verified(dns: string): Promise<string> {
   }
 }
 
-test('a certificate that names a host of the excluded domain is good nowhere, also by a wildcard', async () => {
+test('a certificate for a host of the excluded domain is invalid, including a wildcard', async () => {
   expect(await verified('localhost')).toBe('good');
   expect(await verified('server.prod.peering.consul')).toBe('good');
   for (const name of ['server.prod.consul', '*.prod.consul', 'SERVER.PROD.CONSUL'])
     expect(await verified(name), name).toContain('excluded subtree violation');
 });
 
-test('an authority tells which domain it excludes', async () => {
+test('the excluded domain can be read from a CA certificate', async () => {
   const limited = await readAuthority(await newKeptAuthority('a', validity, { excludes: 'prod.consul' }));
   const free = await readAuthority(await newKeptAuthority('a', validity));
   expect(excludesDomain(limited.certificate, 'prod.consul')).toBe(true);

@@ -27,7 +27,7 @@ function exclusionOf(domain: string): Buffer {
   return element(tags.sequence, element(tags.excluded, element(tags.sequence, name)));
 }
 
-/** Encodes with a one-byte length, up to 127. No cluster's domain is longer. */
+/** Encodes a DER element with a one-byte length, up to 127. No cluster's domain is longer. */
 function element(tag: number, content: Buffer): Buffer {
   if (content.length > 127) throw new RangeError(`${String(content.length)} bytes are too long for a domain`);
   return Buffer.concat([Buffer.from([tag, content.length]), content]);

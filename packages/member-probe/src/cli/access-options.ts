@@ -3,7 +3,7 @@ import type { Tls } from '../transport/dial.js';
 import type { Bad, Probe, ProbeArguments } from './probe.js';
 import { bad, readOptionFile } from './settings.js';
 
-/** The options of probes whose members speak TLS. */
+/** The command-line options of probes that support TLS. */
 export const tlsOptions: Probe<never, never, never>['options'] = [
   ['--ca-file <path>', 'PEM file with the certificate authority of the members'],
   ['--cert-file <path>', 'PEM file with your client certificate'],
@@ -12,7 +12,7 @@ export const tlsOptions: Probe<never, never, never>['options'] = [
 
 const certificate = [/-----BEGIN [A-Z0-9 ]*CERTIFICATE-----/, 'certificate'] as const;
 
-/** What each file must have in it; a certificate is easily given in place of its key, and the public key of the private one. */
+/** The PEM block that each file must contain. It catches a certificate or a public key given in place of the private key. */
 const contents = {
   ca: certificate,
   cert: certificate,
@@ -43,7 +43,7 @@ export async function readTls({ caFile, certFile, keyFile }: ProbeArguments['opt
   return tls;
 }
 
-// What may be typed at a keyboard; a file with lines in it is another file.
+// A password is one line of printable ASCII. A file with anything else is probably the wrong file.
 const password = z.string().regex(/^[\x20-\x7e]{1,512}$/);
 
 /** Reads the file that `--password-file` names. */

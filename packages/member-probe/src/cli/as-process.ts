@@ -1,6 +1,6 @@
 import type { ProgramContext } from './program-context.js';
 
-/** Runs a program as this process: its streams, its signals, its exit code. */
+/** Runs a program with this process's arguments, streams and signals, and sets the exit code. */
 export async function asProcess(
   run: (args: readonly string[], around: ProgramContext) => Promise<number>,
 ): Promise<void> {
@@ -8,7 +8,7 @@ export async function asProcess(
   const interrupt = (): void => stop.abort(new Error('interrupted'));
   process.once('SIGINT', interrupt);
   process.once('SIGTERM', interrupt);
-  // Whoever reads us may stop reading, as `head` does.
+  // Stop if the reader closes the pipe, as `head` does.
   process.stdout.on('error', interrupt);
   process.exitCode = await run(process.argv.slice(2), {
     out: { write: (text) => void process.stdout.write(text), live: process.stdout.isTTY },

@@ -4,13 +4,13 @@ import { isShutOut } from './render.js';
 import { exits, type ProgramContext } from './program-context.js';
 import { spelledOut, terminalLine } from './terminal-line.js';
 
-/** How `check` answers. */
+/** Options of the `check` command. */
 export interface CheckOptions {
   readonly json: boolean;
   readonly timeoutMs: number;
 }
 
-/** Looks once and answers with an exit code, and with one sentence or one JSON document. */
+/** Checks the cluster once, prints one sentence or one JSON document, and returns the exit code. */
 export async function check<Client extends WritingClient, Reason, Numbers extends MemberNumbers>(
   { look, wording }: Pick<Probe<Client, Reason, Numbers>, 'look' | 'wording'>,
   clients: readonly Client[],
@@ -29,12 +29,12 @@ export async function check<Client extends WritingClient, Reason, Numbers extend
   return isUnknown(health) ? exits.usage : exits.unhealthy;
 }
 
-/** Nobody said how it is, and somebody for want of rights: of the cluster nothing is known. */
+/** Whether the cluster's health is unknown: no member reported its state, and at least one denied access. */
 function isUnknown(health: AnyHealth): boolean {
   return isShutOut(health) && health.members.every(({ kind }) => kind === 'unknown');
 }
 
-/** The whole judgement in one sentence. */
+/** The result of the check as one sentence. */
 function sentenceOf(health: AnyHealth, sentences: readonly string[]): string {
   const { kind, leader, term, voters, failureTolerance, notes = [] } = health;
   if (kind === 'unhealthy')

@@ -2,57 +2,57 @@ import type { Address } from '../transport/address.js';
 import type { CallOptions } from '../ask/within-deadline.js';
 import type { ClusterHealth, MemberHealth, MemberNumbers } from '../health/health.js';
 
-/** What the commands try a write with. */
+/** The client operations with which `watch` measures write availability. */
 export interface WritingClient {
-  /** As messages call the member. */
+  /** The member's name in messages. */
   readonly label: string;
   writeKey(write: { readonly key: string; readonly value: string }, more?: CallOptions): Promise<unknown>;
   deleteKey(key: string, more?: CallOptions): Promise<void>;
 }
 
-/** What is wrong with what was typed, in one sentence. */
+/** An error in the command-line arguments, described in one sentence. */
 export interface Bad {
   readonly kind: 'bad';
   readonly because: string;
 }
 
-/** What was typed, with the options of every probe read. */
+/** The parsed command line of a probe. */
 export interface ProbeArguments {
-  /** Each once, as typed and as read. */
+  /** The members' addresses without duplicates, as given and as parsed. */
   readonly addresses: readonly { readonly text: string; readonly address: Address }[];
-  /** Longest wait for one answer. */
+  /** The timeout of one request, in milliseconds. */
   readonly timeoutMs: number;
   /** The probe's own options, by their names in camel case; undefined where not given. */
   readonly options: Readonly<Record<string, string | undefined>>;
 }
 
-/** How one look is taken. */
+/** The clock, deadline and frequency of an observation. */
 export interface LookLimits {
   readonly now: () => number;
   readonly signal: AbortSignal;
   readonly deadlineMs: number;
-  /** Looked at once, or every second: a question that costs the member much is for the first. */
+  /** Whether the cluster is observed once or every second. Expensive queries are only for `once`. */
   readonly how: 'once' | 'again-and-again';
 }
 
-/** How a judgement is put into words and columns. */
+/** How a service's health is displayed. */
 export interface Wording<Reason, Numbers extends MemberNumbers> {
-  /** One sentence's worth, without a full stop. */
+  /** Describes a reason as a phrase without a full stop. */
   readonly describe: (reason: Reason) => string;
   /** Columns of the table that only this service has, between the lag and the version. */
   readonly columns: readonly { readonly title: string; readonly of: (numbers: Numbers) => number }[];
-  /** What to do when members answer and do not let us ask: the options that say who asks. */
+  /** The hint to print when members deny access: the options that supply credentials. */
   readonly toBeLetIn?: string;
 }
 
-/** What the commands of a probe must know of its service. */
+/** The service-specific part of a probe's command line. */
 export interface Probe<Client extends WritingClient, Reason, Numbers extends MemberNumbers> {
-  /** Of the program. */
+  /** The program's name. */
   readonly name: string;
   readonly description: string;
-  /** Asked where no address is given; its port is the service's own. */
+  /** The service's default port, also used on loopback if no address is given. */
   readonly defaultPort: number;
-  /** Flags and what they are for, beside those of every probe. */
+  /** The probe's own flags with their help texts, in addition to the common ones. */
   readonly options: readonly (readonly [flags: string, description: string])[];
   connect(typed: ProbeArguments): Promise<readonly Client[] | Bad>;
   look(

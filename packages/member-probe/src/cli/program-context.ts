@@ -1,8 +1,8 @@
-/** What the commands need of the process, so that tests can hand over something else. */
+/** The process resources that the commands use. Tests substitute their own. */
 export interface ProgramContext {
-  /** Data: what was asked for. */
+  /** Standard output, for results. */
   readonly out: TextOut;
-  /** Words for a person: what is wrong. */
+  /** Standard error, for problems. */
   readonly err: TextOut;
   /** Ends the command at the next safe point. */
   readonly stop: AbortSignal;
@@ -10,11 +10,11 @@ export interface ProgramContext {
   readonly now: () => number;
 }
 
-/** A place for text; `live` when it is a terminal that can be drawn over. */
+/** An output stream. `live` is true for a terminal that can be redrawn. */
 export interface TextOut {
   write(text: string): void;
   readonly live: boolean;
 }
 
-/** Exit codes. 2 for "no" tells a script that the question was understood and answered. */
+/** The exit codes. `unhealthy` differs from `usage`, so that a script can tell a sick cluster from a failed check. */
 export const exits = { healthy: 0, usage: 1, unhealthy: 2, interrupted: 130 } as const;

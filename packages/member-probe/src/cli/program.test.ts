@@ -18,7 +18,7 @@ const health = (kind: AnyHealth['kind']): AnyHealth => ({
   versions: [],
 });
 
-/** What a member was asked to do. */
+/** A client that records its calls in `said`. */
 function recording(label: string, said: string[]): WritingClient {
   const note = (what: string, { deadlineMs }: CallOptions = {}): Promise<undefined> => {
     said.push(`${label} ${what} ${String(deadlineMs)}`);
@@ -67,7 +67,7 @@ async function run(kind: AnyHealth['kind'], ...args: readonly string[]): Promise
   return { code, out, err, said };
 }
 
-it('check looks once at the addresses given and answers with a sentence and a code', async () => {
+it('check queries the given addresses once, prints a sentence and sets the exit code', async () => {
   expect(await run('healthy', 'check', '--address', 'a', '--address', 'b', '--timeout', '1s')).toEqual({
     code: 0,
     err: '',
@@ -82,20 +82,20 @@ it('check looks once at the addresses given and answers with a sentence and a co
   });
 });
 
-it('check --json is the judgement with its sentences', async () => {
+it('check --json prints the health with its messages', async () => {
   const { code, out } = await run('unhealthy', 'check', '--json');
   expect(code).toBe(2);
   expect(JSON.parse(out)).toMatchObject({ kind: 'unhealthy', sentences: ['late'] });
 });
 
-it('watch tries writes and takes its key away again when it is stopped', async () => {
+it('watch writes a test key and deletes it when it stops', async () => {
   const { code, said } = await run('healthy', 'watch', '--interval', '10ms');
   expect(code).toBe(0);
   expect(said).toContain('127.0.0.1 write 1000');
   expect(said.at(-1)).toBe('127.0.0.1 delete 1000');
 });
 
-it('what a probe says of its own options is said in its name, and nobody is asked', async () => {
+it('an error in a probe’s own options is printed with its name, and no member is queried', async () => {
   expect(await run('healthy', 'check', '--own-file', 'wrong')).toEqual({
     code: 1,
     out: '',
@@ -104,7 +104,7 @@ it('what a probe says of its own options is said in its name, and nobody is aske
   });
 });
 
-describe('bad input gives one sentence and code 1, and nobody is asked:', () => {
+describe('bad input gives one sentence and code 1, and no member is queried:', () => {
   it.each<[string, readonly string[], string]>([
     [
       'a second address',
@@ -136,7 +136,7 @@ describe('bad input gives one sentence and code 1, and nobody is asked:', () => 
   });
 });
 
-it('help is an answer, with code 0, and names the options of the probe', async () => {
+it('help exits with code 0 and lists the probe’s options', async () => {
   const { code, out } = await run('healthy', 'check', '--help');
   expect(code).toBe(0);
   expect(out).toContain('--own-file <path>');

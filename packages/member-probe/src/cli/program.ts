@@ -8,7 +8,7 @@ import { exits, type ProgramContext } from './program-context.js';
 import { terminalLine } from './terminal-line.js';
 import { watch } from './watch.js';
 
-/** As commander gives it: the options of every probe by name, and whatever else the probe has. */
+/** The options common to all probes, as Commander parses them. */
 interface CommonTyped {
   readonly address: readonly string[];
   readonly timeout: string;
@@ -19,7 +19,7 @@ interface CommonTyped {
 
 type AsTyped = CommonTyped & Readonly<Record<string, unknown>>;
 
-/** Runs a command line and answers with the exit code. Bad input gives one sentence and code 1. */
+/** Runs the command line and returns the exit code. Invalid input prints one sentence and returns 1. */
 export async function runProgram<Client extends WritingClient, Reason, Numbers extends MemberNumbers>(
   probe: Probe<Client, Reason, Numbers>,
   args: readonly string[],
@@ -65,7 +65,7 @@ export async function runProgram<Client extends WritingClient, Reason, Numbers e
   return code;
 }
 
-/** Whatever is asked of a probe without looking through it. */
+/** The properties of a probe that do not depend on its client type. */
 type Skeleton = Pick<Probe<never, never, never>, 'name' | 'defaultPort' | 'options'>;
 
 function withOptions({ defaultPort, options }: Skeleton, command: Command): Command {
@@ -81,7 +81,7 @@ function withOptions({ defaultPort, options }: Skeleton, command: Command): Comm
   return command.option('--timeout <duration>', 'longest wait for one answer', '2s');
 }
 
-/** Addresses given replace the default instead of joining it. */
+/** Collects repeated `--address` options. They replace the default instead of adding to it. */
 function collect(): (text: string) => readonly string[] {
   const given: string[] = [];
   return (text) => {
@@ -113,7 +113,7 @@ async function runWatch<Client extends WritingClient, Reason, Numbers extends Me
   return watch(probe, asked.clients, { ...asked, intervalMs, writeKey }, around);
 }
 
-/** Whom to ask, how long to wait and how to answer, or the sentence that says what is wrong with what was typed. */
+/** Validates the command line and creates the clients, or returns the error in the arguments. */
 async function connect<Client extends WritingClient, Reason, Numbers extends MemberNumbers>(
   probe: Probe<Client, Reason, Numbers>,
   typed: AsTyped,

@@ -50,7 +50,7 @@ const health: Health = {
   versions: ['1.2.3'],
 };
 
-describe('a moment', () => {
+describe('one sample of watch', () => {
   it('on a terminal is a table with the columns of the service, the writes and every reason', () => {
     expect(screen({ health, writes }, wording)).toMatchInlineSnapshot(`
       "1970-01-01T00:00:00.000Z  unhealthy  leader node-2  term 2  voters 1/2, quorum lost
@@ -70,7 +70,7 @@ describe('a moment', () => {
   });
 });
 
-it('what a member says of itself is text of its line, without colours and line breaks', () => {
+it('a member’s own text is printed without colours and line breaks', () => {
   const version = '1.2.3\u001b[2J\nnode-9  "healthy" <b>';
   const said: Health = {
     ...health,

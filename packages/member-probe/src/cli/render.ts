@@ -3,13 +3,13 @@ import type { Wording } from './probe.js';
 import { spelledOut, terminalLine } from './terminal-line.js';
 import type { Writes } from './writes.js';
 
-/** One moment of a watch. */
+/** One sample of `watch`: the cluster's health and the write statistics. */
 export interface Moment<Reason, Numbers extends MemberNumbers> {
   readonly health: ClusterHealth<Reason, MemberHealth<unknown, Numbers>>;
   readonly writes: Writes;
 }
 
-/** One line of JSON: numbers for programs, sentences for people who read logs. */
+/** Formats a sample as one line of JSON, with the metrics and the reasons as sentences. */
 export function jsonLine<Reason, Numbers extends MemberNumbers>(
   { health, writes }: Moment<Reason, Numbers>,
   { describe }: Wording<Reason, Numbers>,
@@ -32,7 +32,7 @@ export function jsonLine<Reason, Numbers extends MemberNumbers>(
   return spelledOut(line);
 }
 
-/** One line of text. */
+/** Formats a sample as one line of text. */
 export function plainLine<Reason, Numbers extends MemberNumbers>(
   { health, writes }: Moment<Reason, Numbers>,
   { describe }: Wording<Reason, Numbers>,
@@ -49,7 +49,7 @@ export function plainLine<Reason, Numbers extends MemberNumbers>(
   return terminalLine(parts.join('  '));
 }
 
-/** A screen: a table of members, the writes, every reason. */
+/** Formats a sample as a full screen: a table of members, the write statistics and all reasons. */
 export function screen<Reason, Numbers extends MemberNumbers>(
   { health, writes }: Moment<Reason, Numbers>,
   wording: Wording<Reason, Numbers>,
@@ -87,7 +87,7 @@ export function screen<Reason, Numbers extends MemberNumbers>(
   return lines.map(terminalLine).join('\n');
 }
 
-/** Whether a member answers and does not let us ask: what we lack is rights, and the member may be well. */
+/** Whether a member denied access. Such a member may be healthy; the credentials are the problem. */
 export function isShutOut({ members }: AnyHealth): boolean {
   return members.some(({ reasons }) => reasons.some(isOfRights));
 }

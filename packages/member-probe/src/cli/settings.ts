@@ -8,7 +8,7 @@ import type { Bad, ProbeArguments } from './probe.js';
 
 const maxTimeoutMs = 600_000;
 
-/** A duration like "500ms" or "2s" in milliseconds, or what is wrong with it. */
+/** Parses a duration like "500ms" or "2s" into milliseconds, or returns the error. */
 export function readDuration(option: string, text: string): number | Bad {
   const ms = goDurationMs(text);
   if (ms === null) return bad(`${option} "${text}" is not a duration like 500ms or 2s`);
@@ -16,7 +16,7 @@ export function readDuration(option: string, text: string): number | Bad {
   return ms;
 }
 
-/** Whom to ask: every address once. */
+/** Parses the members' addresses. A duplicate is an error. */
 export function readAddresses(
   texts: readonly string[],
   defaultPort: number,
@@ -33,15 +33,15 @@ export function readAddresses(
   return twice === undefined ? read : bad(`--address ${twice} is given twice`);
 }
 
-/** Above the longest file of certificate authorities that a company has (bytes); a token or a password is far shorter. */
+/** The size limit of a file named by an option (bytes), above any real CA bundle. */
 const longestOptionFile = 16 * 1024 * 1024;
 
-/** What is in a file that an option names, whatever editor or shell saved it. */
+/** Reads a file that an option names, in any common text encoding. */
 export async function readOptionFile(option: string, path: string): Promise<{ readonly text: string } | Bad> {
   try {
     const found = await stat(path);
     if (found.size <= longestOptionFile) {
-      // Nobody knows the length of a pipe: one byte more than allowed tells that it is too long.
+      // A pipe has no size, so read one byte beyond the limit to detect that it is too long.
       const piped = (): Promise<Buffer> => buffer(createReadStream(path, { end: longestOptionFile }));
       const bytes = found.isFile() ? await readFile(path) : await piped();
       if (bytes.length <= longestOptionFile) return { text: savedText(bytes) };
@@ -52,7 +52,7 @@ export async function readOptionFile(option: string, path: string): Promise<{ re
   }
 }
 
-/** What is wrong with what was typed. */
+/** Creates a command-line error with this message. */
 export function bad(because: string): Bad {
   return { kind: 'bad', because };
 }

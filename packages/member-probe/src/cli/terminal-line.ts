@@ -1,22 +1,19 @@
 import { stripVTControlCharacters } from 'node:util';
 
-/** What ends a line in some terminal or file. */
+/** The characters that some terminal or file format treats as a line break. */
 const lineBreaks = /[\n\r\v\f\u0085\u2028\u2029]+[ \t]*/g;
 
-/** Control characters, and those that turn the direction of what follows; a tab is text. */
+/** Control characters except tab, and bidirectional text controls. */
 const controls = /(?!\t)[\p{Cc}\u202A-\u202E\u2066-\u2069]/gu;
 
-/**
- * Text of others (a reason, a name, a machine's output) as part of one line on a terminal: it can neither begin a line that looks like
- * ours nor colour, move or erase anything. Pure.
- */
+/** Sanitizes untrusted text for one terminal line, so that it cannot forge a line, change colours or move the cursor. Pure. */
 export function terminalLine(text: string): string {
   return stripVTControlCharacters(text).replaceAll(lineBreaks, ' ').replaceAll(controls, '');
 }
 
 /**
- * Text of several lines, or JSON, in which what a terminal obeys is spelled out as JSON does it (`\\u009b`): JSON itself leaves some of
- * that as it is. The document stays the same. Pure.
+ * Escapes control characters as JSON does (`\\u009b`), including those that `JSON.stringify` leaves alone. Newlines and tabs are kept, and
+ * a JSON document keeps its value. Pure.
  */
 export function spelledOut(text: string): string {
   const obeyed = /(?![\t\n])[\p{Cc}\u2028\u2029\u202A-\u202E\u2066-\u2069]/gu;

@@ -5,21 +5,21 @@ import { jsonLine, type Moment, plainLine, screen } from './render.js';
 import { exits, type ProgramContext, type TextOut } from './program-context.js';
 import { WriteTrial } from './writes.js';
 
-/** How `watch` looks and shows. */
+/** Options of the `watch` command. */
 export interface WatchOptions {
   readonly json: boolean;
   readonly timeoutMs: number;
   readonly intervalMs: number;
-  /** null: no writes are tried. Otherwise the key they go to. */
+  /** The key for test writes, or null to write nothing. */
   readonly writeKey: string | null;
 }
 
-/** Five writes a second notice a gap of a fifth of a second and are no load. */
+/** Five writes a second detect an outage of 200 ms and add no real load. */
 const writeEveryMs = 200;
-/** A write that takes longer is as good as none to whoever waits for it. */
+/** A test write that takes longer than this counts as failed (ms). */
 const writeDeadlineMs = 1_000;
 
-/** Shows the cluster until it is told to stop; the stop itself is no failure. */
+/** Displays the cluster's health until the stop signal, which is not a failure. */
 export async function watch<Client extends WritingClient, Reason, Numbers extends MemberNumbers>(
   { look, wording }: Pick<Probe<Client, Reason, Numbers>, 'look' | 'wording'>,
   clients: readonly Client[],
@@ -39,14 +39,14 @@ export async function watch<Client extends WritingClient, Reason, Numbers extend
   try {
     await Promise.all([looking, writing]);
   } finally {
-    // One of the two may have failed; the other must not go on alone.
+    // If one of the two loops failed, stop the other.
     over.abort();
     await trial?.cleanUp(writeDeadlineMs);
   }
   return exits.healthy;
 }
 
-/** Repeats until the signal; what the signal cuts short counts as stopped, any other error is passed on. */
+/** Repeats an action until the signal aborts. Errors caused by the abort are ignored; others are passed on. */
 async function untilStopped(
   stop: AbortSignal,
   everyMs: number,
@@ -64,7 +64,7 @@ async function untilStopped(
   }
 }
 
-/** Draws over the last screen on a terminal; elsewhere lines that a log can hold. */
+/** Returns the function that prints a sample. It redraws the screen on a terminal, and otherwise prints one line. */
 function shower<Reason, Numbers extends MemberNumbers>(
   out: TextOut,
   json: boolean,
@@ -73,7 +73,7 @@ function shower<Reason, Numbers extends MemberNumbers>(
   if (json) return (moment) => out.write(`${jsonLine(moment, wording)}\n`);
   if (!out.live) return (moment) => out.write(`${plainLine(moment, wording)}\n`);
   return (moment) => {
-    // From the top: drawing over the last screen line by line goes wrong as soon as a line was wrapped.
+    // Clear the whole screen, because redrawing line by line breaks when a line wraps.
     out.write(`\u001b[H\u001b[2J${screen(moment, wording)}\n`);
   };
 }

@@ -1,6 +1,6 @@
 import type { WritingClient } from './probe.js';
 
-/** Whether the cluster takes writes, by trying. Times in milliseconds of a clock that never goes back. */
+/** Statistics of the test writes. Times are in milliseconds of a monotonic clock. */
 export type Writes =
   | { readonly kind: 'not-tried' }
   | {
@@ -9,9 +9,9 @@ export type Writes =
       readonly failed: number;
       /** How long the last acknowledged write took. */
       readonly lastMs: number | null;
-      /** The longest time without an acknowledged write, the present one included. */
+      /** The longest time without an acknowledged write, including the current gap. */
       readonly longestGapMs: number;
-      /** How long ago the last one was acknowledged. */
+      /** The time since the last acknowledged write. */
       readonly sinceMs: number;
     };
 
@@ -33,7 +33,7 @@ export class WriteTrial {
     this.#lastAckAt = clock();
   }
 
-  /** Writes once; a member that fails to take it is not asked first the next time. */
+  /** Writes once. After a failure, the next write goes to the next member. */
   async once(deadlineMs: number, signal: AbortSignal): Promise<void> {
     const client = this.#clients[this.#failed % this.#clients.length];
     if (client === undefined) return;
@@ -52,7 +52,7 @@ export class WriteTrial {
     this.#acknowledged += 1;
   }
 
-  /** What was seen so far. */
+  /** The statistics so far. */
   seen(): Writes {
     const sinceMs = this.#clock() - this.#lastAckAt;
     return {
@@ -65,7 +65,7 @@ export class WriteTrial {
     };
   }
 
-  /** Takes the key away again, asking each member until one does it; left behind, it would harm nothing. */
+  /** Deletes the test key, trying each member in turn. A failure is ignored, because the key is harmless. */
   async cleanUp(deadlineMs: number): Promise<void> {
     if (this.#acknowledged === 0) return;
     for (const client of this.#clients) {

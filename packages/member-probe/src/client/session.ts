@@ -3,7 +3,7 @@ import type { ConnectionOptions } from '../transport/dial.js';
 
 /** How to use a client library that opens its own sockets. */
 export interface ClientLibrary<Client> {
-  /** Names the local socket. */
+  /** The protocol name for TLS negotiation (ALPN). */
   readonly protocol: string;
   /** Called for every new connection, because the node's instance may have been replaced. */
   readonly route: () => Promise<ConnectionOptions>;

@@ -4,7 +4,7 @@ import type { CallOptions } from '../ask/within-deadline.js';
 import type { DriverContext } from './options.js';
 import { leaseEnded } from './outcome.js';
 
-/** Limits of one call, those of the lease among them. */
+/** The limits of one call: its deadline, its abort signal and the check of the run's lease. */
 export interface Limits extends CallOptions {
   readonly signal: AbortSignal;
   readonly beforeSend: () => void;
@@ -17,8 +17,8 @@ export interface LeaderRules<Leader> {
 }
 
 /**
- * Finds the leader and acts there, within the limit of one call and of the lease. The lease is looked at again before
- * every question: a process that was frozen in between wakes up past its end.
+ * Finds the leader and runs an action on it, within the call's deadline and the run's lease. The lease is checked again before every
+ * request, because a frozen process may wake up after it has expired.
  */
 export async function atLeader<Leader>(
   context: Pick<DriverContext<unknown>, 'now' | 'callMs'>,

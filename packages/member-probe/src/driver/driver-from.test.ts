@@ -6,7 +6,7 @@ import { memberAnswer } from './observe.js';
 import type { LeaderClaim, MemberOperations } from './operations.js';
 import { contextOf } from './options.js';
 
-/** A client is the name of the member that it reaches. */
+/** In these tests, a client is just the name of the member that it reaches. */
 type Operations = MemberOperations<string, { kind: 'answered'; name: string }, null, LeaderClaim>;
 
 const nodes = ['a', 'b', 'c'];
@@ -70,7 +70,7 @@ class Cluster {
   }
 }
 
-test('a member that hangs is silent at the deadline, even if its client ignores the signal', async () => {
+test('a member that hangs is unreachable at the deadline, even if its client ignores the signal', async () => {
   const cluster = new Cluster();
   const { observer } = cluster.operations;
   const status: typeof observer.status = (name, limits) =>
@@ -83,7 +83,7 @@ test('a member that hangs is silent at the deadline, even if its client ignores 
   ]);
 });
 
-test('a node whose tunnel leads to the leader is silent and is not taken for the leader', async () => {
+test('a node whose tunnel leads to the leader counts as unreachable, not as the leader', async () => {
   const cluster = new Cluster();
   cluster.routes = { a: 'b' };
   const driver = cluster.driver();

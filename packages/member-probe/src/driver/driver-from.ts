@@ -74,7 +74,7 @@ export function driverFrom<Client, Facts extends Answered, Sentinels, Claim exte
   };
 }
 
-/** A claim counts only under the node's own name, because a tunnel can lead to the wrong machine. */
+/** Finds the leader. A claim counts only under the node's own name, because a tunnel can lead to the wrong instance. */
 function currentLeader<Client, Claim extends LeaderClaim>(
   context: Context<Client>,
   leadership: Leadership<Client, Claim>,

@@ -9,7 +9,10 @@ import type { DriverContext } from './options.js';
 
 type Context<Client> = Pick<DriverContext<Client>, 'connect' | 'now' | 'questionMs'>;
 
-/** Queries all nodes in parallel. Each is reported: an unreachable member is silent, never omitted or filled in from others. */
+/**
+ * Queries all nodes in parallel and reports each one. An unreachable member is reported as `silent`, never omitted or inferred from its
+ * peers.
+ */
 export async function observe<Client, Facts extends Answered, Sentinels>(
   context: Context<Client>,
   observer: Observer<Client, Facts, Sentinels>,
@@ -40,7 +43,7 @@ async function queryNode<Client, Facts extends Answered, Sentinels>(
   const { signal, release } = linkedSignal(undefined, questionMs);
   const limits = { signal, deadlineMs: questionMs };
   try {
-    // Not cut off at the deadline: the error of a slow tunnel says more than a timeout.
+    // `connect` is not cut off at the deadline, because a slow tunnel's own error is more useful than a timeout.
     const client = await connect(label, signal);
     const queries = Promise.all([
       reportOf(label, { now, signal }, () => observer.status(client, limits)),
@@ -50,7 +53,7 @@ async function queryNode<Client, Facts extends Answered, Sentinels>(
     if (answer.kind === 'silent') return { label, at, answer, client: null };
     const name = observer.nameOf(answer);
     if (name === label) return { label, at, answer, client, sentinels };
-    // The tunnel leads to the wrong machine, so nothing is known about this node.
+    // The tunnel leads to the wrong instance, so nothing is known about this node.
     return { label, at, answer: { kind: 'silent', because: `${name} answers in its place` }, client: null };
   } catch (error) {
     return { label, at: began, answer: silenceOf(error), client: null };
@@ -59,7 +62,7 @@ async function queryNode<Client, Facts extends Answered, Sentinels>(
   }
 }
 
-/** A member's answer for the engine, from its judged health and the evidence about its data. */
+/** Builds a member's report for the engine from its health and the evidence about its data. */
 export function memberAnswer(
   health: MemberHealth<unknown, MemberNumbers> | undefined,
   evidence: Pick<MemberAnswer, 'sentinel' | 'digest'> &

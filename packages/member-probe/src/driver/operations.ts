@@ -49,7 +49,7 @@ export interface Observer<Client, Facts extends Answered, Sentinels> {
     members: readonly QueriedMember<Client, Facts, Sentinels>[],
     query: (node: string) => Promise<QueriedMember<Client, Facts, Sentinels>>,
   ): Promise<readonly QueriedMember<Client, Facts, Sentinels>[]>;
-  /** Judges health and settings; may query members again. No result is older than `at`. */
+  /** Evaluates health and settings, and may query members again. No result is older than `at`. */
   assess(seen: {
     readonly at: number;
     readonly members: readonly QueriedMember<Client, Facts, Sentinels>[];
@@ -76,7 +76,7 @@ export interface Leadership<Client, Claim extends LeaderClaim> {
   readonly unsupported?: string;
 }
 
-/** An inspected backup that includes all writes up to `index`, or its defect. `details` go into the journal. */
+/** An inspected backup that includes all writes up to `index`, or its defect. `details` go into the run journal. */
 export type BackupVerdict =
   | { readonly kind: 'good'; readonly index: number; readonly details?: Record<string, string | number> }
   | { readonly kind: 'bad'; readonly because: string };

@@ -13,9 +13,9 @@ export interface DriverOptions<Client> {
   readonly snapshots: SnapshotStore;
   /** Milliseconds since the epoch. */
   readonly now: () => number;
-  /** The longest any function takes, milliseconds; below the engine's `settings.callMs`. */
+  /** The timeout of each driver function in milliseconds. Keep it below the engine's `settings.callMs`. */
   readonly callMs?: number;
-  /** Keys below which sentinels are written. */
+  /** The key prefix of the sentinels, the marker keys that prove a member kept its data. */
   readonly prefix?: string;
 }
 

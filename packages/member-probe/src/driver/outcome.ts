@@ -1,13 +1,12 @@
 import type { Outcome } from '@moult/rolling-upgrade';
 import { MemberRefused, MemberUnreadable, reasonOf } from '../ask/errors.js';
 
-/** Thrown instead of sending anything after the lease has ended: another runner may be at work. */
+/** Thrown instead of sending a request after the run's lease has expired, because another runner may have taken over. */
 export const leaseEnded: Error = new Error('the lease ended before this could be sent');
 
 /**
- * What an error means for a change that may be tried again. Silence says nothing about whether the change was made.
- * `passes` tells the refusals of a cluster without a leader, or with one about to go; any other would be the same the next
- * time.
+ * Converts the error of a change into an outcome. Without a response, the outcome is `unknown`. `passes` identifies transient refusals,
+ * such as those during an election; other refusals are final.
  */
 export function outcomeOfError(error: unknown, passes: (refused: MemberRefused) => boolean): Outcome {
   if (error === leaseEnded) return { kind: 'again', because: leaseEnded.message };

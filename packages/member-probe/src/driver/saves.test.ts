@@ -8,7 +8,7 @@ interface Verdict {
 const good: Verdict = { revision: 5 };
 const soon = (): AbortSignal => AbortSignal.timeout(20);
 
-/** A save that ends when it is told to, and how often one was begun. */
+/** A save that the test completes by hand, with a count of its starts. */
 function slow(): {
   begin: () => Promise<Verdict>;
   end: () => void;
@@ -28,7 +28,7 @@ function slow(): {
 }
 
 describe('a snapshot that takes longer than a call', () => {
-  it('goes on behind, and the next call finds it', async () => {
+  it('continues in the background, and the next call collects it', async () => {
     const [saves, save] = [new Saves<Verdict>(), slow()];
     expect(await saves.next('one', save.begin, soon())).toBeNull();
     const next = saves.next('one', save.begin, AbortSignal.timeout(5_000));
@@ -37,7 +37,7 @@ describe('a snapshot that takes longer than a call', () => {
     expect(save.begun()).toBe(1);
   });
 
-  it('that fails behind is begun anew by the next call', async () => {
+  it('that fails in the background is restarted by the next call', async () => {
     const [saves, save] = [new Saves<Verdict>(), slow()];
     await saves.next('one', save.begin, soon());
     save.fail();
@@ -46,7 +46,7 @@ describe('a snapshot that takes longer than a call', () => {
     expect(save.begun()).toBe(2);
   });
 
-  it('is not taken for that of another node', async () => {
+  it('is not confused with that of another node', async () => {
     const [saves, save] = [new Saves<Verdict>(), slow()];
     await saves.next('one', save.begin, soon());
     await saves.next('other', save.begin, soon());

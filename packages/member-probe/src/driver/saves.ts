@@ -1,11 +1,11 @@
 /**
- * Snapshots that take longer than one call may: the download goes on behind, and the next call finds it. Begun anew with
- * every call, one of some gigabytes would never end. Reading changes nothing, so it may go on when the lease has ended.
+ * Tracks snapshot downloads that outlast one driver call. They continue in the background and a later call collects the result, because a
+ * large one would never finish if each call restarted it. A download only reads, so it may outlive the lease.
  */
 export class Saves<Verdict> {
   readonly #underWay = new Map<string, Promise<Verdict>>();
 
-  /** The verdict, or null when the signal came first; rejects as `begin` does. */
+  /** Starts or joins a download and returns its result, or null if the signal aborts first. Rejects as `begin` does. */
   async next(name: string, begin: () => Promise<Verdict>, signal: AbortSignal): Promise<Verdict | null> {
     const saving = this.#underWay.get(name) ?? this.#start(name, begin);
     let giveUp = (): void => undefined;
@@ -23,7 +23,7 @@ export class Saves<Verdict> {
 
   #start(name: string, begin: () => Promise<Verdict>): Promise<Verdict> {
     const saving = begin().finally(() => this.#underWay.delete(name));
-    // Nobody may be waiting any more when it fails.
+    // Avoid an unhandled rejection if the download fails while no call is waiting for it.
     saving.catch(() => undefined);
     this.#underWay.set(name, saving);
     return saving;

@@ -1,14 +1,14 @@
 import type { MemberHealth, MemberNumbers } from './health.js';
 
-/** One member that was asked at several addresses. */
+/** One member that responded at several of the queried addresses. */
 export interface AskedTwice {
   readonly kind: 'asked-twice';
   readonly member: string;
-  /** What its addresses are called. */
+  /** The labels of those addresses. */
   readonly labels: readonly string[];
 }
 
-/** Members that were asked more than once, each of them once. Pure. */
+/** Lists the members that were queried more than once. Pure. */
 export function membersAskedTwice(
   members: readonly Pick<MemberHealth<unknown, MemberNumbers>, 'label' | 'member'>[],
 ): readonly AskedTwice[] {

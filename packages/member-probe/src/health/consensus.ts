@@ -1,7 +1,7 @@
 import { mostFrequent } from './most-frequent.js';
 import type { MemberReason } from './reason.js';
 
-/** The majority view of the members that responded. Each member is judged against it. */
+/** The majority view of the members that responded. Each member is compared with it. */
 export interface Consensus {
   readonly leader: string | null;
   readonly voters: readonly string[];
@@ -14,7 +14,7 @@ export interface Consensus {
 /** One member's view of the cluster. `term` is null if it takes no part in elections. */
 export interface MemberView {
   readonly leader: string | null;
-  /** Sorted. */
+  /** The names of the voters, sorted. */
   readonly voters: readonly string[];
   readonly term: number | null;
   readonly index: number;

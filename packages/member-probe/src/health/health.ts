@@ -1,4 +1,4 @@
-/** Numbers of one member, from its own mouth. */
+/** The metrics that one member reports about itself. */
 export interface MemberNumbers {
   readonly role: string;
   readonly version: string;
@@ -12,7 +12,7 @@ export interface MemberNumbers {
   readonly leader: string | null;
 }
 
-/** One member judged. `unknown` is what silence is: it never counts as healthy. */
+/** The health of one member. An unreachable member is `unknown`, which never counts as healthy. */
 export interface MemberHealth<Reason, Numbers extends MemberNumbers> {
   readonly member: string;
   readonly label: string;
@@ -22,25 +22,25 @@ export interface MemberHealth<Reason, Numbers extends MemberNumbers> {
   readonly numbers: Numbers | null;
 }
 
-/** A cluster judged: healthy, or not with every reason found. */
+/** The health of a cluster: healthy, or unhealthy with all reasons. */
 export interface ClusterHealth<Reason, Member extends MemberHealth<unknown, MemberNumbers>> {
   readonly kind: 'healthy' | 'unhealthy';
   readonly at: number;
   readonly reasons: readonly Reason[];
   readonly members: readonly Member[];
-  /** Whom most members follow. */
+  /** The leader that most members follow. */
   readonly leader: string | null;
   /** The highest term among members that know a leader; among all, when none does. */
   readonly term: number | null;
-  /** The voters most members list; of several lists, the longest. */
+  /** The voter list that most members report. A tie goes to the longest list. */
   readonly voters: readonly string[];
   readonly healthyVoters: number;
   /** How many more healthy voters may be lost with the quorum kept; negative when it is lost. */
   readonly failureTolerance: number;
   readonly versions: readonly string[];
-  /** What an operator should know although no member is the worse for it, a sentence each. Absent: nothing. */
+  /** Warnings that do not affect health, one sentence each. Omitted if there are none. */
   readonly notes?: readonly string[];
 }
 
-/** Any cluster judged, whatever the service. */
+/** The health of a cluster of any service. */
 export type AnyHealth = ClusterHealth<unknown, MemberHealth<unknown, MemberNumbers>>;

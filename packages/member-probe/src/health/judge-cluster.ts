@@ -2,7 +2,7 @@ import { quorumOf } from '@moult/rolling-upgrade';
 import type { ClusterHealth, MemberHealth, MemberNumbers } from './health.js';
 import { type ClusterReason, quorumReasons } from './reason.js';
 
-/** A member's reason, as a reason of its cluster. */
+/** A member's reason for being unhealthy, listed among the cluster's reasons. */
 interface OfMember<Reason> {
   readonly kind: 'member';
   readonly member: string;
@@ -16,11 +16,11 @@ export interface ClusterFindings<Reason> extends Pick<
 > {
   /** Members that were queried twice or not at all. Listed before the quorum's reasons. */
   readonly membership: readonly Reason[];
-  /** Listed after the quorum's reasons. */
+  /** The service's other reasons, listed after the quorum's. */
   readonly others: readonly Reason[];
 }
 
-/** Judges a cluster from its judged members. It is healthy only if there is no reason against it. Pure. */
+/** Evaluates a cluster from the health of its members. It is healthy only if there is no reason against it. Pure. */
 export function judgeCluster<Member extends MemberHealth<unknown, MemberNumbers>, Reason>(
   members: readonly Member[],
   { at, leader, term, voters, versions, notes = [], membership, others }: ClusterFindings<Reason>,

@@ -16,7 +16,7 @@ export interface MemberReport<Facts extends Answered> {
   readonly answer: Silence | Facts;
 }
 
-/** Queries one member. Any failure makes it silent, with the reason; rejects only if the caller's signal aborts. */
+/** Queries one member. Any failure gives a `silent` report with the reason. Rejects only if the caller's signal aborts. */
 export async function reportOf<Facts extends Answered>(
   label: string,
   { now, signal }: { readonly now: () => number; readonly signal?: AbortSignal },
@@ -38,7 +38,7 @@ export function answersOf<Facts extends Answered>(seen: {
   return seen.members.flatMap(({ answer }) => (answer.kind === 'silent' ? [] : [answer]));
 }
 
-/** How a service judges a member's facts. */
+/** The service-specific rules for evaluating a member's facts. */
 export interface Judging<Facts, Reason, Numbers> {
   /** When the observation began (milliseconds since the epoch), and how much older an answer may be. */
   readonly at: number;
@@ -49,7 +49,7 @@ export interface Judging<Facts, Reason, Numbers> {
   readonly numbersOf: (facts: Facts) => Numbers | null;
 }
 
-/** Judges one member. Silence and old evidence are not known to be healthy, whatever the service. */
+/** Evaluates one member's health. For every service, an unreachable member or a stale response is `unknown`. */
 export function judgeReport<Facts extends Answered, Reason, Numbers extends MemberNumbers>(
   { label, at, answer }: MemberReport<Facts>,
   { at: now, freshMs: allowedMs, nameOf, reasonsOf, numbersOf }: Judging<Facts, Reason, Numbers>,

@@ -1,4 +1,4 @@
-/** What most members say; of equally frequent values the first. Null when nobody says anything. */
+/** The most frequent value, or the first of several equally frequent ones. Null for an empty list. */
 export function mostFrequent<T>(values: readonly T[], key: (value: T) => string): T | null {
   const counts = new Map<string, number>();
   for (const value of values) counts.set(key(value), (counts.get(key(value)) ?? 0) + 1);

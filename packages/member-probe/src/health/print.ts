@@ -1,6 +1,6 @@
 import type { AnyHealth, ClusterHealth, MemberHealth, MemberNumbers } from './health.js';
 
-/** A judgement as lines a person reads: the verdict, one line a member, one line a reason. */
+/** Formats a cluster's health as text: the verdict, one line per member and one line per reason. */
 export function printHealth<Reason>(
   health: ClusterHealth<Reason, MemberHealth<unknown, MemberNumbers>>,
   describe: (reason: Reason) => string,

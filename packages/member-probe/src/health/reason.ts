@@ -10,14 +10,14 @@ export type MemberReason =
   | { readonly kind: 'old-term'; readonly term: number; readonly highest: number }
   | { readonly kind: 'behind'; readonly entries: number; readonly allowed: number };
 
-/** Why any cluster as a whole is not healthy although every member asked might be. */
+/** A service-independent reason why a cluster is unhealthy, which may apply even if every queried member is healthy. */
 export type ClusterReason =
   | { readonly kind: 'voters-unknown' }
   | { readonly kind: 'no-quorum'; readonly healthy: number; readonly needed: number }
   | { readonly kind: 'no-tolerance'; readonly healthy: number; readonly voters: number }
   | { readonly kind: 'nobody-asked' };
 
-/** One sentence's worth for each kind of reason, without a full stop. */
+/** For each kind of reason, a function that describes it as a phrase without a full stop. */
 export type Words<Reason extends { readonly kind: string }> = {
   readonly [Kind in Reason['kind']]: (reason: Extract<Reason, { readonly kind: Kind }>) => string;
 };
@@ -27,7 +27,7 @@ const heardWords: Readonly<Record<Heard, string>> = {
   learner: 'is a learner, which has no vote; promote it or remove it',
 };
 
-/** What is said of a member. */
+/** The descriptions of the common reasons about a member. */
 export const memberWords: Words<MemberReason> = {
   silent: ({ because, heard }) =>
     `${heard === undefined ? 'does not answer' : heardWords[heard]}: ${because}`,
@@ -39,7 +39,7 @@ export const memberWords: Words<MemberReason> = {
   behind: ({ entries, allowed }) => `is ${String(entries)} entries behind, ${String(allowed)} allowed`,
 };
 
-/** What is said of a cluster. */
+/** The descriptions of the common reasons about a cluster. */
 export const clusterWords: Words<ClusterReason> = {
   'voters-unknown': () => 'no member reports the list of voters',
   'no-quorum': ({ healthy, needed }) =>
@@ -49,7 +49,7 @@ export const clusterWords: Words<ClusterReason> = {
   'nobody-asked': () => 'no member was asked',
 };
 
-/** Says a reason in the words for its kind. */
+/** Describes a reason with the function for its kind. */
 export function describeBy<Reason extends { readonly kind: string }>(
   words: Words<Reason>,
   reason: Reason,
@@ -58,7 +58,7 @@ export function describeBy<Reason extends { readonly kind: string }>(
   return (words[reason.kind as Reason['kind']] as (one: Reason) => string)(reason);
 }
 
-/** What the count of healthy voters says of a cluster with so many. */
+/** The reasons that follow from the number of healthy voters: no quorum, or no tolerance for a failure. */
 export function quorumReasons(healthy: number, voters: number): readonly ClusterReason[] {
   if (voters === 0) return [{ kind: 'voters-unknown' }];
   const needed = quorumOf(voters);

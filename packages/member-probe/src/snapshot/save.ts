@@ -1,25 +1,25 @@
 import type { ByteSink } from '../ask/receive-snapshot.js';
 import type { SnapshotStore, StoredFile } from './store.js';
 
-/** A snapshot of which nothing may depend. */
+/** A snapshot that failed its inspection. */
 interface Bad {
   readonly kind: 'bad';
   readonly because: string;
 }
 
-/** How a service's snapshots are made and judged. */
+/** How a service's snapshots are downloaded and inspected. */
 export interface SnapshotRules<Good extends { readonly kind: 'good' }> {
   readonly receive: (sink: ByteSink) => Promise<unknown>;
   readonly inspect: (file: StoredFile) => Promise<Good | Bad>;
-  /** How far the snapshot goes, in the service's own count. */
+  /** The last log position that the snapshot contains. */
   readonly reached: (good: Good) => number;
-  /** What that count is called: `index`, `revision`. */
+  /** The service's term for that position, such as `index` or `revision`. */
   readonly counts: string;
 }
 
 /**
- * Has a member make a snapshot, keeps it and inspects what was kept, not what passed by. A bad one is discarded. A good
- * one of this name that goes as far as was asked for is found again instead of being made twice.
+ * Takes a snapshot, stores it and inspects the stored file. A bad one is discarded. An existing good snapshot with this name is reused if
+ * it reaches the requested position.
  */
 export async function saveSnapshot<Good extends { readonly kind: 'good' }>(
   store: SnapshotStore,

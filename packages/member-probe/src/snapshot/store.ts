@@ -2,28 +2,28 @@ import { mkdir, open, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ByteSink } from '../ask/receive-snapshot.js';
 
-/** A kept snapshot, read piece by piece: it may be larger than the memory. */
+/** A stored snapshot. It is read in pieces, because it may not fit into memory. */
 export interface StoredFile extends AsyncDisposable {
-  /** Bytes. */
+  /** The file size in bytes. */
   readonly size: number;
-  /** Exactly these bytes, or fewer where the file ends. */
+  /** Reads `length` bytes at an offset, or fewer at the end of the file. */
   read(at: number, length: number): Promise<Buffer>;
-  /** All of it, from the beginning. */
+  /** Streams the whole file. */
   bytes(): AsyncIterable<Uint8Array>;
 }
 
 /** Where snapshots are kept. */
 export interface SnapshotStore {
-  /** Keeps what `fill` writes, under this name only once all of it is safely stored. */
+  /** Stores what `fill` writes. The name appears only after all of it is durably stored. */
   keep(name: string, fill: (sink: ByteSink) => Promise<void>): Promise<void>;
-  /** What is kept under this name, or null when there is nothing. */
+  /** Opens the snapshot with this name, or returns null if there is none. */
   open(name: string): Promise<StoredFile | null>;
   discard(name: string): Promise<void>;
 }
 
 /**
- * Snapshots as files in a folder, with names that end in `suffix`. They hold everything a service knows, secrets included, so only
- * the owner may read them. A file is on disk before its name is.
+ * Stores snapshots as files that end in `suffix`. Only the owner may read them, because they contain all of a service's data, including
+ * secrets. A file is synced before it gets its final name.
  */
 export function snapshotFolder(folder: string, suffix: string): SnapshotStore {
   const pathOf = (name: string): string => join(folder, `${checked(name)}${suffix}`);

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** Where a member listens for questions. */
+/** The address of a member's API. */
 export interface Address {
   readonly scheme: 'http' | 'https';
   readonly host: string;
@@ -57,7 +57,7 @@ function complaint(field: string): string {
   }
 }
 
-/** A password typed into an address by mistake is not repeated in the message. */
+/** Hides credentials in an address, so that an error message does not repeat them. */
 function shown(text: string): string {
   return text.replace(/\/\/[^@/]*@/, '//…@');
 }

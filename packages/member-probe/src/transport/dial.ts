@@ -7,7 +7,7 @@ import type { Address } from './address.js';
 /** Opens a byte stream to the member, for example a channel of an SSH connection. The signal ends the attempt. */
 export type Dial = (signal: AbortSignal) => Promise<Duplex>;
 
-/** Who the member must be, and who we are. All PEM. Without `ca`, Node's own list of CAs applies. */
+/** The CA to verify the member with, and the client's certificate and key, all as PEM. Without `ca`, Node's own CAs apply. */
 export type Tls = ClientTls;
 
 /** How one member is connected to. */
@@ -17,7 +17,7 @@ export interface ConnectionOptions {
   readonly tls: Tls;
 }
 
-/** Opens the stream that `protocol` is spoken on, with TLS where the address says so. */
+/** Opens a connection to a member, with TLS for an `https` address. `protocol` is offered through ALPN. */
 export async function open(
   { address, dial, tls }: ConnectionOptions,
   signal: AbortSignal,

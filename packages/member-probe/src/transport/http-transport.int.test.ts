@@ -60,15 +60,15 @@ describe('https', () => {
     return textOf(answer, { member: host, question: 'GET /' });
   };
 
-  it('is spoken with a member whose certificate the given authority signed', async () => {
+  it('works with a member whose certificate the given CA signed', async () => {
     expect(await asked('127.0.0.1', { tls: { ca } })).toBe('here');
   });
 
-  it('is refused with one that nobody vouches for', async () => {
+  it('is refused with an untrusted certificate', async () => {
     await expect(asked('127.0.0.1', {})).rejects.toThrow(/self-signed certificate/);
   });
 
-  it('through a tunnel is held to the name of the member, not of the tunnel’s end', async () => {
+  it('through a tunnel verifies the member’s name, not the tunnel’s address', async () => {
     const { connect } = await import('node:net');
     const dial = (): Promise<ReturnType<typeof connect>> =>
       Promise.resolve(connect({ host: '127.0.0.1', port }));

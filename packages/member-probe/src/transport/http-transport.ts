@@ -8,9 +8,9 @@ import type { Transport, TransportAnswer, TransportRequest } from './transport.j
 export interface HttpTransportOptions {
   /** Replaces the TCP connection. The address then only names the host in requests and in the TLS handshake. */
   readonly dial?: Dial;
-  /** What messages call this member; its address unless given. */
+  /** The member's name in messages. Default: its address. */
   readonly label?: string;
-  /** Who the member must be, and who we are, for `https`. */
+  /** The CA and the client certificate for `https`. */
   readonly tls?: Tls;
 }
 
@@ -20,9 +20,8 @@ export function connectionOptions(address: Address, { dial, tls }: HttpTransport
 }
 
 /**
- * HTTP/1.1 to one member, over `node:http`, because the `fetch` of Node.js 20 takes no stream. Every request has a connection of its
- * own: a connection kept from before may have been closed by a member that was replaced since, and "was it sent or not" is the one
- * question not worth asking here.
+ * HTTP/1.1 to one member. It uses `node:http`, because Node.js 20's `fetch` cannot use an existing stream. Each request opens its own
+ * connection: a reused one may lead to a replaced member, and it would be unknown whether the request was sent.
  */
 export function httpTransport(address: Address, options: HttpTransportOptions = {}): Transport {
   const connection = connectionOptions(address, options);
@@ -68,7 +67,7 @@ export function answerOf(message: IncomingMessage): TransportAnswer {
   return { status: message.statusCode ?? 0, headers: new Map(headers), body: message };
 }
 
-/** Node.js does not say the length of a DELETE, and a body without a length is none. */
+/** Sets Content-Length, which Node.js omits for DELETE, so that the server does not ignore the body. */
 function lengthOf(body: TransportRequest['body']): Readonly<Record<string, string>> {
   return body === null ? {} : { 'content-length': String(Buffer.byteLength(body)) };
 }

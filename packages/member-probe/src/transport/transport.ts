@@ -8,19 +8,16 @@ export interface TransportRequest {
   readonly signal: AbortSignal;
 }
 
-/** The head of an answer, and its body as it comes. Header names are lower case. */
+/** An HTTP response with a streaming body. Header names are lower case. */
 export interface TransportAnswer {
   readonly status: number;
   readonly headers: ReadonlyMap<string, string>;
   readonly body: AsyncIterable<Uint8Array>;
 }
 
-/**
- * How requests reach one member. Clients know nothing of sockets: a test answers by hand, an operator
- * goes through an SSH tunnel. Rejects with whatever went wrong underneath; the client names it.
- */
+/** Sends HTTP requests to one member, directly, through an SSH tunnel or to a fake in tests. Rejects with the underlying connection error. */
 export interface Transport {
-  /** What an operator should read when this member does not answer: its address, or the node behind the tunnel. */
+  /** The member's name in error messages: its address, or the node behind the tunnel. */
   readonly label: string;
   request(request: TransportRequest): Promise<TransportAnswer>;
 }

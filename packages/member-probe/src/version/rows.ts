@@ -3,38 +3,38 @@ import { compareVersions, readVersion, type Version } from './version.js';
 /** Versions from the oldest to the newest, both included. */
 export type VersionRange = readonly [oldest: string, newest: string];
 
-/** One thing that is known of a step between versions, and where it is written. */
+/** A rule about upgrades between two version ranges, with its source. */
 export interface VersionRow {
-  /** What the member runs; `any`, where only the version that is gone to matters. */
+  /** The versions to upgrade from, or `any` if only the target matters. */
   readonly from: VersionRange | 'any';
   readonly to: VersionRange;
-  /** `allowed`: although the general rule forbids it. `warned`: it may be done, and the operator should know. */
+  /** `allowed` overrides the general rule. `warned` allows the step with a warning. */
   readonly ruling: 'allowed' | 'warned' | 'refused';
   readonly because: string;
-  /** Address of the publisher's document. */
+  /** The URL of the publisher's documentation. */
   readonly source: string;
-  /** Only where the cluster is so: a fact that the driver's look gives, and its value. */
+  /** Limits the rule to clusters in which the driver observes this fact with this value. */
   readonly where?: readonly [fact: string, value: string];
   /** Only between versions with this suffix, such as `+ent`. */
   readonly edition?: string;
 }
 
-/** Something that members can do since a version. */
+/** A feature that needs a minimum version. */
 export interface VersionFloor {
   readonly since: string;
   readonly what: string;
-  /** Address of the publisher's document. */
+  /** The URL of the publisher's documentation. */
   readonly source: string;
 }
 
-/** A step from one version to another, and what was seen of the cluster. */
+/** An upgrade from one version to another, with the observed facts about the cluster. */
 export interface VersionStep {
   readonly from: string;
   readonly to: string;
   readonly facts?: Readonly<Record<string, string>> | undefined;
 }
 
-/** The first row with this ruling that is about a step. Pure. */
+/** The first rule with this ruling that matches an upgrade. Pure. */
 export function rowAbout(
   rows: readonly VersionRow[],
   ruling: VersionRow['ruling'],
@@ -52,7 +52,7 @@ export function rowAbout(
   );
 }
 
-/** A service's rows as a table for people, in Markdown. */
+/** Formats a service's version rules as a Markdown table. */
 export function versionTable(rows: readonly VersionRow[]): string {
   const lines = rows.map(({ from, to, ruling, because, source, where, edition }) => {
     const only = [
@@ -64,7 +64,7 @@ export function versionTable(rows: readonly VersionRow[]): string {
   return ['| from | to | ruling | because | source |', '|---|---|---|---|---|', ...lines].join('\n');
 }
 
-/** What a service's members can do since a version, as a table for people, in Markdown. */
+/** Formats a service's minimum versions as a Markdown table. */
 export function floorTable(floors: Readonly<Record<string, VersionFloor>>): string {
   const lines = Object.values(floors).map(
     ({ since, what, source }) => `| ${since} | ${what} | <${source}> |`,

@@ -39,19 +39,19 @@ async function ask(path: string, signal = never): Promise<string> {
   return `${String(status)} ${headers.get('x-kind') ?? ''} ${Buffer.concat(parts).toString()}`;
 }
 
-test('many questions at once take one connection, and each answer has what is said behind its body', async () => {
+test('concurrent requests share one connection, and each response includes its trailers', async () => {
   const answers = await Promise.all(['/a', '/b', '/c'].map((path) => ask(path)));
   expect(answers).toEqual(['418 pot POST /a', '418 pot POST /b', '418 pot POST /c']);
   expect(sessions).toHaveLength(1);
 });
 
-test('one that is not answered in time keeps no other from its answer', async () => {
+test('a request that times out does not block the others', async () => {
   await expect(ask('/silent', AbortSignal.timeout(50))).rejects.toThrow();
   expect(await ask('/a')).toBe('418 pot POST /a');
   expect(sessions).toHaveLength(1);
 });
 
-test('a connection that breaks leaves what was under way unknown, and what comes later certainly unsent', async () => {
+test('after a broken connection, requests in flight are unknown and later ones are unsent', async () => {
   const under = ask('/silent').catch((error: unknown) => error);
   await ask('/a');
   for (const session of sessions) session.destroy();

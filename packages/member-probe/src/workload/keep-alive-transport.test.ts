@@ -23,7 +23,7 @@ afterEach(() => {
   server.close();
 });
 
-/** A stream that is no socket, as a channel of SSH is none. */
+/** A stream that is not a socket, like an SSH channel. */
 function channel(): Promise<Duplex> {
   const { port } = server.address() as AddressInfo;
   const socket = connect({ host: '127.0.0.1', port });
@@ -49,11 +49,11 @@ async function ask(transport: ReturnType<typeof keepAliveTransport>): Promise<st
   return text;
 }
 
-test('a connection that is on its way out is not used once more', async () => {
+test('a connection that is closing is not reused', async () => {
   const transport = keepAliveTransport('kv-1', async () => {
     const stream = await channel();
     const end = stream.destroy.bind(stream);
-    // As a channel of SSH does it: the other side has to answer first.
+    // Like an SSH channel, the stream closes only after the other side has responded.
     stream.destroy = () => {
       stream.end();
       setTimeout(end, 100);
@@ -92,7 +92,7 @@ test('a connection that is used again and again gathers no listeners', async () 
   expect(streams).toHaveLength(1);
 });
 
-test('a connection that nobody uses is closed: a member takes only so many', async () => {
+test('an idle connection is closed, because a member limits connections', async () => {
   await ask(keepAliveTransport('kv-1', channel));
   const open = (): Promise<number> =>
     new Promise((resolve, reject) =>
@@ -112,7 +112,7 @@ test('a connection that ends instead of an answer is an error, and the next requ
   expect(connections).toBe(2);
 });
 
-test('no way there is an error that says why', async () => {
+test('a failed connection is an error with the cause', async () => {
   const transport = keepAliveTransport('kv-1', () => Promise.reject(new Error('its volume is nowhere')));
   await expect(ask(transport)).rejects.toThrow('its volume is nowhere');
 });

@@ -5,20 +5,20 @@ import { MemberClients } from './member-clients.js';
 
 const rules = { isRefusal: (): boolean => false, hadNoEffect: (): boolean => false };
 
-/** A member whose ways are counted. */
+/** A fake member that counts the connections to it. */
 function member(): { readonly asked: MemberRequests<object>; readonly ways: () => number } {
   let opened = 0;
   const open = (): Promise<object> => Promise.resolve({ way: (opened += 1) });
   return { asked: new MemberRequests(new MemberClients('kv-1', open), rules), ways: () => opened };
 }
 
-/** Answers after so long (ms), or gives up with its signal. */
+/** A call that responds after this many milliseconds, unless its signal aborts first. */
 const after =
   (ms: number) =>
   (_client: object, { signal }: { readonly signal: AbortSignal }): Promise<string> =>
     sleep(ms, 'answer', { signal });
 
-test('a late answer costs the way nothing while others are answered on it: a busy member is there', async () => {
+test('a late response does not drop a connection on which other requests succeed', async () => {
   const { asked, ways } = member();
   const late = asked.write(AbortSignal.timeout(60), after(10_000));
   await asked.write(AbortSignal.timeout(10_000), after(20));
@@ -27,7 +27,7 @@ test('a late answer costs the way nothing while others are answered on it: a bus
   expect(ways()).toBe(1);
 });
 
-test('a way on which nothing is answered for a whole deadline is looked for anew', async () => {
+test('a connection without any response for a whole deadline is replaced', async () => {
   const { asked, ways } = member();
   await asked.write(AbortSignal.timeout(10_000), after(0));
   expect((await asked.write(AbortSignal.timeout(30), after(10_000))).kind).toBe('unknown');

@@ -5,7 +5,7 @@ import { type MemberOptions, MongoMember } from './member.js';
 /** The port of members and applications. */
 export const port = 27_017;
 
-/** The users that Moult creates: for observing and upgrading, for `finalize`, and for people. */
+/** The users that Moult creates: for observing and upgrading, for `finalize`, and for operators. */
 export const users = ['moult', 'moult-finalize', 'admin'] as const;
 
 /** One of Moult's users. */
@@ -21,7 +21,7 @@ export const secretNames = {
 
 const cached = clientCache<MongoMember>();
 
-/** The client of a node's member. In an adopted cluster, the operator's own login stands for each of Moult's users. */
+/** The client of a node's member. In an adopted cluster, the operator's login replaces each of Moult's users. */
 export function memberOf(
   connection: ClusterConnection,
   node: string,

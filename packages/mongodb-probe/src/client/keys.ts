@@ -10,7 +10,7 @@ import { firstBatch } from './server.js';
 export const keyStore = { database: 'moult', collection: 'keys' } as const;
 const { database, collection } = keyStore;
 
-/** A sentinel, and the position of its write. */
+/** A marker document that proves a member kept its data, with the position of its write. */
 export interface Sentinel {
   readonly key: string;
   readonly value: string;
@@ -57,7 +57,7 @@ export function readSentinels(
   return member.run({ database, send, reply: firstBatch(sentinel) }, limits);
 }
 
-/** Test values. Only the primary accepts writes. */
+/** A key-value client for Moult's test writes. Only the primary accepts writes. */
 export function keyValueOf(member: MongoMember): KeyValueClient {
   const write = async (send: Document, limits?: CallOptions): Promise<void> => {
     await member.run({ database, send: { ...send, writeConcern: majority }, reply: acknowledged }, limits);
@@ -77,7 +77,7 @@ export function keyValueOf(member: MongoMember): KeyValueClient {
   };
 }
 
-/** One batch holds 16 MB, or about 100,000 sentinels. A run writes one per node. */
+/** A query that returns all matches in one batch of up to 16 MB, about 100,000 sentinels. A run writes one per node. */
 function findAll(filter: Document): Document {
   return { find: collection, filter, sort: { _id: 1 }, batchSize: 100_000, singleBatch: true };
 }

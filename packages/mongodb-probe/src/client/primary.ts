@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { memberOf, type User } from './connect.js';
 import type { Command, MongoMember } from './member.js';
 
-/** Needs no login, so it proves no rights. `setName` is absent until the replica set is initiated. */
+/** The `hello` command. It needs no login, so it does not verify credentials. `setName` is absent until the replica set is initiated. */
 export const hello: Command<{ readonly isWritablePrimary: boolean; readonly setName?: string | undefined }> =
   {
     send: { hello: 1 },

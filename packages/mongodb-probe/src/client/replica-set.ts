@@ -5,13 +5,16 @@ import type { MongoMember } from './member.js';
 /** The tag with which Moult names the members of a replica set that it creates. */
 export const nodeTag = 'moult_node';
 
-/** Several heartbeats, which are 2 s apart. A member's `health` stays 1 for an election timeout after it hangs (ms). */
+/**
+ * The maximum age of a heartbeat (ms); they are 2 s apart. `health` alone is not enough, because it stays 1 for an election timeout after a
+ * member hangs.
+ */
 const heartbeatAgeMs = 5_000;
 
 /** A member in the replica set's configuration. */
 export interface ConfiguredMember {
   readonly name: string;
-  /** Without the port. */
+  /** The host name or address, without the port. */
   readonly host: string;
   readonly votes: number;
   readonly priority: number;
@@ -49,7 +52,7 @@ export interface ReplicaSetView {
 /** The unit of a position (ms). An idle primary writes every 10 s, which must stay below the default `maxLag` of 250. */
 export const positionMs = 50;
 
-/** Keeps the library's object, so that it can be sent back as a timestamp. */
+/** The schema of a BSON timestamp. It keeps the library's object, so that the value can be sent back. */
 export const timestamp: z.ZodType<Timestamp> = z.custom<Timestamp>(
   (value) => z.object({ t: z.number(), i: z.number() }).safeParse(value).success,
 );

@@ -21,7 +21,7 @@ export interface ServerView {
 
 /** The extent of a member's oplog. */
 export interface Oplog {
-  /** From its first to its last entry. */
+  /** The time from the oplog's first to its last entry (ms). */
   readonly spanMs: number;
   readonly bytes: number;
   readonly maxBytes: number;
@@ -34,7 +34,7 @@ export function firstBatch<Row>(row: z.ZodType<Row>): z.ZodType<readonly Row[]> 
 }
 
 const serverStatus = {
-  // The oplog's first and last time, without the right to read the applications' data in it.
+  // `oplog: 1` returns the oplog's first and last time without needing the right to read its content.
   send: { serverStatus: 1, oplog: 1, metrics: 0, wiredTiger: 0, locks: 0, tcmalloc: 0 },
   reply: z.object({
     version: z.string(),

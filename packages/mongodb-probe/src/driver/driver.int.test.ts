@@ -34,7 +34,7 @@ describe('the driver conforms, with three members of 8.0:', () => {
         ways.misroute(node, to);
         return Promise.resolve();
       },
-      // A delayed member is really behind. A position counts 50 ms, and the suite accepts half the requested distance.
+      // Replication delay makes the member really lag. One position is 50 ms, and the suite accepts half the requested lag.
       holdBack: async (node, entries) => {
         const secondaryDelaySecs = entries === 0 ? 0 : 3_600;
         await set.reconfigure(node, { secondaryDelaySecs, priority: entries === 0 ? 1 : 0 });

@@ -21,10 +21,13 @@ export type MongodbDriverOptions = Omit<DriverOptions<MongoMember>, 'snapshots'>
 /** An observation reads the status, and then the digests. */
 const rounds = 2;
 
-/** Two heartbeats (ms). Until the primary has heard of a freeze, it may hand over to a frozen member, which pauses writes for an election timeout. */
+/**
+ * Two heartbeats (ms). Until the primary learns of a freeze, it may hand over to a frozen member, which blocks writes for an election
+ * timeout.
+ */
 const freezeSpreadMs = 4_500;
 
-/** Longer than one call. A freeze that the runner could not lift ends by itself. */
+/** The duration of `replSetFreeze`: longer than one driver call, and self-expiring if the runner cannot lift it. */
 const freezeSeconds = 20;
 
 /** The driver of a MongoDB replica set. It never changes the set's configuration. */

@@ -41,7 +41,7 @@ export function problemsOf(member: MemberFacts, consensus: Consensus): readonly 
   return rules.flatMap(([applies, problem]) => (applies ? [problem] : []));
 }
 
-/** What the members' answers say about the replica set as a whole. */
+/** The findings about the replica set as a whole: unsafe settings, warnings and the oplog window. */
 export function clusterFindings(all: readonly MemberFacts[]): Omit<ServiceSeen, 'members'> {
   const view = all.find(({ state }) => state === 'PRIMARY') ?? all[0];
   if (view === undefined) return { guard: { kind: 'not-needed' }, unsafe: [] };

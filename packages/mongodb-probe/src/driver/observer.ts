@@ -12,9 +12,9 @@ import { readReplicaSet, type Timestamp, votersOf } from '../client/replica-set.
 import { readServer } from '../client/server.js';
 import { clusterFindings, consensusOf, type MemberFacts, problemsOf } from './health.js';
 
-/** Reads everything that health is judged by from one member. */
+/** Reads everything that the health check needs from one member. */
 export async function readFacts(member: MongoMember, limits?: CallOptions): Promise<MemberFacts> {
-  // In this order, so that a server outside a replica set is reported as that.
+  // The replica set's error is thrown first, so that a standalone server is reported as such.
   const [set, server] = await Promise.allSettled([
     readReplicaSet(member, limits),
     readServer(member, limits),
@@ -85,7 +85,7 @@ function stateOf(
   return appliedIndex <= position ? 'behind' : 'missing';
 }
 
-/** Covers Moult's own collection only: `dbHash` of the applications' data blocks writes, and cannot be taken at a common time. */
+/** A digest of Moult's own collection only. `dbHash` of the applications' data would block writes, and cannot be taken at a common time. */
 function digestOf({ name, replicaSetId }: MemberFacts, copy: readonly Sentinel[] | null): string {
   // Two unknown digests must never be equal.
   if (copy === null) return `unread on ${name}`;

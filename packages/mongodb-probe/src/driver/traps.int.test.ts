@@ -17,7 +17,7 @@ describe('with three real members', () => {
 
   const unsafe = async () => (await set.look()).unsafe.map(({ node, setting }) => `${node} ${setting}`);
 
-  it('an index build is unsafe, but does not block the repair of a member that is down (trap 8)', async () => {
+  it('an index build is unsafe, but does not block the repair of a member that is down', async () => {
     const { primary, secondaries } = await set.roles();
     await set.run(primary, { insert: 'items', documents: [{ a: 1 }] }, 'shop');
     await set.run(primary, { configureFailPoint: 'hangAfterStartingIndexBuildUnlocked', mode: 'alwaysOn' });
@@ -35,7 +35,7 @@ describe('with three real members', () => {
     await built;
   });
 
-  it('the chosen member becomes primary in one election, every time (trap 3)', async () => {
+  it('the chosen member becomes primary in one election, every time', async () => {
     for (const pick of [0, 1, 1, 0] as const) {
       const { primary, secondaries } = await set.roles();
       const term = (await set.answer(primary))?.term ?? 0;
@@ -49,7 +49,7 @@ describe('with three real members', () => {
     }
   });
 
-  it('a member with an empty data directory has the same data, but is another member (trap 2)', async () => {
+  it('a member that starts with an empty data directory gets the same data, but a new identity', async () => {
     const [node] = (await set.roles()).secondaries;
     await set.driver.saveSnapshot('plan', node, call());
     const before = await set.answer(node);
@@ -61,7 +61,7 @@ describe('with three real members', () => {
     expect(after?.member).not.toBe(before?.member);
   });
 
-  it('unequal priorities are a caution, and a member with priority 0 is not chosen (trap 4)', async () => {
+  it('unequal priorities are a caution, and a member with priority 0 is not chosen', async () => {
     const { primary, secondaries } = await set.roles();
     const [node] = secondaries;
     await set.reconfigure(node, { priority: 0.5 });
@@ -73,7 +73,7 @@ describe('with three real members', () => {
     await set.reconfigure(node, { priority: 1, hidden: false });
   });
 
-  it('delayed and non-voting members are unsafe (trap 5)', async () => {
+  it('delayed and non-voting members are unsafe', async () => {
     const [node] = (await set.roles()).secondaries;
     await set.reconfigure(node, { priority: 0, secondaryDelaySecs: 60 });
     expect(await unsafe()).toEqual([`${node} secondaryDelaySecs`]);
@@ -91,7 +91,7 @@ describe('with three real members', () => {
     expect(answer).toMatchObject({ healthy: false });
   });
 
-  it('heavy writes shorten the oplog window, and a minimum retention restores it (trap 7)', async () => {
+  it('heavy writes shorten the oplog window, and a minimum retention restores it', async () => {
     const { primary } = await set.roles();
     const windowMinutes = async () => ((await set.look()).catchUp?.windowMs ?? 0) / 60_000;
     expect(await windowMinutes()).toBeGreaterThan(60);
@@ -106,7 +106,7 @@ describe('with three real members', () => {
   });
 });
 
-it('an arbiter is unsafe (trap 5), and so is a member of a sharded cluster', async () => {
+it('an arbiter is unsafe, and so is a member of a sharded cluster', async () => {
   await using set = await ReplicaSet.create('7.0.34');
   const { primary, secondaries } = await set.roles();
   const [arbiter, shard] = secondaries;

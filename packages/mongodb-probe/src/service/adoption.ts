@@ -82,7 +82,7 @@ export const adoption: AdoptionSupport = {
     };
   },
   clientVariables: (urls, { scheme, host, name = host }) => {
-    // The SSH tunnel has authenticated the machine, whose certificate does not name the tunnel's local end.
+    // SSH has already authenticated the instance, and its certificate does not name the tunnel's local end.
     const anyName = name === '127.0.0.1' ? '' : '&tlsAllowInvalidHostnames=true';
     const tls = scheme === 'https' ? `&tls=true${anyName}` : '';
     const uri = (url: string): string => `mongodb://${new URL(url).host}/?directConnection=true${tls}`;

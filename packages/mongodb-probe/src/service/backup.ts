@@ -61,7 +61,10 @@ async function internalClients({ reach, secrets }: RestoreContext): Promise<read
   );
 }
 
-/** The data names the members of the backup's cluster. Without a primary, only a forced reconfiguration can change them. */
+/**
+ * Rewrites the restored replica set configuration, which names the backup's members. Without a primary, this needs a forced
+ * reconfiguration.
+ */
 async function adoptAddresses(
   member: MongoMember,
   { description: { nodes } }: RestoreContext,

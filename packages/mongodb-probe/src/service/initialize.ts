@@ -38,7 +38,7 @@ const privileges: Readonly<Record<Exclude<User, 'admin'>, readonly Document[]>> 
 export async function initialize(connection: ClusterConnection, layout: ClusterLayout): Promise<void> {
   const members = layout.nodes.map(({ name }) => memberOf(connection, name, 'anonymous'));
   const replies = await Promise.all(members.map((member) => member.run(hello)));
-  // Safety rule: no second replica set is founded beside a member that belongs to one.
+  // Safety rule: never initiate a second replica set if any member already belongs to one.
   if (replies.every(({ setName }) => setName === undefined))
     await members[0]?.run({ send: { replSetInitiate: configurationOf(layout) }, reply: acknowledged });
   const admin = await primaryOf(connection, 'admin');

@@ -5,7 +5,7 @@ import { acknowledged } from '../client/member.js';
 import { primaryOf } from '../client/primary.js';
 import { nodeTag } from '../client/replica-set.js';
 
-/** A reconfiguration waits until a majority has it (ms). */
+/** The deadline of a reconfiguration, which waits for a majority (ms). */
 const limits = { deadlineMs: 8_000 };
 
 const member = z.looseObject({ _id: z.number(), host: z.string() });

@@ -3,7 +3,7 @@ import { newAuthority } from '@moult/member-probe/certificates';
 import { type ClusterLayout, CommandFailed, type SecretStore } from '@moult/service';
 import { secretNames, users } from '../client/connect.js';
 
-/** Exists while the secrets are being created. */
+/** A marker secret that exists while the secrets are being created. */
 const unfinished = 'unfinished';
 
 /** Certificates are valid for ten years, and backdated by an hour for clock skew (ms). */

@@ -21,7 +21,7 @@ describe('from 7.0 to 8.0, with real servers', () => {
     return set.driver.rules.wayBack({ from: '8.0.23', to: '7.0.34', spread: 'upgraded', facts });
   };
 
-  it('keeps a member’s identity and data, and can go back before finalization', async () => {
+  it('keeps a member’s identity and data, and can roll back before finalization', async () => {
     const { member } = (await set.answer(first)) ?? {};
     expect(finalization.pending(await set.look())).toBeNull();
     await set.replace(first, '8.0.23');
@@ -34,7 +34,7 @@ describe('from 7.0 to 8.0, with real servers', () => {
     expect(await set.answer(first)).toMatchObject({ version: '7.0.34', member, sentinel: 'readable' });
   });
 
-  it('does not finalize while a member runs the old version or is down (trap 1)', async () => {
+  it('does not finalize while a member runs the old version or is down', async () => {
     const { primary } = await set.roles();
     await set.replace(first, '8.0.23');
     await until('the step-down', async () =>
@@ -48,7 +48,7 @@ describe('from 7.0 to 8.0, with real servers', () => {
     expect((await set.look()).facts).toEqual({ featureCompatibilityVersion: '7.0' });
   });
 
-  it('a finalization that fails halfway is not reported as refused, and rules out the way back', async () => {
+  it('a finalization that fails halfway is not reported as refused, and rules out a rollback', async () => {
     await set.replace(last, '8.0.23');
     const { primary } = await set.roles();
     await set.run(primary, { configureFailPoint: 'failUpgrading', mode: { times: 1 } });
@@ -56,7 +56,7 @@ describe('from 7.0 to 8.0, with real servers', () => {
     expect((await wayBack()).kind).toBe('refused');
   });
 
-  it('refuses the next series until it is finalized, and the way back afterwards', async () => {
+  it('refuses the next series until it is finalized, and a rollback afterwards', async () => {
     const next = async () =>
       set.driver.rules.versionPath('8.0.23', '8.3.7', [], (await set.look()).facts).kind;
     expect(finalization.pending(await set.look())).toMatchObject({ target: '8.0' });
@@ -66,7 +66,7 @@ describe('from 7.0 to 8.0, with real servers', () => {
     await expect.poll(async () => finalization.pending(await set.look())).toBeNull();
     expect(await next()).toBe('allowed');
     expect((await wayBack()).kind).toBe('refused');
-    // The reason for the refusal.
+    // The rollback is refused because the old binary exits with code 62 on finalized data.
     await set.stop(last);
     expect(await once(await set.start(last, '7.0.34'), 'exit')).toEqual([62, null]);
   });

@@ -49,7 +49,7 @@ describe('a new replica set of five', () => {
     });
   });
 
-  it('reports a wrong password as missing rights, and a wrong certificate as silence', async () => {
+  it('reports a wrong password as denied access, and a wrong certificate as unreachable', async () => {
     const look = async (change: Partial<ClusterConnection>) =>
       memberOf({ ...set.connection, ...change }, 'mongodb-0').run({ send: { ping: 1 }, reply: acknowledged });
     const secrets = () => Promise.resolve(new Map([...set.secrets, ['password-moult', 'wrong']]));
@@ -133,7 +133,7 @@ describe('a new replica set of five', () => {
     ]);
   });
 
-  it('is not founded a second time on a member without data', async () => {
+  it('is not initiated a second time on a member without data', async () => {
     const { primary, secondaries } = await set.roles();
     const [empty] = secondaries;
     // Moved to an unused port, so that the others do not configure it again.

@@ -83,7 +83,7 @@ export class ReplicaSet implements AsyncDisposable {
     return socket;
   }
 
-  /** Resolves to the process, which may still be starting. */
+  /** Starts a node's mongod and returns its process, which may not be ready yet. */
   async start(node: string, version: Version, args: readonly string[] = []): Promise<ChildProcess> {
     const file = (name: string): string => join(this.#folder, name);
     await mkdir(file(node), { recursive: true });

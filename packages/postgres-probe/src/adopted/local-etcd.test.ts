@@ -116,7 +116,7 @@ test('etcd that has stopped on all nodes is not mistaken for etcd that runs else
   expect((await look()).members.map(healthOf)).toEqual([false, false, false]);
 });
 
-test('the driver refuses etcd that has members on other machines too', async () => {
+test('the driver refuses etcd that also has members on other instances', async () => {
   const connection = await connectionTo(['healthy', 'healthy', 'healthy'], 5);
   const { unsafe } = await postgres.driver({ connection, rules: adoptedRules, snapshots: '' }).look(nodes);
   expect(unsafe).toMatchObject([{ setting: 'the number of etcd members', value: '5' }]);

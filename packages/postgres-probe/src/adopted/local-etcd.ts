@@ -60,7 +60,7 @@ export class LocalEtcd {
   }
 }
 
-/** Judges the etcd members of all nodes, which are labelled with the nodes' names. Pure. */
+/** Evaluates the etcd members of all nodes, which are labelled with the nodes' names. Pure. */
 function judgeLocalEtcd(seen: ClusterSeen): EtcdFindings {
   const { members, voters, versions } = judge(seen);
   const isUnreachable = answersOf(seen).length === 0;
@@ -115,7 +115,7 @@ function merge(seen: ServiceSeen, { problems, unsafe, cautions }: EtcdFindings):
   };
 }
 
-/** The member stays reachable, so that a primary whose etcd is down is never stopped without a switchover. */
+/** Marks a member as unhealthy but still reachable, so that a primary whose etcd is down is never stopped without a switchover. */
 function withProblem(member: MemberSeen, problem: EtcdProblem | undefined): MemberSeen {
   if (problem === undefined || member.answer.kind === 'silent') return member;
   if (problem.isDenied === true)

@@ -46,7 +46,7 @@ describe('bad input gives one sentence and code 1:', () => {
   });
 });
 
-it('help is an answer, names Patroni’s port, and takes no password', async () => {
+it('help succeeds, names Patroni’s port, and offers no password option', async () => {
   const { code, out } = await run('check', '--help');
   expect(code).toBe(0);
   expect(out).toContain('http://127.0.0.1:8008');

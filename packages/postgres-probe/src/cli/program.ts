@@ -8,7 +8,7 @@ import { defaultPort } from '../transport/address.js';
 import { connect, ownOptions, type Variables } from './settings.js';
 import { throughLeader } from './through-leader.js';
 
-/** Runs a command line and answers with the exit code. Bad input gives one sentence and code 1. */
+/** Runs the command line and returns the exit code. Invalid input prints one sentence and returns 1. */
 export function runProgram(
   args: readonly string[],
   around: ProgramContext,
@@ -23,7 +23,7 @@ export function runProgram(
       const clients = await connect(typed, variables);
       return 'kind' in clients ? clients : throughLeader(clients);
     },
-    // To walk through indexes is for `check`, not for every second.
+    // Checking indexes is expensive, so `check` does it and `watch` does not.
     look: async (clients, limits) =>
       judge(await look(clients, { ...limits, order: limits.how === 'once' ? 'yes' : 'no' })),
     wording: {

@@ -22,7 +22,7 @@ export const ownOptions: readonly (readonly [string, string])[] = [
 /** The variables that PostgreSQL's own programs read. */
 export type Variables = Readonly<Partial<Record<'PGUSER' | 'PGPASSWORD', string>>>;
 
-/** Clients for what was typed; opens nothing but the files that are named. */
+/** Creates a client for each address on the command line. It reads the named files but opens no connection. */
 export async function connect(
   { addresses, options, timeoutMs }: ProbeArguments,
   variables: Variables,
@@ -62,7 +62,7 @@ async function passwordOf(
   return password === undefined || password === '' ? {} : { password };
 }
 
-/** PostgreSQL is asked over TLS where certificates are given, also beside a Patroni that speaks plain HTTP. */
+/** Uses TLS for PostgreSQL if certificates are given, even if Patroni uses plain HTTP. */
 function encryption(scheme: 'http' | 'https', tls: Tls): { readonly tls?: Tls } {
   return scheme === 'https' || Object.keys(tls).length > 0 ? { tls } : {};
 }

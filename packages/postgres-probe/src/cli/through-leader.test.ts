@@ -24,14 +24,14 @@ function three(answer: (at: number) => Error | null): {
 const readOnly = new PostgresRefused(asked, '25006', 'read-only');
 const write = { key: 'k', value: 'v' };
 
-it('a write goes on from standbys to the leader, and the next one begins there', async () => {
+it('a write moves on from standbys to the primary, and the next one starts there', async () => {
   const { clients, tried } = three((at) => (at === 2 ? null : readOnly));
   await clients[0]?.writeKey(write);
   await clients[1]?.writeKey(write);
   expect(tried).toEqual([0, 1, 2, 2]);
 });
 
-it('a write that got no answer is not made a second time, and the next one begins elsewhere', async () => {
+it('a write without a response is not repeated, and the next one starts at another member', async () => {
   const silent = new MemberSilent(asked, 'deadline', 1, null);
   const { clients, tried } = three((at) => (at === 0 ? silent : null));
   await expect(clients[0]?.writeKey(write)).rejects.toBe(silent);

@@ -2,12 +2,12 @@ import type { CallOptions } from '@moult/member-probe';
 import type { PostgresClient } from '../client/client.js';
 import { PostgresRefused } from '../client/refusal.js';
 
-/** Of a standby: https://www.postgresql.org/docs/current/errcodes-appendix.html (read_only_sql_transaction) */
+/** The SQLSTATE of a write to a standby (read_only_sql_transaction): https://www.postgresql.org/docs/current/errcodes-appendix.html */
 const readOnly = '25006';
 
 /**
- * The same clients, each of which writes through whichever member takes writes, as an application does that knows them all. The
- * one that did so last is tried first.
+ * Wraps the clients so that each writes through the current primary, like an application with a multi-host connection. The last known
+ * primary is tried first.
  */
 export function throughLeader(clients: readonly PostgresClient[]): readonly PostgresClient[] {
   let last = 0;
@@ -24,7 +24,7 @@ export function throughLeader(clients: readonly PostgresClient[]): readonly Post
       } catch (failed) {
         more.signal?.throwIfAborted();
         error = failed;
-        // Silence may be a write that was made, and a second one would hide it.
+        // Retry only on a standby's refusal. After any other error the write may have succeeded, and a retry would hide that.
         if (!(failed instanceof PostgresRefused && failed.code === readOnly)) {
           last = (at + 1) % clients.length;
           throw failed;

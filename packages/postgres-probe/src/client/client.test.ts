@@ -6,7 +6,7 @@ import { postgresClient, type PostgresClient } from './client.js';
 
 const nobody: Transport = { label: 'pg-1', request: () => Promise.reject(new Error('nobody there')) };
 
-/** A Patroni that answers by hand, and what it was asked. */
+/** A client of a fake Patroni with one fixed response, and the requests that it received. */
 function patroni(status: number, said: unknown): { client: PostgresClient; asked: TransportRequest[] } {
   const asked: TransportRequest[] = [];
   const body = async function* (): AsyncGenerator<Uint8Array> {
@@ -26,7 +26,7 @@ function patroni(status: number, said: unknown): { client: PostgresClient; asked
 }
 
 describe('Patroni', () => {
-  it('is read as versions 3 and 4 answer', async () => {
+  it('responses of versions 3 and 4 are parsed', async () => {
     const own = { name: 'pg-1', scope: 'shop', version: '4.0.7' };
     const { client } = patroni(200, { state: 'running', role: 'primary', pause: true, patroni: own });
     expect(await client.patroni()).toEqual({ ...own, state: 'running', paused: true, unlocked: false });
@@ -61,7 +61,7 @@ describe('Patroni', () => {
     expect(await patroni(200, { members }).client.members()).toMatchObject([{ name: 'a', mayLead }]);
   });
 
-  it('gets the password with changes alone, and no error repeats it', async () => {
+  it('gets the password only with changes, and no error contains it', async () => {
     const { client, asked } = patroni(401, 'no auth');
     const failed = await client.changeSettings({ ttl: 30 }).catch((error: unknown) => error);
     await client.settings().catch(() => null);
@@ -73,7 +73,7 @@ describe('Patroni', () => {
     expect(JSON.stringify(failed) + String(failed)).not.toMatch(/not-a-secret|b3BlcmF0b3I6/);
   });
 
-  it('that answers something else is unreadable, with the field', async () => {
+  it('with an invalid response is unreadable, and the error names the field', async () => {
     await expect(patroni(200, { state: 'running' }).client.patroni()).rejects.toThrow(/field patroni/);
   });
 });
@@ -107,19 +107,19 @@ describe('PostgreSQL', () => {
       deadlineMs,
     });
 
-  it('that takes the connection and says nothing is silent within the deadline', async () => {
+  it('that accepts the connection and never responds times out', async () => {
     const client = clientOf(await answering(() => undefined), undefined, 100);
     const error = await client.status().catch((failed: unknown) => failed);
     expect(error).toBeInstanceOf(MemberSilent);
     expect(error).toMatchObject({ why: 'deadline', reason: 'no answer within 100 ms (PostgreSQL, status)' });
   });
 
-  it('without TLS is not asked in the open where certificates are given', async () => {
+  it('without TLS is not queried in plain text if certificates are given', async () => {
     const port = await answering((socket) => socket.write('N'));
     await expect(clientOf(port, { ca: '' }).status()).rejects.toThrow(/does not support SSL/);
   });
 
-  it('that asks for a password says so, and none is looked for elsewhere', async () => {
+  it('that requires a password gives an error, and none is read from the environment', async () => {
     // AuthenticationCleartextPassword, https://www.postgresql.org/docs/current/protocol-message-formats.html
     const port = await answering((socket) => socket.write(Buffer.from('520000000800000003', 'hex')));
     const error = await clientOf(port)

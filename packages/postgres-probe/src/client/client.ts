@@ -15,15 +15,15 @@ import {
 import { type DatabaseAccess, inSession, type SessionOptions } from './session.js';
 import { type DatabaseStatus, readStatus } from './status.js';
 
-/** The two that make a member: its PostgreSQL, and the Patroni that runs it. */
+/** How to reach one member's PostgreSQL and the Patroni that manages it. */
 export interface ClientOptions {
   readonly database: DatabaseAccess;
   readonly patroni: Pick<PatroniAccess, 'transport' | 'login'>;
-  /** Milliseconds until an unanswered question is given up; 2000 unless given. */
+  /** The default deadline of a call, in milliseconds. Default: 2000. */
   readonly deadlineMs?: number;
 }
 
-/** Asks one member. Nothing is kept open between two questions. */
+/** A client of one member. It keeps no connection open between calls. */
 export interface PostgresClient {
   readonly label: string;
   status(more?: CallOptions): Promise<DatabaseStatus>;
@@ -33,11 +33,11 @@ export interface PostgresClient {
   changeSettings(change: ClusterSettings, more?: CallOptions): Promise<ClusterSettings>;
   switchOver(names: { readonly from: string; readonly to: string }, more?: CallOptions): Promise<void>;
   /**
-   * Walks through indexes, which takes as long as reading them: the deadline grows with their size. Those in `passed`, by their oid, are not
-   * read again, and each that is in order is added.
+   * Checks the sort order of a database's indexes. It reads them completely, so the deadline grows with their size. Indexes whose oid is in
+   * `passed` are skipped, and each correct one is added to it.
    */
   order(database: string, more?: CallOptions & { readonly passed?: Set<number> }): Promise<IndexOrder>;
-  /** Keys of the table `moult.keys`, as this member has them itself. */
+  /** Reads keys from this member's own copy of the table `moult.keys`. */
   readKeys(prefix: string, more?: CallOptions): Promise<readonly KeyValue[]>;
   writeKey(write: { readonly key: string; readonly value: string }, more?: CallOptions): Promise<void>;
   writeKeyOnce(

@@ -6,7 +6,7 @@ import { type DatabaseAccess, inSession, type Session, type SessionOptions } fro
 export interface KeyValue {
   readonly key: string;
   readonly value: string;
-  /** Where the log stood right before it was written, in bytes. */
+  /** The WAL position just before the row was written, in bytes. */
   readonly position: number;
 }
 
@@ -16,7 +16,7 @@ const rows = z.array(
 const begun = z.tuple([z.object({ pid: z.number().int(), absent: z.boolean() })]);
 const columns = `key, value, (position - '0/0')::text as position`;
 
-/** Writes the value, over another one if need be. Answers when the commit is acknowledged. */
+/** Inserts or overwrites a key. Resolves when the commit is acknowledged. */
 export function writeKey(
   access: DatabaseAccess,
   { key, value }: Pick<KeyValue, 'key' | 'value'>,
@@ -31,7 +31,7 @@ export function writeKey(
   });
 }
 
-/** Writes the value unless the key exists, and answers with what stands there then. */
+/** Inserts a key unless it exists, and returns the stored row. */
 export function writeKeyOnce(
   access: DatabaseAccess,
   { key, value }: Pick<KeyValue, 'key' | 'value'>,
@@ -44,14 +44,14 @@ export function writeKeyOnce(
   });
 }
 
-/** Done when there is none, too. */
+/** Deletes a key. A missing key is not an error. */
 export function deleteKey(access: DatabaseAccess, key: string, options: SessionOptions): Promise<void> {
   return changing(access, options, async (query) => {
     await query('delete from moult.keys where key = $1', [key]);
   });
 }
 
-/** All keys that begin so, as this member has them. */
+/** Reads all keys with a prefix from this member's own data. */
 export async function readKeys({ query }: Session, prefix: string): Promise<readonly KeyValue[]> {
   const [table] = await query(`select to_regclass('moult.keys') is not null as there`);
   if (!z.object({ there: z.boolean() }).parse(table).there) return [];
@@ -61,8 +61,8 @@ export async function readKeys({ query }: Session, prefix: string): Promise<read
 }
 
 /**
- * A commit that waits for a synchronous standby goes on waiting when its client has left, and keeps its connection: a few
- * minutes of tries would take all that the server has. So whoever gives up ends the session that waits.
+ * Runs a change, and terminates its backend if the call fails. A commit that waits for a synchronous standby keeps its connection after the
+ * client has left, so a few minutes of retries would exhaust max_connections.
  */
 async function changing<T>(
   access: DatabaseAccess,
@@ -93,12 +93,12 @@ async function createTable(query: Session['query']): Promise<void> {
     key text primary key, value text not null, position pg_lsn not null default pg_current_wal_insert_lsn())`);
 }
 
-/** As long as a login takes on a busy member; whoever gave up waits for it. */
+/** The deadline for terminating a backend (ms): about one login on a busy member. The failed call waits for it. */
 const closeMs = 500;
 
 async function endSession(access: DatabaseAccess, pid: number, { asked }: SessionOptions): Promise<void> {
   const limits: CallOptions & { readonly deadlineMs: number } = { deadlineMs: closeMs };
-  // A session that ended by itself, or a member that is gone, needs no end.
+  // Ignore errors: the session may have ended already, or the member may be down.
   await inSession(access, { ...limits, asked }, ({ query }) =>
     query('select pg_terminate_backend($1)', [pid]),
   ).catch(() => undefined);

@@ -11,11 +11,11 @@ export const databasePort = 5432;
 /** The port of Patroni's REST API on the images. */
 export const patroniPort = 8008;
 
-/** Names of the secrets that the image expects beside the certificates, which are those of its etcd. */
+/** The names of the password secrets that the image expects. Its certificates have etcd's secret names. */
 export const passwordNames = {
   superuser: 'superuser-password',
   replication: 'replication-password',
-  /** Of Patroni's REST API. */
+  /** The password of Patroni's REST API. */
   api: 'api-password',
 } as const;
 

@@ -18,14 +18,14 @@ const keysOf = `select i.indrelid::regclass || coalesce(' where ' || pg_get_expr
     and o.oid = a.amopopr and n.oid = o.oprnamespace
   order by one.at`;
 
-/** Leaves PostgreSQL no other way to sorted rows than an index that has them so. */
+/** Planner settings that leave an index scan as the only way to get sorted rows. */
 const onlyByIndex = `set enable_seqscan = off; set enable_bitmapscan = off; set enable_sort = off; set enable_incremental_sort = off;
   set max_parallel_workers_per_gather = 0`;
 
 /**
- * Reads the rows in the order of an index, and compares each with the one before as this member sorts. Unlike amcheck it does not see what the
- * index keeps of rows that are gone, and PostgreSQL may read another index with the same keys, which the same locales have sorted. `unread`: it
- * would sort the rows itself, which says nothing about an index.
+ * Checks an index by reading the rows in index order and comparing neighbours under this member's collation. Unlike amcheck, it does not
+ * see entries of dead rows, and PostgreSQL may scan another index with the same keys and locale. Returns `unread` if the plan sorts the
+ * rows itself, which proves nothing.
  */
 export async function compareNeighbours(
   { query }: Session,

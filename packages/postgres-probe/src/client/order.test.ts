@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { readOrder, type WithSession } from './order.js';
 import type { Session } from './session.js';
 
-/** A database with these indexes, by their pages; `check` is what happens when one is read. */
+/** A fake database with indexes of these sizes in pages. `check` is called when an index is read. */
 function database(pages: readonly number[], check: (index: number) => void): WithSession & { ms: number[] } {
   const query: Session['query'] = (text, [index] = []) =>
     Promise.resolve().then(() => {
@@ -21,7 +21,7 @@ function database(pages: readonly number[], check: (index: number) => void): Wit
 }
 
 describe('the order of indexes', () => {
-  it('is read once for each, although the connection breaks', async () => {
+  it('is checked once per index, even if the connection breaks', async () => {
     const read: number[] = [];
     const breaking = database([1, 1, 1], (index) => {
       read.push(index);
@@ -33,7 +33,7 @@ describe('the order of indexes', () => {
     expect(read).toEqual([0, 1, 1, 2]);
   });
 
-  it('may take longer where indexes are large, and no longer than a timer can wait', async () => {
+  it('gets a longer deadline for large indexes, within the limit of a timer', async () => {
     const large = database([...Array.from({ length: 20 }, () => 10), 5_000_000, 2 ** 40], () => undefined);
     expect(await readOrder(large, new Set())).toEqual({ kind: 'right' });
     expect(large.ms).toEqual([0, 200, 86_400_000]);

@@ -9,15 +9,15 @@ export type IndexOrder =
   | { readonly kind: 'wrong'; readonly index: string; readonly says: string }
   | { readonly kind: 'unread'; readonly because: string };
 
-/** Works in a session of its own, which may take so many milliseconds more than a short question. */
+/** Runs work in a new session whose deadline is extended by `moreMs` milliseconds. */
 export type WithSession = <T>(moreMs: number, work: (session: Session) => Promise<T>) => Promise<T>;
 
 /** ERRCODE_INDEX_CORRUPTED. */
 const corrupted = 'XX002';
 
 /**
- * amcheck says this before it has compared anything, so it says nothing about the order. Since 15.20 it is said of every index on `char(n)` that
- * an earlier version has built: https://www.postgresql.org/message-id/E1xEGHN-00000000cfl-0CKK%40gemulon.postgresql.org
+ * An amcheck error that comes before any comparison, so it says nothing about the order. Since 15.20, it occurs for every index on
+ * `char(n)` built by an earlier version: https://www.postgresql.org/message-id/E1xEGHN-00000000cfl-0CKK%40gemulon.postgresql.org
  */
 const notCompared = /deduplication is safe/;
 
@@ -27,9 +27,9 @@ const indexes = z.array(z.object({ id: z.number(), name: z.string(), pages: z.nu
 type Index = z.infer<typeof indexes>[number];
 
 /**
- * Text in the order of C is in the order of its bytes, whatever the version of the locales. Text in these other types is in the order of the
- * database, which PostgreSQL does not note of the index: https://www.postgresql.org/docs/current/catalog-pg-index.html. The check reads the
- * pages of the index and of its table.
+ * Lists the B-tree indexes whose order depends on a locale, with the pages of index and table that the check reads. The C collation sorts
+ * by bytes and is excluded. Text inside jsonb, records, arrays and ranges uses the database's collation, which pg_index does not record:
+ * https://www.postgresql.org/docs/current/catalog-pg-index.html
  */
 const sortedByLocale = `select c.oid as id, c.oid::regclass::text as name,
     coalesce((pg_relation_size(c.oid) + pg_relation_size(i.indrelid)) / 8192, 0)::float8 as pages
@@ -41,21 +41,21 @@ const sortedByLocale = `select c.oid as id, c.oid::regclass::text as name,
     and o.opcintype = any ('{jsonb,record,anyarray,anyrange,anymultirange}'::regtype[]::oid[])))
   order by pages`;
 
-/** So many indexes share a session: a login for each would take longer than reading the small ones. */
+/** The number of indexes per session. A login for each would take longer than checking a small index. */
 const together = 20;
 
-/** 8 MB a second, which slow volumes reach too. */
+/** The deadline per page corresponds to 8 MB a second, which even slow volumes reach. */
 const msPerPage = 1;
 
-/** The longest deadline, for a timer of Node.js ends at once when it is set for more than 24 days. */
+/** The longest deadline. A Node.js timer fires at once if it is set for more than 24 days. */
 const dayMs = 86_400_000;
 
 /**
- * Walks through every index whose order depends on a locale, the small ones first, and stops at the first that is wrong. It works
- * on a standby, so a member is known to be good before it leads. Needs the extension amcheck where there is such an index:
+ * Checks every index whose order depends on a locale, smallest first, and stops at the first wrong one. It works on a standby, so a member
+ * is verified before it becomes primary. It needs the amcheck extension if such an index exists:
  * https://www.postgresql.org/docs/current/amcheck.html
  *
- * Indexes in `passed` are not read again, and each that is in order is added, so that a walk that was cut off can go on.
+ * Indexes in `passed` are skipped and correct ones are added, so an interrupted check can resume.
  */
 export async function readOrder(withSession: WithSession, passed: Set<number>): Promise<IndexOrder> {
   const { affected, check } = await withSession(0, async ({ query }) => ({
@@ -73,7 +73,7 @@ export async function readOrder(withSession: WithSession, passed: Set<number>): 
     const some = left.slice(at, at + together);
     const ms = some.reduce((sum, { pages }) => sum + pages * msPerPage, 0);
     const found = await withSession(Math.min(ms, dayMs), async (session) => {
-      // A large index takes longer than a database or a role may allow others.
+      // Checking a large index may exceed the statement_timeout of the database or role.
       await session.query('set statement_timeout = 0');
       for (const index of some) {
         const order = await readIndex(session, check, index);

@@ -12,29 +12,29 @@ import {
 import { z } from 'zod';
 import { PatroniRefused } from './refusal.js';
 
-/** How one member's Patroni is asked. */
+/** How to reach one member's Patroni REST API. */
 export interface PatroniAccess {
   readonly transport: Transport;
-  /** For changes, where `restapi.authentication` is set; questions need none. */
+  /** The login for changes, if `restapi.authentication` is set. Reads need none. */
   readonly login?: { readonly name: string; readonly password: string };
   readonly deadlineMs: number;
 }
 
-/** What a member's Patroni says of itself. */
+/** The status that a member's Patroni reports about itself. */
 export interface PatroniStatus {
   readonly name: string;
   /** The name of its cluster. */
   readonly scope: string;
   readonly version: string;
-  /** Of PostgreSQL, as Patroni has it: `running`, `starting`, `creating replica`, … */
+  /** PostgreSQL's state according to Patroni: `running`, `starting`, `creating replica`, … */
   readonly state: string;
-  /** Nobody takes over by itself, in the whole cluster. */
+  /** Whether automatic failover is paused for the whole cluster. */
   readonly paused: boolean;
-  /** Nobody holds the leader's lock, or the store that keeps it does not answer. */
+  /** True if no member holds the leader lock, or the store that keeps it is unreachable. */
   readonly unlocked: boolean;
   /** Present while the primary cannot reach the store, and stays primary because of `failsafe_mode`. */
   readonly failsafe?: true;
-  /** Settings with a new value that PostgreSQL takes when it is started again; before Patroni 4 they have no names. Absent: none. */
+  /** The settings whose new value needs a PostgreSQL restart; before Patroni 4 the list is empty. Omitted if no restart is pending. */
   readonly pendingRestart?: readonly string[];
 }
 
@@ -61,13 +61,13 @@ const own: z.ZodType<PatroniStatus> = z
     }),
   }));
 
-/** A member as a Patroni has it on its list, which all of them share. */
+/** An entry of Patroni's cluster-wide member list. */
 export interface ListedMember {
   readonly name: string;
   /** `leader`, `sync_standby`, `quorum_standby` or `replica`. */
   readonly role: string;
   readonly state: string;
-  /** Of its PostgreSQL, `host:port`. */
+  /** The address of the member's PostgreSQL, as `host:port`. */
   readonly address: string;
   /** False with the tag `nofailover`, or with a `failover_priority` of 0 or less. */
   readonly mayLead: boolean;
@@ -96,7 +96,7 @@ const listed: z.ZodType<readonly ListedMember[]> = z
     })),
   );
 
-/** As Patroni reads the tags itself: https://github.com/patroni/patroni/blob/master/patroni/tags.py */
+/** Whether tags bar a member from failover, by Patroni's own logic: https://github.com/patroni/patroni/blob/master/patroni/tags.py */
 function isBarred(tags: Readonly<Record<string, unknown>> = {}): boolean {
   const { nofailover, failover_priority: priority } = tags;
   if (nofailover !== undefined && nofailover !== null) return Boolean(nofailover);
@@ -108,7 +108,7 @@ export type ClusterSettings = Readonly<Record<string, unknown>>;
 
 const settings: z.ZodType<ClusterSettings> = z.record(z.string(), z.unknown());
 
-/** What the member's Patroni says of itself. Its health pages are not asked: they say yes of a replica that will never catch up. */
+/** Reads a member's Patroni status. The health endpoints are not used, because they accept a replica that will never catch up. */
 export function patroniStatus(access: PatroniAccess, options: CallOptions): Promise<PatroniStatus> {
   return ask(access, { method: 'GET', path: '/patroni' }, options, own);
 }
@@ -150,7 +150,7 @@ export async function checkWriteAccess(access: PatroniAccess, options: CallOptio
   }
 }
 
-/** The members that it knows. One that is away is on the list until its time to live has passed. */
+/** Reads Patroni's member list. An absent member stays on it until its TTL expires. */
 export function patroniMembers(
   access: PatroniAccess,
   options: CallOptions,
@@ -158,12 +158,12 @@ export function patroniMembers(
   return ask(access, { method: 'GET', path: '/cluster' }, options, listed);
 }
 
-/** The settings of the cluster. */
+/** Reads Patroni's dynamic configuration. */
 export function patroniSettings(access: PatroniAccess, options: CallOptions): Promise<ClusterSettings> {
   return ask(access, { method: 'GET', path: '/config' }, options, settings);
 }
 
-/** Changes these settings and leaves the others; null takes one away. */
+/** Patches Patroni's dynamic configuration. Null removes a setting. */
 export function changeSettings(
   access: PatroniAccess,
   change: ClusterSettings,
@@ -172,7 +172,7 @@ export function changeSettings(
   return ask(access, { method: 'PATCH', path: '/config', body: change }, options, settings);
 }
 
-/** Has the leader hand over; answers when the other leads, or when Patroni has given up. */
+/** Requests a switchover. Resolves when the candidate leads, and rejects if Patroni gives up. */
 export async function switchOver(
   access: PatroniAccess,
   { from, to }: { readonly from: string; readonly to: string },

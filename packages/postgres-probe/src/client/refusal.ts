@@ -1,6 +1,6 @@
 import { type Asked, type Heard, MemberRefused } from '@moult/member-probe';
 
-/** PostgreSQL answered, and the answer is an error. Codes: https://www.postgresql.org/docs/current/errcodes-appendix.html */
+/** An error response from PostgreSQL. Codes: https://www.postgresql.org/docs/current/errcodes-appendix.html */
 export class PostgresRefused extends MemberRefused {
   override readonly name = 'PostgresRefused';
   /** SQLSTATE, five characters. */
@@ -11,16 +11,16 @@ export class PostgresRefused extends MemberRefused {
     this.code = code;
   }
 
-  /** Class 28 is a login that failed; 42501 is a right that is missing. */
+  /** SQLSTATE class 28 is failed authentication, and 42501 is a missing privilege. */
   override get heard(): Heard | undefined {
     return this.code.startsWith('28') || this.code === '42501' ? 'no-rights' : undefined;
   }
 }
 
-/** Patroni answered, and the answer is no. */
+/** An error response from Patroni's REST API. */
 export class PatroniRefused extends MemberRefused {
   override readonly name = 'PatroniRefused';
-  /** HTTP's. */
+  /** The HTTP status code. */
   readonly status: number;
 
   constructor(asked: Asked, status: number, says: string) {

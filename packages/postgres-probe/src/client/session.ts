@@ -11,35 +11,35 @@ import {
 import { Client, type ClientConfig, DatabaseError } from 'pg';
 import { PostgresRefused } from './refusal.js';
 
-/** Where a member's PostgreSQL listens, and who asks it. */
+/** The address and credentials of a member's PostgreSQL. */
 export interface DatabaseAccess {
-  /** Compared with the certificate even where `dial` leads there. */
+  /** The host name, which the certificate must match even if `dial` makes the connection. */
   readonly host: string;
   readonly port: number;
   readonly user: string;
-  /** Absent where none is asked for. */
+  /** Omit if the server requires no password. */
   readonly password?: string;
-  /** Its schema `moult` holds what the probe writes. */
+  /** The database whose schema `moult` holds the probe's writes. */
   readonly database: string;
-  /** Opens the stream that PostgreSQL is spoken on; TCP to host and port unless given. */
+  /** Opens the connection to PostgreSQL. Default: TCP to `host` and `port`. */
   readonly dial?: Dial;
-  /** PostgreSQL is asked in the open unless given. */
+  /** Omit to connect without TLS. */
   readonly tls?: Tls;
 }
 
-/** One question on a connection of its own. */
+/** A short-lived connection to PostgreSQL. */
 export interface Session {
-  /** Answers with the rows, as objects by column. */
+  /** Runs a statement and returns its rows as objects keyed by column. */
   readonly query: (text: string, values?: readonly unknown[]) => Promise<readonly unknown[]>;
 }
 
-/** A question to one member. */
+/** The deadline of a session, and its description for error messages. */
 export interface SessionOptions extends CallOptions {
   readonly asked: Asked;
   readonly deadlineMs: number;
 }
 
-/** Logs in, asks and leaves, all of it within the deadline. What PostgreSQL itself says no to is a `PostgresRefused`. */
+/** Connects, runs `work` and disconnects, all within the deadline. PostgreSQL's own errors become `PostgresRefused`. */
 export function inSession<T>(
   access: DatabaseAccess,
   options: SessionOptions,
@@ -49,7 +49,7 @@ export function inSession<T>(
   return withinDeadline(asked, options, async (signal) => {
     const stream = access.dial === undefined ? new Socket() : connected(await access.dial(signal));
     const client = new Client(configOf(access, asked, stream));
-    // Whoever waits for an answer hears of the error; without a listener it would end the process.
+    // A pending query receives the error itself. Without this listener, the error would crash the process.
     client.on('error', ignore);
     const giveUp = (): void => void stream.destroy();
     signal.addEventListener('abort', giveUp, { once: true });
@@ -63,7 +63,7 @@ export function inSession<T>(
       return await work({ query });
     } finally {
       signal.removeEventListener('abort', giveUp);
-      // A goodbye, or the member's log has a broken connection for every question.
+      // Disconnect cleanly, or the server logs a broken connection for every session.
       client.end().catch(ignore);
     }
   });
@@ -89,7 +89,7 @@ function configOf(
     application_name: 'postgres-probe',
     stream: () => stream,
     ssl: tls ?? false,
-    // As a function: a text that is missing would be looked for in the environment and in the home folder.
+    // A function, because `pg` would look up a missing password in the environment and in ~/.pgpass.
     password: () => {
       if (password !== undefined) return password;
       throw new PostgresRefused(asked, '28P01', 'it asks for a password, and none was given');
@@ -97,7 +97,7 @@ function configOf(
   };
 }
 
-/** `pg` connects its stream itself and waits for the event; this one is connected already. */
+/** Makes an open stream look like a new socket, because `pg` calls `connect` and waits for the event. */
 function connected(stream: Duplex): Duplex {
   const same = (): Duplex => stream;
   const connect = (): Duplex => {

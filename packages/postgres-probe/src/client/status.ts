@@ -3,58 +3,58 @@ import { z } from 'zod';
 import { PostgresRefused } from './refusal.js';
 import type { Session, SessionOptions } from './session.js';
 
-/** The connection by which a standby receives the log. Fields are null where the user may not see them. */
+/** A standby's WAL receiver. Fields are null if the user may not see them. */
 export interface Receiver {
-  /** `streaming` while it follows. */
+  /** `streaming` while the standby follows its primary. */
   readonly status: string | null;
   readonly timeline: number | null;
-  /** The member that sends, `host:port`, as the standby's own settings name it. */
+  /** The sending member as `host:port`, from the standby's own settings. */
   readonly sender: string | null;
-  /** How far it has received and flushed, in bytes of the log. */
+  /** The WAL position that the standby has received and flushed, in bytes. */
   readonly received: number | null;
-  /** Since the last word of the sender. A leader that has nothing to write is silent for half a minute. */
+  /** Milliseconds since the sender's last message. An idle primary may send nothing for half a minute. */
   readonly silentMs: number | null;
 }
 
-/** What a member's PostgreSQL says of itself. */
+/** The status that a member's PostgreSQL reports about itself. */
 export interface DatabaseStatus {
-  /** Made by initdb, and the same on every copy. */
+  /** The system identifier, which initdb creates and every replica shares. */
   readonly system: string;
   readonly version: string;
   readonly recovering: boolean;
   readonly timeline: number;
   readonly history: History;
-  /** How far it has written, or replayed while it recovers, in bytes of the log. */
+  /** The WAL position in bytes: written on a primary, replayed on a standby. */
   readonly position: number;
   readonly receiver: Receiver | null;
-  /** Who receives the log from it. `sync` is `sync` or `quorum` for those that commits wait for. */
+  /** The standbys that stream from this member. `sync` is `sync` or `quorum` for those that commits wait for. */
   readonly standbys: readonly {
     readonly name: string;
     readonly state: string | null;
     readonly sync: string | null;
   }[];
-  /** Slots keep the log for standbys; `lost` says that it is gone. */
+  /** The physical replication slots. `wal` is `lost` if a slot's WAL has been removed. */
   readonly slots: readonly { readonly name: string; readonly wal: string | null }[];
-  /** The names of its logical replication slots, without temporary ones. Absent: not known. */
+  /** The names of the logical replication slots, except temporary ones. Omitted if unknown. */
   readonly logicalSlots?: readonly string[];
-  /**
-   * Databases whose indexes were written by another version of the locales than the one here: by that of the database, or by that of
-   * collations which columns name.
-   */
+  /** The databases whose recorded collation version, of the database or of collations that columns use, differs from this member's. */
   readonly collations: readonly {
     readonly database: string;
     readonly written: string | null;
     readonly here: string | null;
-    /** False where the version of the database itself is the one here, and only that of such collations differs. Absent: not known. */
+    /** False if only the version of column collations differs, not that of the database. Omitted if unknown. */
     readonly ofDatabase?: boolean;
   }[];
-  /** Whether a program of the image rebuilds such indexes when this member leads. Absent: not known. */
+  /** Whether the image's index rebuilder is connected, which rebuilds such indexes while this member is primary. Omitted if unknown. */
   readonly rebuildsIndexes?: boolean;
   readonly checksums: 'on' | 'off';
   readonly damagedPages: number;
-  /** The file of the log that could not be archived since another one was; null where all were, or nothing is archived. */
+  /** The WAL file whose archiving failed after the last success. Null if there is none or archiving is off. */
   readonly failedArchive?: string | null;
-  /** Major versions whose files lie beside those in use and could be started. Absent: none, or nobody may look. */
+  /**
+   * Other major versions whose data files are still on the volume and could be started. Omitted if there are none or the user may not
+   * check.
+   */
   readonly kept?: readonly number[];
 }
 
@@ -86,15 +86,15 @@ const status: z.ZodType<Omit<DatabaseStatus, 'history' | 'kept'>> = z.object({
   failedArchive: text,
 });
 
-/** A digest of the history of its timeline: two members that parted have two. */
+/** A digest of the member's timeline history. It differs between members that have diverged. */
 export type History =
   | { readonly kind: 'read'; readonly digest: string }
   | { readonly kind: 'unread'; readonly because: string };
 
 /**
- * All of it in one statement. Functions of the control file need `pg_monitor`. Versions of collations are recorded for each
- * database since PostgreSQL 15, but for template0. Those of collations that columns name can only be read in their own database, but all of
- * one library change together: one of each, where this is asked, stands for all (`unicode` is newer than PostgreSQL 15).
+ * Reads the whole status in one statement. The control file functions need `pg_monitor`. Since PostgreSQL 15, each database except
+ * template0 records its collation version. The versions of column collations are readable only within their database, but all collations of
+ * one provider change together, so one per provider is sampled (not `unicode`, which is newer than PostgreSQL 15).
  */
 const statusQuery = `with named as (select string_agg(collversion, ', ' order by collprovider) as written,
     string_agg(pg_collation_actual_version(oid), ', ' order by collprovider) as here
@@ -133,7 +133,7 @@ select json_build_object(
     where current_setting('archive_mode') <> 'off' and last_failed_time > coalesce(last_archived_time, '-infinity'))
 ) as said`;
 
-/** Asks in one session for everything that a member knows of itself. */
+/** Reads a member's status, timeline history and retained major versions in one session. */
 export async function readStatus({ query }: Session, { asked }: SessionOptions): Promise<DatabaseStatus> {
   const [row] = await query(statusQuery);
   const read = z.object({ said: status }).safeParse(row);
@@ -142,7 +142,7 @@ export async function readStatus({ query }: Session, { asked }: SessionOptions):
     throw new MemberUnreadable(asked, `field ${issue?.path.join('.') ?? '?'}: ${issue?.message ?? '?'}`);
   }
   const { said } = read.data;
-  // A standby that does not receive knows its timeline from its last checkpoint, which may be of the one before.
+  // Prefer the receiver's timeline. The last checkpoint of a standby may still be on the previous one.
   const timeline = said.receiver?.timeline ?? said.timeline;
   const history = await readHistory(query, timeline);
   const kept = await readKept(query);
@@ -150,8 +150,8 @@ export async function readStatus({ query }: Session, { asked }: SessionOptions):
 }
 
 /**
- * Moult's images have a folder for each major version. Files that were linked into those of a later one have no control file any more, and
- * must not be started. https://www.postgresql.org/docs/current/pgupgrade.html
+ * Lists other major versions with startable data. Moult's images have one data folder per major version. A folder whose files pg_upgrade
+ * has linked has no control file and must not be started. https://www.postgresql.org/docs/current/pgupgrade.html
  */
 const keptQuery = `with here as (select current_setting('data_directory') as own)
   select one as major from here, pg_ls_dir(case when own ~ '/[0-9]+$' then regexp_replace(own, '/[0-9]+$', '') else own end) as one
@@ -171,7 +171,10 @@ async function readKept(query: Session['query']): Promise<readonly number[]> {
 
 const digestRow = z.object({ digest: z.string() });
 
-/** The first timeline has no history. https://www.postgresql.org/docs/current/continuous-archiving.html#BACKUP-TIMELINES */
+/**
+ * Reads the digest of a timeline's history file. Timeline 1 has none.
+ * https://www.postgresql.org/docs/current/continuous-archiving.html#BACKUP-TIMELINES
+ */
 async function readHistory(query: Session['query'], timeline: number): Promise<History> {
   if (timeline === 1) return { kind: 'read', digest: 'first' };
   const file = `pg_wal/${timeline.toString(16).toUpperCase().padStart(8, '0')}.history`;
@@ -179,7 +182,7 @@ async function readHistory(query: Session['query'], timeline: number): Promise<H
     const [row] = await query('select md5(pg_read_file($1)) as digest', [file]);
     return { kind: 'read', digest: digestRow.parse(row).digest };
   } catch (error) {
-    // The user may not read it, or the member is about to fetch it: what is not known is not the same as anything.
+    // The user may lack the privilege, or the member may not have fetched the file yet. An unread history equals no other.
     if (error instanceof PostgresRefused) return { kind: 'unread', because: reasonOf(error) };
     throw error;
   }

@@ -7,8 +7,8 @@ import type { Tls } from '@moult/member-probe';
 const sslRequest = Buffer.from([0, 0, 0, 8, 0x04, 0xd2, 0x16, 0x2f]);
 
 /**
- * Starts TLS inside an SSH tunnel to a loopback port. SSH has authenticated the machine, so the certificate need not name any host, and its
- * issuer is verified only if `tls.ca` is given.
+ * Starts TLS inside an SSH tunnel to a loopback port. SSH has authenticated the instance, so the certificate need not name any host, and
+ * its issuer is verified only if `tls.ca` is given.
  */
 export function tlsInTunnel(tunnel: Duplex, tls: Tls): Duplex {
   return connect({

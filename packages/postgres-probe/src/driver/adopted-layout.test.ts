@@ -22,7 +22,7 @@ test('a member has an id, and a stopped member still counts as one', async () =>
   expect(seen.unsafe).toEqual([]);
 });
 
-test('a member on another machine is unsafe', async () => {
+test('a member on an instance that was not adopted is unsafe', async () => {
   const stranger = {
     name: 'report',
     role: 'replica',

@@ -18,8 +18,8 @@ const led =
     return { ...facts, patroni: { ...facts.patroni, name } };
   };
 
-describe('handing over', () => {
-  it('is believed when the new leader says itself that it takes writes', async () => {
+describe('a switchover', () => {
+  it('is done when the new primary itself reports that it accepts writes', async () => {
     let leader = 'pg-1';
     const handing = fakeCluster({
       facts: led(() => leader),
@@ -43,7 +43,7 @@ describe('handing over', () => {
     expect(changes).toEqual([]);
   });
 
-  it('to a stranger, or to one with the tag nofailover, is refused and not asked for', async () => {
+  it('to an unknown member, or one with the tag nofailover, is refused without a request', async () => {
     const { driver, changes } = fakeCluster({
       facts: (name) => {
         const facts = factsOf(name);
@@ -63,7 +63,7 @@ describe('handing over', () => {
 });
 
 describe('a change', () => {
-  it('is not sent after the lease has ended, nor when it ended between looking and writing', async () => {
+  it('is not sent after the lease has expired, even between the read and the write', async () => {
     const late = fakeCluster({ now: () => 60_000 });
     expect(await late.driver.saveSnapshot('plan', 'pg-1', call)).toMatchObject({ kind: 'again' });
     let looks = 0;
@@ -73,7 +73,7 @@ describe('a change', () => {
     expect([...late.changes, ...frozen.changes]).toEqual([]);
   });
 
-  it('waits while nobody holds the lock, though one still takes writes', async () => {
+  it('waits while no member holds the leader lock, though one still accepts writes', async () => {
     const lockless = fakeCluster({
       facts: (name) => ({ ...factsOf(name), patroni: { ...factsOf(name).patroni, unlocked: true } }),
     });
@@ -94,7 +94,7 @@ describe('a change', () => {
     expect(await driver.saveSnapshot('plan', 'pg-1', call)).toMatchObject({ kind });
   });
 
-  it('whose answer is lost may have been made, and says so', async () => {
+  it('whose response is lost reports that it may have been applied', async () => {
     const lost = (): Promise<never> => Promise.reject(new Error('socket hang up'));
     const { driver } = fakeCluster({ client: () => ({ writeKeyOnce: lost }) });
     expect(await driver.saveSnapshot('plan', 'pg-1', call)).toMatchObject({ kind: 'unknown' });
@@ -102,7 +102,7 @@ describe('a change', () => {
 });
 
 describe('the guard', () => {
-  it('keeps the log for two hours, and what was there is put back exactly', async () => {
+  it('retains WAL for two hours, and restores the previous setting exactly', async () => {
     for (const settings of [{}, { member_slots_ttl: 60 }, { member_slots_ttl: '30min' }]) {
       const { driver, settings: now } = fakeCluster({ settings });
       const { guard } = await driver.look(nodes);
@@ -115,25 +115,25 @@ describe('the guard', () => {
     }
   });
 
-  it('is on where the log is kept for longer, and nothing is changed', async () => {
+  it('is already on if WAL is retained for longer, and changes nothing', async () => {
     const { driver, changes } = fakeCluster({ settings: { member_slots_ttl: '1d' } });
     expect((await driver.look(nodes)).guard).toEqual({ kind: 'on', settings: { member_slots_ttl: '"1d"' } });
     expect(await driver.setGuard({ member_slots_ttl: 'null' }, call)).toMatchObject({ kind: 'done' });
     expect(changes).toEqual([]);
   });
 
-  it('is not set over what somebody else has set meanwhile', async () => {
+  it('does not overwrite a setting that another client has changed', async () => {
     const { driver, changes } = fakeCluster({ settings: { member_slots_ttl: 60 } });
     expect(await driver.setGuard({ member_slots_ttl: 'null' }, call)).toMatchObject({ kind: 'again' });
     expect(changes).toEqual([]);
   });
 });
 
-describe('a look', () => {
+describe('an observation', () => {
   const answers = ({ members }: ServiceSeen): readonly MemberSeen['answer'][] =>
     members.map(({ answer }) => answer);
 
-  it('counts lag in pages, and says who may lead', async () => {
+  it('counts lag in pages, and reports which members may lead', async () => {
     const barred = fakeCluster({
       facts: (name) => {
         const facts = factsOf(name);
@@ -151,7 +151,7 @@ describe('a look', () => {
     ]);
   });
 
-  it('reports a member silent when another answers in its place, and when there is no way to it', async () => {
+  it('reports a member as unreachable if another responds in its place or the connection fails', async () => {
     const { members } = await fakeCluster().driver.look(['pg-2', 'impostor', 'gone']);
     expect(
       members.map(({ node, answer }) => [node, answer.kind === 'silent' ? answer.because : 'answered']),
@@ -171,7 +171,7 @@ describe('a look', () => {
     expect(await sentinel()).toMatchObject({ sentinel: 'readable' });
   });
 
-  it('never takes two histories that could not be read for the same', async () => {
+  it('never treats two unreadable histories as equal', async () => {
     const unread = fakeCluster({
       facts: (name) => ({
         ...factsOf(name),
@@ -184,7 +184,7 @@ describe('a look', () => {
     expect(new Set(digests).size).toBe(3);
   });
 
-  it('walks through indexes once, and a member is not healthy before the walk is over', async () => {
+  it('checks indexes once, and a member is not healthy until the check is complete', async () => {
     let [walks, end] = [0, (): void => undefined];
     const { driver } = fakeCluster({
       facts: (name) => {
@@ -207,7 +207,7 @@ describe('a look', () => {
     expect(walks).toBe(1);
   });
 
-  it('goes on after the indexes that were in order when a walk was cut off', async () => {
+  it('resumes an interrupted index check after the indexes that passed', async () => {
     let version = '15.20';
     const begun: (readonly number[])[] = [];
     const { driver } = fakeCluster({
@@ -226,13 +226,13 @@ describe('a look', () => {
     });
     await driver.look(nodes);
     await driver.look(nodes);
-    // Another image may sort otherwise.
+    // A new image may sort differently, so the indexes are checked again.
     version = '17.12';
     await driver.look(nodes);
     expect(begun).toEqual([[], [1], []]);
   });
 
-  it('reads indexes only on members that sort otherwise than the leader, whichever has the newer locales', async () => {
+  it('checks indexes only on members whose locales differ from the primary’s, whichever is newer', async () => {
     const read = async (newer: readonly string[]): Promise<readonly string[]> => {
       const walked: string[] = [];
       const { driver } = fakeCluster({
@@ -259,7 +259,7 @@ describe('a look', () => {
   });
 });
 
-describe('with the store that holds the vote on the same nodes', () => {
+describe('with etcd for the leader lock on the same nodes', () => {
   const vote = (away: string): { look: () => Promise<ServiceSeen> } => ({
     look: () =>
       Promise.resolve({
@@ -287,7 +287,7 @@ describe('with the store that holds the vote on the same nodes', () => {
       }),
   });
 
-  it('a node is healthy only if both members are, and the voters are those of the store', async () => {
+  it('a node is healthy only if both of its members are, and the voters are etcd’s', async () => {
     const { members, unsafe } = await fakeCluster({ vote: vote('pg-3') }).driver.look(nodes);
     expect(members).toMatchObject([
       { at: 900, answer: { healthy: true, version: '15.18', leader: 'pg-1', member: 'id of pg-1' } },

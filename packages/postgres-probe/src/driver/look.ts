@@ -101,7 +101,7 @@ function withOrders(members: readonly Queried[], orders: OrderChecks): Promise<r
   );
 }
 
-/** Databases whose text a member sorts by other locales than the leader. Without a leader: than those that wrote the indexes. */
+/** The databases for which a member's collation version differs from the primary's or, without a primary, from the recorded one. */
 function sortedOtherwise(
   { database: { collations: own } }: MemberFacts,
   leader: MemberFacts | null,
@@ -140,7 +140,7 @@ export function withVotes(own: ServiceSeen, votes: ServiceSeen): ServiceSeen {
   };
 }
 
-/** A node is healthy only if both of its members are, and unreachable if either is. */
+/** Merges a node's etcd member into its report. The node is healthy only if both members are, and unreachable if either is. */
 function withVote(own: MemberSeen, vote: MemberSeen | undefined): MemberSeen {
   if (own.answer.kind === 'silent' || vote === undefined) return own;
   if (vote.answer.kind === 'silent')

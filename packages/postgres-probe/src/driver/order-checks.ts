@@ -5,17 +5,14 @@ import type { MemberFacts } from '../gather/seen.js';
 
 type Order = NonNullable<MemberFacts['order']>;
 
-/**
- * Walks through the indexes of a member once for each pair of locales. A walk outlasts many looks: until it is over, the order is
- * not known.
- */
+/** Runs the index check once per member and pair of locale versions. A check spans many observations, during which the order is unknown. */
 export class OrderChecks {
   readonly #walks = new Saves<Order>();
   readonly #known = new Map<string, Order>();
-  /** Indexes in order, by the locales and the database. A walk that was cut off goes on after them. */
+  /** The indexes that have passed, by member, locale and database, so that an interrupted check can resume. */
   readonly #passed = new Map<string, Set<number>>();
 
-  /** Answers by the signal, whatever the walk does. */
+  /** Starts or joins a member's check. If the signal aborts first, it returns `unread` and the check continues. */
   async next(
     client: PostgresClient,
     facts: Pick<MemberFacts, 'database' | 'patroni'>,
@@ -28,7 +25,7 @@ export class OrderChecks {
     if (known !== undefined) return known;
     const walk = async (): Promise<Order> => {
       const found = await orderOn(client, facts, {}, (one) => this.#passedIn(aboutOf(one)));
-      // Kept by the walk, which may end between two looks. What could not be read may be readable the next time.
+      // Cache the result here, because the check may finish between observations. An `unread` result is retried instead.
       if (found.every(({ kind }) => kind !== 'unread')) this.#known.set(about, found);
       return found;
     };

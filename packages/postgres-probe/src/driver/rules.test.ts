@@ -9,18 +9,18 @@ test.each([
   ['15.20', '17.12', 'refused'],
   ['17.12', '15.20', 'refused'],
   ['15.20', 'newest', 'refused'],
-])('from %s to %s is %s, as an upgrade and as the way back', (from, to, kind) => {
+])('from %s to %s is %s, as an upgrade and as a rollback', (from, to, kind) => {
   expect(postgresRules.versionPath(from, to, [])).toMatchObject({ kind });
   expect(postgresRules.wayBack({ from, to, spread: 'upgraded' })).toMatchObject({ kind });
 });
 
-test('a later major version converts the data, and nothing does for an earlier one', () => {
+test('only a later major version converts the data', () => {
   expect(postgresRules.versionPath('15.20', '17.12', [])).toHaveProperty('converts');
   expect(postgresRules.versionPath('17.12', '15.20', [])).not.toHaveProperty('converts');
 });
 
-// Safety rule: without the old files there is nothing to go back to.
-test('there is a way back from a conversion as long as the old files are kept', () => {
+// Safety rule: a rollback needs the old data files.
+test('a conversion can be rolled back while the old files are kept', () => {
   const way = { from: '17.12', to: '15.20', spread: 'upgraded' } as const;
   expect(postgresRules.wayBack({ ...way, facts: { kept: '15' } })).toHaveProperty('converts');
   expect(postgresRules.wayBack({ ...way, facts: { kept: '16' } })).not.toHaveProperty('converts');

@@ -1,14 +1,14 @@
 import type { Ruling, ServiceRules, WayBack } from '@moult/rolling-upgrade';
 
 /**
- * What PostgreSQL's versions and data allow. Minor versions share the format of the data, and members of several run side by side:
- * https://www.postgresql.org/docs/current/warm-standby.html#STANDBY-PLANNING. A standby needs the major version of its leader.
+ * PostgreSQL's traits and its rules for upgrades and rollbacks. Minor versions share a data format and can replicate from each other, but a
+ * standby needs its primary's major version: https://www.postgresql.org/docs/current/warm-standby.html#STANDBY-PLANNING
  */
 export const postgresRules: ServiceRules = {
   traits: {
     name: 'postgres',
     leadership: 'transfer',
-    // A standby whose leader is gone says so itself when it has heard nothing for so long.
+    // A standby reports a lost primary after this long without a message.
     electionTimeoutMs: 5_000,
     snapshot: 'volume',
   },
@@ -16,7 +16,7 @@ export const postgresRules: ServiceRules = {
   wayBack: back,
 };
 
-/** A conversion to another major version needs programs that only Moult's images have. */
+/** The rules for adopted clusters, which allow only minor versions. A major upgrade needs programs that only Moult's images have. */
 export const adoptedRules: ServiceRules = {
   traits: postgresRules.traits,
   versionPath: minorStep,
@@ -43,7 +43,7 @@ function step(from: string, to: string): Ruling {
   };
 }
 
-/** Standbys keep their files from before a conversion, which end with the last commit before it. */
+/** Whether a rollback is allowed. Standbys keep their files from before a major upgrade, up to the last commit before it. */
 function back({ from, to, facts }: WayBack): Ruling {
   const ruling = step(from, to);
   const major = majorOf(to);
@@ -56,7 +56,7 @@ function back({ from, to, facts }: WayBack): Ruling {
   };
 }
 
-/** `15.18`, or `18beta1`: two numbers since PostgreSQL 10, https://www.postgresql.org/support/versioning/ */
+/** The major version of `15.18` or `18beta1`. Versions have two parts since PostgreSQL 10: https://www.postgresql.org/support/versioning/ */
 function majorOf(version: string): number | null {
   const [, major] = /^(\d{2,})(?:\.\d+|(?:beta|rc)\d+)$/.exec(version) ?? [];
   return major === undefined ? null : Number(major);

@@ -4,7 +4,7 @@ import { factsOf } from '../test-support/seen.js';
 
 const nodes = ['pg-1', 'pg-2', 'pg-3'];
 
-describe('before and during a roll the driver', () => {
+describe('before and during an upgrade the driver', () => {
   it('finds a paused Patroni, an old one, and wrongly sorted indexes unsafe', async () => {
     const { driver } = fakeCluster({
       facts: (name) => {
@@ -43,7 +43,7 @@ describe('before and during a roll the driver', () => {
     expect((await withArchive(null)).unsafe).toEqual([]);
   });
 
-  it('advises to build indexes anew once all members have the new locales, and not before', async () => {
+  it('advises rebuilding indexes only once all members have the new locales', async () => {
     const withNewLocales = (names: readonly string[], rebuildsIndexes = false) =>
       fakeCluster({
         facts: (name) => {
@@ -68,25 +68,22 @@ describe('before and during a roll the driver', () => {
   it.each([
     ['of the template', true, true],
     ['of collations in the template alone', false, false],
-  ])(
-    'says that no database can be created where the version %s is old: %s',
-    async (_, ofDatabase, isSaid) => {
-      for (const rebuildsIndexes of [true, false]) {
-        const { driver } = fakeCluster({
-          facts: (name) => {
-            const facts = factsOf(name);
-            const collations = [{ database: 'template1', written: '72', here: '76', ofDatabase }];
-            return { ...facts, database: { ...facts.database, collations, rebuildsIndexes } };
-          },
-        });
-        const { cautions = [] } = await driver.look(nodes);
-        expect(cautions).toHaveLength(1);
-        expect(cautions[0]?.includes('no database can be created')).toBe(isSaid);
-      }
-    },
-  );
+  ])('warns that no database can be created if the version %s is old: %s', async (_, ofDatabase, isSaid) => {
+    for (const rebuildsIndexes of [true, false]) {
+      const { driver } = fakeCluster({
+        facts: (name) => {
+          const facts = factsOf(name);
+          const collations = [{ database: 'template1', written: '72', here: '76', ofDatabase }];
+          return { ...facts, database: { ...facts.database, collations, rebuildsIndexes } };
+        },
+      });
+      const { cautions = [] } = await driver.look(nodes);
+      expect(cautions).toHaveLength(1);
+      expect(cautions[0]?.includes('no database can be created')).toBe(isSaid);
+    }
+  });
 
-  it('names settings that wait until PostgreSQL starts again', async () => {
+  it('names settings that need a restart of PostgreSQL', async () => {
     const { driver } = fakeCluster({
       facts: (name) => {
         const { patroni, ...rest } = factsOf(name);

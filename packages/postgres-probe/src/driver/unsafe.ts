@@ -18,7 +18,7 @@ function paused({ patroni }: MemberFacts): readonly UnsafeSetting[] {
   return patroni.paused ? [{ node: patroni.name, setting: 'pause', value: 'true', because }] : [];
 }
 
-/** Only the leader archives, unless members are told otherwise. */
+/** Reports a failing WAL archive. Only the primary is checked, because standbys do not archive by default. */
 function unarchived({ patroni, database: { failedArchive } }: MemberFacts): readonly UnsafeSetting[] {
   const because =
     'it fails, so no backup reaches further than that file, and the log fills the volume; mend the archive first';
@@ -74,7 +74,7 @@ export function cautionsOf(seen: ClusterSeen, { leader }: Consensus): readonly s
   ];
 }
 
-/** Backups that are switched on without a restart look as if they worked. */
+/** Warns of settings that need a restart. Without one, WAL archiving can look enabled although it is not. */
 function waitingSettings(seen: ClusterSeen): readonly string[] {
   const waiting = answersOf(seen).flatMap(({ patroni: { name, scope, pendingRestart = null } }) =>
     pendingRestart === null ? [] : [{ name, scope, pendingRestart }],
@@ -88,7 +88,7 @@ function waitingSettings(seen: ClusterSeen): readonly string[] {
   ];
 }
 
-/** Only once every member has the new locales: indexes that are built before are sorted by the old ones. */
+/** Advises rebuilding indexes, but only once every member has the new locales. An earlier rebuild would sort by the old ones. */
 function oldIndexes(seen: ClusterSeen, leader: MemberFacts | null): readonly string[] {
   const answers = answersOf(seen);
   if (
@@ -98,7 +98,7 @@ function oldIndexes(seen: ClusterSeen, leader: MemberFacts | null): readonly str
     return [];
   const names = new Set(answers.flatMap(({ database }) => database.collations.map((one) => one.database)));
   const old = `The indexes of ${[...names].join(', ')} were sorted by the locales of an earlier image.`;
-  // CREATE DATABASE compares the version of its template alone, not those of collations in it.
+  // CREATE DATABASE checks only its template's collation version, not those of the collations in it.
   const isShut = answers.some(({ database }) =>
     database.collations.some((one) => one.database === 'template1' && one.ofDatabase !== false),
   );
@@ -110,8 +110,8 @@ function oldIndexes(seen: ClusterSeen, leader: MemberFacts | null): readonly str
 }
 
 /**
- * PostgreSQL leaves indexes of exclusion constraints out, with a warning that names them. Each collation has a version of its own.
- * https://www.postgresql.org/docs/current/sql-altercollation.html
+ * The manual procedure for rebuilding indexes. REINDEX CONCURRENTLY skips exclusion constraints with a warning, and each collation has its
+ * own version. https://www.postgresql.org/docs/current/sql-altercollation.html
  */
 const byHand = `reindex database concurrently NAME; then reindex index INDEX; for each that it skips; then alter database NAME refresh collation version; and select format('alter collation %s refresh version', oid::regcollation) from pg_collation where collversion <> pg_collation_actual_version(oid) and collencoding in (-1, pg_char_to_encoding(getdatabaseencoding())) \\gexec`;
 

@@ -5,7 +5,7 @@ import type { MemberReport } from './seen.js';
 
 const megabyte = 1024 * 1024;
 
-/** `pg-1` leads and has written this much. */
+/** A member's report at a WAL position. `pg-1` is the primary. */
 function report(name: string, { position = 100 * megabyte, silentMs = 0 } = {}): MemberReport {
   const { database, ...rest } = factsOf(name);
   const receiver = database.receiver === null ? null : { ...database.receiver, received: position, silentMs };
@@ -26,14 +26,14 @@ async function askedAgain(reports: readonly MemberReport[]): Promise<readonly nu
   return again;
 }
 
-test('standbys that were asked just before their leader wrote are asked once more', async () => {
+test('standbys that were queried just before the primary wrote are queried again', async () => {
   const leader = report('pg-1');
   const idle = report('pg-2', { position: 100 * megabyte - 200, silentMs: 8_000 });
   const before = report('pg-3', { position: 84 * megabyte });
   expect(await askedAgain([leader, idle, before])).toEqual([1, 2]);
 });
 
-test('nobody is asked twice who has what the leader has, or receives it', async () => {
+test('a standby that is caught up or receiving is not queried again', async () => {
   const idle = report('pg-2', { silentMs: 8_000 });
   const receiving = report('pg-3', { position: 100 * megabyte - 200 });
   expect(await askedAgain([report('pg-1'), idle, receiving])).toEqual([]);

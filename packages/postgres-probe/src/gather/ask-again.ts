@@ -1,16 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberReport } from './seen.js';
 
-/** Whatever a leader has written is on its way by then: its log writer works every 200 ms (`wal_writer_delay`). */
+/** The pause before the second query. The primary has sent its WAL by then, because `wal_writer_delay` is 200 ms. */
 const onItsWayMs = 500;
 
-/** Less than this is the difference of two questions at the same time. */
+/** Differences below these thresholds are normal between two concurrent queries. */
 const differs = { bytes: 1024 * 1024, silentMs: 1_000 };
 
 /**
- * Asks standbys once more that seem behind or cut off. Members are not asked at the same instant, and an idle leader that writes in between (a
- * checkpoint; the next file of the log, which counts as 16 MiB) would make all of them seem so. What they say after a pause is compared with what
- * the leader had before it.
+ * Queries standbys again that appear to lag or be cut off. Members are not queried at the same instant, so an idle primary that writes in
+ * between (a checkpoint, or a WAL switch that counts as 16 MiB) would make all standbys appear so. Their second response is compared with
+ * the primary's first.
  */
 export async function askAgain<Asked>(
   asked: readonly Asked[],

@@ -7,11 +7,14 @@ import type { ClusterSeen, MemberFacts, MemberReport } from './seen.js';
 export interface LookOptions extends CallOptions {
   /** Milliseconds since the epoch. */
   readonly now: () => number;
-  /** `no` spares the members a walk through indexes that other locales have written. `yes` unless given. */
+  /** `no` skips the check of indexes that were built with other locale versions. Default: `yes`. */
   readonly order?: 'yes' | 'no';
 }
 
-/** Queries all members in parallel. A member is silent if PostgreSQL or Patroni fails; rejects only if the signal aborts. */
+/**
+ * Queries all members in parallel. A member is reported as unreachable (`silent`) if PostgreSQL or Patroni fails. Rejects only if the
+ * signal aborts.
+ */
 export async function look(clients: readonly PostgresClient[], options: LookOptions): Promise<ClusterSeen> {
   const at = options.now();
   const link = linkedSignal(options.signal);
@@ -53,12 +56,12 @@ export async function memberFacts(
   return { ...facts, order: await orderOn(client, facts, options) };
 }
 
-/** For a few indexes; large ones may take longer. */
+/** The base deadline of an index check (ms). Large indexes extend it. */
 const orderMs = 600_000;
 
 /**
- * Whether the indexes that other locales have written are in the order of this member. `passed` has those of a database that are known to be,
- * and gets those that are found to be.
+ * Checks whether indexes built with other locale versions match this member's sort order. `passed` gives each database's set of verified
+ * indexes, which the check extends.
  */
 export function orderOn(
   client: PostgresClient,

@@ -3,25 +3,25 @@ import type { ClusterSettings, ListedMember, PatroniStatus } from '../client/pat
 import type { IndexOrder } from '../client/order.js';
 import type { DatabaseStatus } from '../client/status.js';
 
-/** What one member says of itself, by its PostgreSQL and by its Patroni. */
+/** The state that one member's PostgreSQL and Patroni report. */
 export interface MemberFacts {
   readonly kind: 'answered';
   readonly database: DatabaseStatus;
-  /** Of each database whose indexes were written by other locales. Absent: it was not asked for. */
+  /** The index check's result for each database with another collation version. Omitted if the check was not requested. */
   readonly order?: readonly (IndexOrder & { readonly database: string })[];
   readonly patroni: PatroniStatus;
   /** The members on the list of its Patroni. */
   readonly members: readonly ListedMember[];
-  /** Of the whole cluster, as its Patroni reads them. */
+  /** The cluster's dynamic configuration, as this member's Patroni reads it. */
   readonly settings: ClusterSettings;
 }
 
-/** What one member said when it was asked itself, or that it said nothing. */
+/** One member's response, or the reason why it was unreachable. */
 export type MemberReport = Report<MemberFacts>;
 
-/** Everything that was seen of a cluster in one look. */
+/** One observation of a cluster. */
 export interface ClusterSeen {
-  /** When the look began: nothing in it is older. */
+  /** The start of the observation; no report is older. */
   readonly at: number;
   readonly members: readonly MemberReport[];
 }

@@ -3,26 +3,29 @@ import type { GuardSeen } from '@moult/rolling-upgrade';
 import type { PostgresClient } from '../client/client.js';
 import type { ClusterSettings } from '../client/patroni.js';
 
-/** How long the leader keeps the log for a member that is away. https://patroni.readthedocs.io/en/latest/dynamic_configuration.html */
+/**
+ * The Patroni setting for how long the primary retains WAL for an absent member.
+ * https://patroni.readthedocs.io/en/latest/dynamic_configuration.html
+ */
 const setting = 'member_slots_ttl';
 
-/** Patroni's own, where nothing is set. */
+/** Patroni's default for `member_slots_ttl`. */
 const defaultSeconds = 1_800;
 
-/** Two hours: longer than a node is away in a roll, and short enough that the log of a halted one does not fill the volume. */
+/** Two hours: longer than a node's replacement takes, and short enough that WAL does not fill the volume if the upgrade halts. */
 const guardSeconds = 7_200;
 
-/** What came of a change. */
+/** The outcome of changing the WAL retention. */
 export type GuardOutcome = { readonly kind: 'done' } | { readonly kind: 'changed-meanwhile' };
 
-/** Whether a member that is away for as long as a roll may take finds the log that it needs; `unread` without a leader. */
+/** Whether the primary retains WAL long enough for a member that is being replaced. `unread` if there is no primary. */
 export function guardIn(settings: ClusterSettings | undefined): GuardSeen {
   if (settings === undefined) return { kind: 'unread' };
   const value = settings[setting];
   return { kind: secondsOf(value) >= guardSeconds ? 'on' : 'off', settings: { [setting]: textOf(value) } };
 }
 
-/** Has the log kept, if the setting is still the one found. Done when it is kept already. */
+/** Raises the WAL retention, provided that the setting is still `found`. Does nothing if it is already long enough. */
 export async function setGuard(
   client: PostgresClient,
   found: Readonly<Record<string, string>>,
@@ -35,7 +38,7 @@ export async function setGuard(
   return { kind: 'done' };
 }
 
-/** Puts the setting back; one that was not there is taken away. */
+/** Restores the previous WAL retention, or removes the setting if it was unset. */
 export async function restoreGuard(
   client: PostgresClient,
   settings: Readonly<Record<string, string>>,
@@ -48,14 +51,14 @@ export async function restoreGuard(
   return { kind: 'done' };
 }
 
-/** As JSON, so that `30` and `"30"` stay what they were; `null` where it is not set. */
+/** Serializes a setting as JSON, so that `30` and `"30"` stay distinct. An unset value gives `null`. */
 function textOf(value: unknown): string {
   return JSON.stringify(value ?? null);
 }
 
 const unitSeconds: Readonly<Record<string, number>> = { ms: 0.001, s: 1, min: 60, h: 3_600, d: 86_400 };
 
-/** Patroni reads a number of seconds, or one with PostgreSQL's units; of anything else it takes its default. */
+/** Parses a duration as Patroni does: seconds, or a number with PostgreSQL's units. Anything else gives the default. */
 function secondsOf(value: unknown): number {
   const [, amount = '', unit = 's'] = /^\s*(\d+)\s*(ms|s|min|h|d)?\s*$/.exec(String(value)) ?? [];
   return amount === '' ? defaultSeconds : Number(amount) * (unitSeconds[unit] ?? 1);

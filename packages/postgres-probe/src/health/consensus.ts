@@ -6,10 +6,10 @@ export interface Consensus {
   /** The member that takes writes; of several, the one on the newest timeline. */
   readonly leader: MemberFacts | null;
   readonly system: string | null;
-  /** Names on the lists of most members; of several lists, the longest. */
+  /** The member list that most members report. A tie goes to the longest list. */
   readonly voters: readonly string[];
   readonly timeline: number | null;
-  /** How far the furthest member has come, in bytes of the log. */
+  /** The highest WAL position of any member, in bytes. */
   readonly furthest: number;
 }
 
@@ -30,13 +30,13 @@ export function consensusOf(seen: ClusterSeen): Consensus {
   };
 }
 
-/** A deposed leader may keep running for a while. The elected one has the newest timeline. */
+/** Picks the primary. A deposed one may keep running for a while, so the newest timeline wins. */
 function leaderAmong(facts: readonly MemberFacts[]): MemberFacts | null {
   const leading = facts.filter(leads).sort((a, b) => b.database.timeline - a.database.timeline);
   return leading[0] ?? null;
 }
 
-/** Whether it takes writes and holds the lock, by its own words: without the lock it is about to step down. */
+/** Whether a member reports that it accepts writes and that the leader lock is held. Without the lock it is about to step down. */
 export function leads({ database, patroni }: MemberFacts): boolean {
   return !database.recovering && !patroni.unlocked;
 }
@@ -51,8 +51,8 @@ export function followed(facts: MemberFacts, { leader }: Consensus, freshMs: num
 }
 
 /**
- * A stream whose other end has gone stays open for a minute. One that is silent because there is nothing to send is whole: the
- * standby has all that the leader has written.
+ * Whether a standby's WAL stream has stalled. A dead connection stays open for a minute. A quiet stream is fine if the standby has
+ * everything that the primary has written.
  */
 export function isSenderSilent(
   { database }: MemberFacts,

@@ -48,7 +48,7 @@ describe('a real cluster', () => {
     expect(nobody.err).toContain('password');
   });
 
-  it('goes on taking the writes of watch while leadership is handed over', async () => {
+  it('keeps accepting the writes of watch during a switchover', async () => {
     await using watching = running('watch', ...access, '--json');
     const last = (): z.infer<typeof moment> | null => {
       const line = watching.lines().at(-1);
@@ -71,15 +71,15 @@ describe('a real cluster', () => {
     expect(await to.client.readKeys('moult/watch/')).toEqual([]);
   });
 
-  it('is red when a member sorts text in another order than its indexes', async () => {
+  it('is unhealthy when a member sorts text in another order than its indexes', async () => {
     const leader = await cluster.leader();
     await leader.query('create extension if not exists amcheck');
     await leader.query(`create table names (name text collate "C" primary key)`);
     await leader.query(`insert into names values ('B'), ('a'), ('C'), ('d')`);
     await leader.query(`update pg_collation set collversion = '1' where collname = 'und-x-icu'`);
-    // Only the version differs: that is no harm.
+    // A different collation version alone is harmless.
     expect((await cluster.look()).kind).toBe('healthy');
-    // As if the locales had sorted like C when the index was written.
+    // Simulates an index that was built under a locale that sorted like C.
     await leader.query(`update pg_index set indcollation = (
       select oid::text::oidvector from pg_collation where collname = 'en-x-icu') where indexrelid = 'names_pkey'::regclass`);
     await seen(/pg-\d .*index names_pkey .*database postgres/);
@@ -88,7 +88,7 @@ describe('a real cluster', () => {
     await cluster.settled(2);
   });
 
-  it('is red when text in JSON is sorted in another order, too', async () => {
+  it('is unhealthy when text in JSON is sorted in another order, too', async () => {
     const leader = await cluster.leader();
     await leader.query(`create database texts template template0 icu_locale 'en'`);
     await leader.query(
@@ -97,20 +97,20 @@ describe('a real cluster', () => {
     );
     const order = (): Promise<unknown> => leader.client.order('texts', { deadlineMs: 10_000 });
     expect(await order()).toEqual({ kind: 'right' });
-    // Swedish has the ä behind the z.
+    // Swedish sorts ä after z.
     await leader.query(`update pg_database set daticulocale = 'sv' where datname = 'texts'`);
     expect(await order()).toMatchObject({ kind: 'wrong', index: 'texts_one_key' });
     await leader.query('drop database texts with (force)');
   });
 
-  it('compares rows in the order of an index that amcheck does not compare, also for a user with the rights of the README', async () => {
+  it('compares the rows of an index that amcheck cannot check, also as a user with the documented privileges', async () => {
     const leader = await cluster.leader();
     const readme = await readFile(join(import.meta.dirname, '../../README.md'), 'utf8');
     const rights = [...readme.matchAll(/```sql\n([^`]+)```/g)].map(([, sql = '']) => sql).join('');
     await leader.query(rights.replace('…', password));
     const client = leader.clientWith({ user: 'probe' });
     expect((await client.status()).history).toMatchObject({ kind: 'read' });
-    // By such a collation different texts may be equal, so amcheck says of the index what 15.20 says of older ones on char(n).
+    // With a nondeterministic collation, amcheck gives the same error as 15.20 does for older indexes on char(n).
     await leader.query(`create collation alike (provider = icu, locale = 'en', deterministic = false)`);
     const orderOf = async (rows: string): Promise<unknown> => {
       await leader.query(`create table codes (kind int, code char(2) collate "C");
@@ -132,7 +132,7 @@ describe('a real cluster', () => {
     await leader.query('drop collation alike');
   });
 
-  it('names settings that PostgreSQL takes when it starts again', async () => {
+  it('names settings that need a restart of PostgreSQL', async () => {
     const leader = await cluster.leader();
     const archive = (mode: string): Promise<unknown> =>
       leader.client.changeSettings({ postgresql: { parameters: { archive_mode: mode } } });
@@ -144,7 +144,7 @@ describe('a real cluster', () => {
     await until('none that waits', async () => ((await waiting()) === null ? true : null));
   });
 
-  it('tells that its log is not archived, until it is', async () => {
+  it('reports failed WAL archiving until it works again', async () => {
     const leader = await cluster.leader();
     const archiveBy = async (command: string): Promise<void> => {
       const parameters = { archive_command: command };
@@ -161,7 +161,7 @@ describe('a real cluster', () => {
     await until('an archive', async () => ((await failed()) === null ? true : null));
   });
 
-  it('is red when a standby needs a log that is gone, which Patroni calls running', async () => {
+  it('is unhealthy when a standby needs WAL that was removed, although Patroni reports it running', async () => {
     const leader = await cluster.leader();
     const [victim] = await cluster.followers();
     await leader.client.changeSettings({ member_slots_ttl: 0 });
@@ -206,7 +206,7 @@ describe('a real cluster that could lose commits', () => {
     for (const member of await cluster.followers()) await member.tag(tags);
   };
 
-  it('is red while no standby is synchronous', async () => {
+  it('is unhealthy while no standby is synchronous', async () => {
     const leader = await cluster.leader();
     await leader.client.changeSettings({ synchronous_mode_strict: false });
     await tagFollowers({ nosync: true });
@@ -219,7 +219,7 @@ describe('a real cluster that could lose commits', () => {
     await cluster.settled(2);
   });
 
-  it('is red when tags keep every other member from taking over', async () => {
+  it('is unhealthy when tags keep every other member from taking over', async () => {
     const [one, other] = await cluster.followers();
     await one.tag({ nofailover: true });
     await until('the first tag', async () =>
@@ -234,8 +234,8 @@ describe('a real cluster that could lose commits', () => {
     await cluster.settled(2);
   });
 
-  // What a partition leaves where the lock of the leader was not respected: Patroni's own pages call all of them running.
-  it('is red when members have parted, also where they are on the same timeline', async () => {
+  // The state after a split brain. Patroni's own endpoints report all members as running.
+  it('is unhealthy when members have diverged, even on the same timeline', async () => {
     const leader = await cluster.leader();
     const [one, other] = await cluster.followers();
     await leader.client.changeSettings({ pause: true });
@@ -262,10 +262,10 @@ describe('a real cluster with small volumes', () => {
   });
   afterAll(() => cluster[Symbol.asyncDispose]());
 
-  it('is red once that of a standby is full, and goes on taking writes', async () => {
+  it('is unhealthy once a standby’s volume is full, and keeps accepting writes', async () => {
     const [leader, [full]] = [await cluster.leader(), await cluster.followers()];
     await full.fillVolume();
-    // The standby still has files of the log that it can write again.
+    // The standby can still recycle old WAL files, so write several.
     for (let files = 0; files < 8; files += 1) await leader.fillLog(16_000_000);
     const isRed = (one: ClusterReason): boolean =>
       one.kind === 'member' &&
@@ -277,7 +277,7 @@ describe('a real cluster with small volumes', () => {
       return health.reasons.some(isRed) ? health : null;
     });
     expect(still).toBe(leader.spec.node);
-    // Commits wait until Patroni does without it.
+    // Commits wait until Patroni drops that standby from the synchronous set.
     const write = (): Promise<void> => leader.client.writeKey({ key: 'order', value: 'taken' });
     await until('a write', () =>
       write().then(

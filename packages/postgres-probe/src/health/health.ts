@@ -6,30 +6,30 @@ import {
 } from '@moult/member-probe';
 import { type ClusterReason, describeReason, type MemberReason } from './reason.js';
 
-/** Numbers of one member. Its term is its timeline, its index and lag are bytes of the log. */
+/** The metrics of one member. Its term is its timeline; its index and lag are in bytes of WAL. */
 export interface MemberNumbers extends CommonNumbers {
-  /** `synchronous`: no commit is acknowledged before it, or one of several like it, has it. `lost`: it follows nobody. */
+  /** `synchronous`: commits wait for this standby, or for a quorum that includes it. `lost`: it follows no primary. */
   readonly role: 'leader' | 'synchronous' | 'replica' | 'lost';
 }
 
-/** One member judged. `unknown` is what silence is: it never counts as healthy. */
+/** The health of one member. An unreachable member is `unknown`, which never counts as healthy. */
 export type MemberHealth = Member<MemberReason, MemberNumbers>;
 
-/** A cluster judged: healthy, or not with every reason found. */
+/** The health of a cluster: healthy, or unhealthy with all reasons. */
 export type ClusterHealth = Cluster<ClusterReason, MemberHealth>;
 
-/** What still counts as healthy. */
+/** The thresholds of the health check. */
 export interface HealthBounds {
-  /** Bytes of the log that a member may have to replay still. */
+  /** The maximum replay lag, in bytes of WAL. */
   readonly maxLag: number;
-  /** Milliseconds after which an answer, or the last word of a sender that has written since, says nothing about now. */
+  /** The maximum age (ms) of a response, and of the last message from a primary that has written since. */
   readonly freshMs: number;
 }
 
-/** 8 MiB: half a file of the log, which is replayed within a second. The engine has a bound of its own. */
+/** The default lag limit is 8 MiB: half a WAL segment, which replays within a second. The upgrade engine has its own limit. */
 export const defaultBounds: HealthBounds = { maxLag: 8 * 1024 * 1024, freshMs: 5_000 };
 
-/** A judgement as lines a person reads: the verdict, one line a member, one line a reason. */
+/** Formats a cluster's health as text: the verdict, one line per member and one line per reason. */
 export function printHealth(health: ClusterHealth): string {
   return print(health, describeReason);
 }

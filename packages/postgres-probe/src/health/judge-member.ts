@@ -4,7 +4,7 @@ import { type Consensus, followed, isSenderSilent, leads } from './consensus.js'
 import type { HealthBounds, MemberHealth, MemberNumbers } from './health.js';
 import type { MemberReason } from './reason.js';
 
-/** What a member is judged against. */
+/** The time, majority view and thresholds with which a member is compared. */
 export interface Standard {
   readonly at: number;
   readonly consensus: Consensus;
@@ -15,7 +15,7 @@ type Rule = (facts: MemberFacts, standard: Standard) => readonly MemberReason[];
 
 const rules: readonly Rule[] = [system, running, failsafe, leader, timeline, lag, pages, order];
 
-/** Judges one member by what it said itself. */
+/** Evaluates one member's health from its own report. */
 export function judgeMember(report: MemberReport, standard: Standard): MemberHealth {
   return judgeReport(report, {
     at: standard.at,
@@ -71,7 +71,7 @@ function logFor(member: string, { leader }: Consensus): 'gone' | 'unknown' {
   return slot?.wal === 'lost' ? 'gone' : 'unknown';
 }
 
-/** Two that parted may both be on timeline 2: only the history tells them apart. */
+/** Compares timelines and their histories. Two diverged members may both be on timeline 2, so only the history tells them apart. */
 function timeline({ database }: MemberFacts, { consensus }: Standard): readonly MemberReason[] {
   const highest = consensus.timeline ?? database.timeline;
   if (database.timeline !== highest) return [{ kind: 'old-term', term: database.timeline, highest }];
@@ -91,7 +91,7 @@ function pages({ database }: MemberFacts): readonly MemberReason[] {
   return database.damagedPages === 0 ? [] : [{ kind: 'damaged-pages', pages: database.damagedPages }];
 }
 
-/** Another version of the locales is no harm; another order is, for it loses rows that the index has. */
+/** A different locale version is harmless. A different sort order is not, because index scans then miss rows. */
 function order({ order: read = [] }: MemberFacts): readonly MemberReason[] {
   return read.flatMap((one): readonly MemberReason[] => {
     const { database } = one;
@@ -120,7 +120,7 @@ function roleOf(facts: MemberFacts, follows: string | null): MemberNumbers['role
   return isSynchronous(facts, facts.patroni.name) ? 'synchronous' : 'replica';
 }
 
-/** Whether a member's Patroni has another on its list as one that has every acknowledged commit. */
+/** Whether a member's Patroni lists the named member as a synchronous standby. */
 export function isSynchronous({ members }: MemberFacts, name: string): boolean {
   const role = members.find((one) => one.name === name)?.role;
   return role === 'sync_standby' || role === 'quorum_standby';

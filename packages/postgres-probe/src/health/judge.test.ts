@@ -103,7 +103,7 @@ describe('a cluster is not healthy any more when a member', () => {
   });
 });
 
-it('a standby whose log is gone says what helps', () => {
+it('a standby whose WAL was removed names the remedy', () => {
   const lost = seenWith((facts, name) => {
     if (name === 'pg-2') return { ...facts, database: { ...facts.database, receiver: null } };
     return name === 'pg-3'
@@ -113,12 +113,12 @@ it('a standby whose log is gone says what helps', () => {
   expect(reasons(lost)[0]).toMatch(/^pg-2 receives nothing: .* only a new copy helps \(patronictl reinit\)$/);
 });
 
-describe('a sender that is silent', () => {
-  it('is no news while the standby has all that the leader has written', () => {
+describe('a quiet WAL stream', () => {
+  it('is healthy while the standby has everything that the primary has written', () => {
     expect(judge(withReceiver('pg-2', { silentMs: 29_000 })).kind).toBe('healthy');
   });
 
-  it('is gone when the leader has written since, and when nobody leads', () => {
+  it('is stalled if the primary has written since, or there is no primary', () => {
     const behind = withReceiver('pg-2', { silentMs: 6_000, received: 99_999_000 });
     expect(reasons(behind)).toContain(
       'pg-2 has heard nothing from the leader for 6000 ms, 5000 ms allowed while it writes',
@@ -142,7 +142,7 @@ describe('after a partition', () => {
         : facts,
     );
 
-  it('two that take writes are red, and the newest timeline leads', () => {
+  it('two primaries are unhealthy, and the newest timeline leads', () => {
     expect(judge(left(3))).toMatchObject({ kind: 'unhealthy', leader: 'pg-2', term: 3 });
     expect(reasons(left(3))).toContain('pg-1 takes writes although pg-2 leads');
   });
@@ -156,8 +156,8 @@ describe('after a partition', () => {
 
 const noCandidate = 'no other member may lead if the leader is lost';
 
-describe('nobody would take over', () => {
-  it('when no standby is synchronous, by the leader’s own words', () => {
+describe('no failover is possible', () => {
+  it('when the primary reports no synchronous standby', () => {
     const bare = withDatabase('pg-1', { standbys: [{ name: 'pg-2', state: 'streaming', sync: 'async' }] });
     expect(reasons(bare)).toContain('no standby is synchronous: commits wait for one');
     const lax = everywhere((facts) => ({
@@ -206,7 +206,7 @@ it('asynchronous replication, no checksums and other locales are notes', () => {
 });
 
 describe('a member', () => {
-  it('that was not asked is missed', () => {
+  it('that was not queried is reported', () => {
     const { at, members } = seenWith();
     expect(reasons({ at, members: members.slice(0, 2) })).toEqual([
       'pg-3 (10.0.0.3:5432) is a member and was not asked',
@@ -214,7 +214,7 @@ describe('a member', () => {
     ]);
   });
 
-  it('that was asked in the place of another counts once', () => {
+  it('that was queried in place of another counts once', () => {
     const [first, second] = seenWith().members;
     if (first === undefined || second === undefined) throw new Error('two members were expected');
     const twice = { at: 1_000, members: [first, second, { ...second, label: 'elsewhere' }] };
@@ -228,6 +228,6 @@ describe('a member', () => {
   });
 });
 
-it('nobody asked is not healthy', () => {
+it('a cluster with no queried member is not healthy', () => {
   expect(judge({ at: 0, members: [] }).kind).toBe('unhealthy');
 });

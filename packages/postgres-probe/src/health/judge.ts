@@ -7,8 +7,8 @@ import { isSynchronous, judgeMember } from './judge-member.js';
 import type { ClusterReason } from './reason.js';
 
 /**
- * Judges an observation of a cluster. Pure. Every voter must have been queried, must have responded itself, and must agree with the
- * others. Anything unknown counts as unhealthy.
+ * Evaluates the health of an observed cluster. Pure. Every voter must have been queried, must have responded itself, and must agree with
+ * the others. Anything unknown counts as unhealthy.
  */
 export function judge(seen: ClusterSeen, bounds: HealthBounds = defaultBounds): ClusterHealth {
   const consensus = consensusOf(seen);
@@ -26,7 +26,7 @@ export function judge(seen: ClusterSeen, bounds: HealthBounds = defaultBounds): 
   });
 }
 
-/** Whether another member takes over, with every acknowledged commit, if the leader is lost now. */
+/** The reasons why no standby could take over with every acknowledged commit if the primary failed now. */
 function takeover({ leader }: Consensus, healthy: readonly string[]): readonly ClusterReason[] {
   if (leader === null) return [{ kind: 'nobody-leads' }];
   const { members, patroni, settings, database } = leader;
@@ -44,14 +44,14 @@ function takeover({ leader }: Consensus, healthy: readonly string[]): readonly C
   ];
 }
 
-/** Whether Patroni would let this member lead: it is not barred, and has every acknowledged commit where that is asked for. */
+/** Whether Patroni would promote this member: no tag bars it, and it is synchronous if synchronous mode is on. */
 export function mayLead(leader: MemberFacts, name: string): boolean {
   if (name === leader.patroni.name) return true;
   const isAllowed = leader.members.some((one) => one.name === name && one.mayLead);
   return isAllowed && (synchronousMode(leader.settings) === 'off' || isSynchronous(leader, name));
 }
 
-/** How commits are acknowledged. https://patroni.readthedocs.io/en/latest/replication_modes.html */
+/** Patroni's synchronous replication mode. https://patroni.readthedocs.io/en/latest/replication_modes.html */
 export function synchronousMode(settings: ClusterSettings): 'off' | 'on' | 'strict' {
   const isOn = (value: unknown): boolean => /^(true|on|yes|1|quorum)$/i.test(String(value));
   if (!isOn(settings['synchronous_mode'])) return 'off';

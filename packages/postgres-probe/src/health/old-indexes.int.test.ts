@@ -15,13 +15,13 @@ async function python(member: Member, code: string): Promise<string> {
   return output.trim();
 }
 
-/** Runs the program of the images as its unit does, but for members that have been up for a second, and once a second. */
+/** Starts the image's index rebuilder as its systemd unit does, but with its waiting times cut to one second. */
 async function start(member: Member): Promise<void> {
   const files = ['rebuild-indexes', 'cluster_members.py'].map(async (name) => ({
     content: await readFile(join(programs, name), 'utf8'),
     target: `/${name}`,
   }));
-  // On a busy host it is looked into before the program has begun.
+  // Create the output file first, because on a busy host the test reads it before the program has started.
   const nothing = { content: '', target: '/said' };
   await member.started.copyContentToContainer([...(await Promise.all(files)), nothing]);
   const code = `import runpy, sys
@@ -29,7 +29,7 @@ sys.path.append('/')
 sys.stdout = open('/said', 'w', buffering=1)
 sys.argv = ['rebuild-indexes', '/run/node/patroni.json', '1', '1']
 runpy.run_path('/rebuild-indexes', run_name='__main__')`;
-  // Ends with the container.
+  // Not awaited: the program runs until the container stops.
   void python(member, code).catch(() => undefined);
 }
 
@@ -37,7 +37,7 @@ const said = (member: Member): Promise<string> => python(member, `print(open('/s
 
 const indexes = z.array(z.object({ name: z.string(), id: z.number() }));
 
-/** The indexes of the table by name: a rebuilt one has another id. */
+/** The table's index ids by name. A rebuilt index has a new id. */
 async function indexesOf(member: Member, database = 'postgres'): Promise<ReadonlyMap<string, number>> {
   const found = await member.query(
     `select indexrelid::regclass::text as name, indexrelid::int8::int as id
@@ -68,7 +68,7 @@ describe('after a new operating system the indexes of a cluster', () => {
   });
   afterAll(() => cluster[Symbol.asyncDispose]());
 
-  it('stay as they are while a member is away or an upgrade runs, and are rebuilt after it', async () => {
+  it('are left alone while a member is down or an upgrade runs, and are rebuilt afterwards', async () => {
     const before = await indexesOf(leader);
     const [away, other] = await cluster.followers();
     await away.stop();
@@ -93,7 +93,7 @@ describe('after a new operating system the indexes of a cluster', () => {
 
   it('are rebuilt later when an application changes their table', async () => {
     await olden(leader);
-    // Each would wait for the other, and after a second PostgreSQL would end the one that began last.
+    // The rebuild and this transaction would deadlock, and after a second PostgreSQL would abort the later one.
     await leader.query(`begin;
       insert into words values (0, 'nothing');
       do $$ begin
@@ -109,13 +109,13 @@ describe('after a new operating system the indexes of a cluster', () => {
     expect([...(await indexesOf(leader)).keys()].sort()).toEqual(['words_pkey', 'words_word_key']);
   });
 
-  it('are rebuilt once, and count as new when a person has rebuilt those of exclusion constraints', async () => {
+  it('are rebuilt once, and count as current after the operator rebuilds those of exclusion constraints', async () => {
     await leader.query(`create table rooms (since timestamptz, until timestamptz,
       exclude using gist (tstzrange(since, until) with &&))`);
     await olden(leader);
     await hears('Type in this database: reindex index ');
     const once = await indexesOf(leader);
-    // Safety rule: an index that is moved has another file, and its old order.
+    // Safety rule: moving an index gives it a new file but keeps its old sort order.
     await leader.query('alter role postgres set allow_in_place_tablespaces = on');
     await leader.query(`create tablespace other location ''`);
     await leader.query('alter index rooms_tstzrange_excl set tablespace other');
@@ -132,8 +132,8 @@ describe('after a new operating system the indexes of a cluster', () => {
     await leader.query('drop tablespace other');
   });
 
-  it('are noticed and rebuilt where only a collation is old that a column names', async () => {
-    // As where nothing was rebuilt yet.
+  it('are detected and rebuilt if only a column’s collation is old', async () => {
+    // Reset the rebuilder's state.
     await leader.query('drop table moult.rebuilt_indexes, moult.left_indexes');
     await leader.query(`create database plain template template0 locale_provider libc locale 'C'`);
     await leader.query(
@@ -150,13 +150,13 @@ describe('after a new operating system the indexes of a cluster', () => {
     const after = await indexesOf(leader, 'plain');
     expect(after.get('words_bytes_key')).toBe(before.get('words_bytes_key'));
     expect(after.get('words_word_key')).not.toBe(before.get('words_word_key'));
-    // PostgreSQL 15.20 asks for this, whatever the order.
+    // PostgreSQL 15.20 requires rebuilding indexes on char(n), whatever their order.
     expect(after.get('words_code_key')).not.toBe(before.get('words_code_key'));
     expect(await indexesOf(leader)).toEqual(elsewhere);
   });
 
-  // Safety rules that real members of one image cannot show.
-  it('wait for members with other locales, and for room on the volume', async () => {
+  // These safety rules cannot be tested with real members, which all have the same image.
+  it('wait while members have different locales, or the volume lacks space', async () => {
     const code = `import runpy, sys
 sys.path.append('/')
 from cluster_members import Member, obstacle

@@ -22,7 +22,7 @@ export type MemberReason =
   | { readonly kind: 'wrong-order'; readonly database: string; readonly index: string; readonly says: string }
   | { readonly kind: 'order-unread'; readonly database: string; readonly because: string };
 
-/** Why the cluster as a whole is not healthy although every member asked might be. */
+/** A reason why the cluster is unhealthy, which may apply even if every queried member is healthy. */
 export type ClusterReason =
   | CommonClusterReason
   | { readonly kind: 'member'; readonly member: string; readonly reason: MemberReason }
@@ -58,7 +58,7 @@ const words: Words<MemberReason> = {
     `has other locales than those that wrote the indexes of the database ${database}, and their order is not known: ${because}`,
 };
 
-/** One sentence's worth, without a full stop. */
+/** Describes a member's reason as a phrase without a full stop. */
 export function describeMemberReason(reason: MemberReason): string {
   return describeBy(words, reason);
 }
@@ -75,7 +75,7 @@ const ofCluster: Words<ClusterReason> = {
   paused: () => 'Patroni is paused: no member takes over if the leader is lost (patronictl resume)',
 };
 
-/** The same for the cluster. */
+/** Describes a cluster's reason as a phrase without a full stop. */
 export function describeReason(reason: ClusterReason): string {
   return describeBy(ofCluster, reason);
 }

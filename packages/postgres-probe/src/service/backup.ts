@@ -7,7 +7,7 @@ import { allowPromotion, keepArchivingOff, restoredMembers } from './restored-me
 /** A checkpoint of a large cache can take minutes (ms). */
 const flushMs = 600_000;
 
-/** Sets `major` to the version of the data that was in use, and `programs` to its folder in the image. */
+/** Shell code that sets `major` to the backup's major version, and `programs` to that version's binary folder in the image. */
 const findMajor = (source: string): string =>
   `major=$(cat ${source}/postgres/major 2>/dev/null || cat ${source}/postgres/[0-9]*/PG_VERSION)
 programs=/usr/lib/postgresql/$major/bin`;
@@ -16,7 +16,7 @@ programs=/usr/lib/postgresql/$major/bin`;
 export const postgresBackup: BackupSupport = {
   method: 'volume',
   series: (version) => version.split('.')[0] ?? version,
-  // Writes out asynchronous commits too, and shortens the recovery.
+  // A checkpoint flushes asynchronous commits too, and shortens the recovery.
   flush: async (connection, node) => {
     const options = { asked: { member: node, question: 'PostgreSQL, checkpoint' }, deadlineMs: flushMs };
     await inSession(await databaseAccess(connection, node), options, ({ query }) => query('checkpoint'));

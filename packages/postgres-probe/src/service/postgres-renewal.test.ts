@@ -17,7 +17,7 @@ type Direction = 'forward' | 'back';
 
 class Killed extends Error {}
 
-/** Secrets, and somebody who is called after every write. */
+/** A secret store that calls a hook after every write. */
 class Store {
   readonly path = '/moult/prod/postgres';
   readonly kept: Map<string, string>;
@@ -66,7 +66,7 @@ class Store {
 
 const answers = new Map<string, boolean>();
 
-/** Whether one of the authorities in the first text has signed the certificate in the second. */
+/** Whether a CA in the first text has signed the certificate in the second. */
 function trusts(authorities: string, certificate: string): boolean {
   const known = answers.get(authorities + certificate);
   if (known !== undefined) return known;
@@ -92,7 +92,7 @@ class Cluster {
     writing: null,
   };
 
-  /** `heed`: whether applications get new files when the command asks for them. */
+  /** `heed`: whether the operator gives applications new files when the command asks for it. */
   constructor(kept: ReadonlyMap<string, string>, heed: 'heeded' | 'ignored' = 'heeded') {
     this.#heed = heed;
     this.store = new Store(kept);
@@ -134,7 +134,7 @@ class Cluster {
     return { description, now, typed, applications } as unknown as RotationContext;
   }
 
-  /** The stages in their order, as the command takes them. */
+  /** Runs the stages in order, as the command does. */
   async renew(direction: Direction): Promise<void> {
     do {
       this.everyNodeStarts();
@@ -157,7 +157,7 @@ class Cluster {
     this.everyNodeStarts();
   }
 
-  /** Killed at the nth write, it is begun again where it was noted to be. */
+  /** Kills the rotation at the nth write, then resumes it from its recorded stage. */
   async killed(write: number, then: Direction): Promise<void> {
     this.killedAt = write;
     await this.renew('forward').catch(async (error: unknown) => {
@@ -167,7 +167,7 @@ class Cluster {
   }
 }
 
-describe('a renewal of PostgreSQL', () => {
+describe('a certificate rotation of PostgreSQL', () => {
   let old: ReadonlyMap<string, string>;
   let writes: number;
   beforeAll(async () => {
@@ -181,7 +181,7 @@ describe('a renewal of PostgreSQL', () => {
 
   const passwords = ['api-password', 'replication-password', 'superuser-password'];
 
-  // Safety rule: fails without the question, and without both authorities in the file that applications get then.
+  // Safety rule: this needs both the pause for confirmation and both CAs in the file that applications get then.
   it('killed at any write ends with new certificates, and locks out neither members nor applications', async () => {
     expect(writes).toBeGreaterThan(50);
     for (let write = 1; write <= writes; write += 1) {
@@ -196,7 +196,7 @@ describe('a renewal of PostgreSQL', () => {
     }
   }, 120_000);
 
-  it('killed at any write can be undone until the last round begins, and locks out nobody', async () => {
+  it('killed at any write can be rolled back until the last round begins, and locks out no client', async () => {
     const ends: string[] = [];
     for (let write = 1; write <= writes; write += 1) {
       const cluster = new Cluster(old);
@@ -216,13 +216,13 @@ describe('a renewal of PostgreSQL', () => {
     ]);
   }, 120_000);
 
-  it('shows that the check can fail: an application that keeps its file is locked out in the second round', async () => {
+  it('the check can fail: an application that keeps its old file is locked out in the second round', async () => {
     const cluster = new Cluster(old, 'ignored');
     await cluster.renew('forward');
     expect([...cluster.refused]).toContain('an application refuses postgres-1');
   });
 
-  it('says where the new file is, and what to type when applications have it', async () => {
+  it('reports where the new file is, and the command to run once applications have it', async () => {
     const place = {
       description,
       typed: { other: (command: string, args = '') => `npx infra-postgres-v2 ${command} ${args}`.trim() },

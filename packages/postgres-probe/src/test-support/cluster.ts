@@ -13,10 +13,10 @@ import { judge } from '../health/judge.js';
 import { leftovers } from './leftovers.js';
 import { Member, type MemberSpec } from './member.js';
 
-// The engine here has no registry to take testcontainers' own reaper image from; `sweep` does its work.
+// The Testcontainers reaper image may not be available; `sweep` removes leftover containers instead.
 process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true';
 
-/** No acknowledged commit is lost, and either standby may lead. */
+/** Strict synchronous replication to both standbys: no acknowledged commit is lost, and either may be promoted. */
 const strict: ClusterSettings = {
   synchronous_mode: true,
   synchronous_mode_strict: true,
@@ -31,7 +31,10 @@ export class Cluster implements AsyncDisposable {
     this.members = members;
   }
 
-  /** Starts the members and waits until both standbys are synchronous. Volumes of a limited size are empty once their member has ended. */
+  /**
+   * Starts the members and waits until both standbys are synchronous. With `volumeMb`, volumes are tmpfs and lose their data when the
+   * member stops.
+   */
   static async start({ volumeMb }: { readonly volumeMb?: number } = {}): Promise<Cluster> {
     await leftovers.sweep();
     const specs = await specsOf(await freeNetwork(5432));
@@ -70,7 +73,7 @@ export class Cluster implements AsyncDisposable {
     return [one, other];
   }
 
-  /** One look at all members, judged. */
+  /** Observes all members once and evaluates the cluster's health. */
   async look(): Promise<ClusterHealth> {
     const clients = this.members.map(({ client }) => client);
     return judge(await look(clients, { now: Date.now, deadlineMs: 4_000 }));
@@ -80,7 +83,7 @@ export class Cluster implements AsyncDisposable {
   async settled(synchronous = 0): Promise<ClusterHealth> {
     let last: ClusterHealth | null = null;
     const look = async (): Promise<ClusterHealth | null> => {
-      // Asked without a pause, Patroni has hardly any time on two processors to start PostgreSQL.
+      // Without a pause, the polling would starve Patroni of CPU on a two-core host.
       await sleep(500);
       last = await this.look();
       const backed = last.members.filter(({ numbers }) => numbers?.role === 'synchronous').length;

@@ -8,22 +8,22 @@ import { postgresRules } from '../driver/rules.js';
 import type { MemberFacts } from '../gather/seen.js';
 import { factsOf } from './seen.js';
 
-/** How the fake members differ from three that are well. */
+/** How the three fake members differ from healthy ones. */
 export interface FakeOptions extends Partial<Pick<PostgresDriverOptions, 'adopted' | 'now' | 'vote'>> {
-  /** Asked anew for every question. */
+  /** Returns a member's facts. Called for every query. */
   readonly facts?: (name: string) => MemberFacts;
   readonly client?: (name: string) => Partial<PostgresClient>;
   readonly settings?: ClusterSettings;
 }
 
-/** A driver of three fake members, and what it changed there. */
+/** A driver for three fake members, with a record of its changes. */
 export interface FakeCluster {
   readonly driver: ServiceDriver;
   readonly changes: readonly string[];
   readonly settings: () => ClusterSettings;
 }
 
-/** Members `pg-1` to `pg-3`; the first leads unless told otherwise. */
+/** Creates the members `pg-1` to `pg-3`. By default `pg-1` is the primary. */
 export function fakeCluster(options: FakeOptions = {}): FakeCluster {
   const { facts = factsOf, now = () => 1_000, vote } = options;
   const changes: string[] = [];
@@ -69,7 +69,7 @@ export function fakeCluster(options: FakeOptions = {}): FakeCluster {
     rules: postgresRules,
     nodes: ['pg-1', 'pg-2', 'pg-3'],
     connect: (node) => {
-      // The way to `impostor` leads to `pg-1`, as a tunnel to a wrong machine would.
+      // The connection to `impostor` leads to `pg-1`, like a tunnel to the wrong instance.
       if (node === 'impostor') return Promise.resolve(client('pg-1'));
       return node.startsWith('pg-')
         ? Promise.resolve(client(node))

@@ -9,7 +9,7 @@ import { type DatabaseAccess, inSession } from '../client/session.js';
 import { leftovers } from './leftovers.js';
 import { postgresImage } from './postgres-image.js';
 
-/** The superuser's, in every cluster of these tests. */
+/** The superuser's password in every test cluster. */
 export const password = 'not-a-secret';
 
 /** Everything one member is started with. */
@@ -54,13 +54,13 @@ export class Member extends MemberContainer {
     });
   }
 
-  /** Asks PostgreSQL as an operator does. */
+  /** Runs a statement as the superuser. */
   query(text: string, database = 'postgres'): Promise<readonly unknown[]> {
     const asked = { member: this.spec.node, question: text };
     return inSession({ ...this.access, database }, { asked, deadlineMs: 20_000 }, ({ query }) => query(text));
   }
 
-  /** Gives it these tags, as an operator does who changes Patroni's configuration and has it read again. */
+  /** Sets the member's Patroni tags and reloads Patroni's configuration. */
   async tag(tags: Readonly<Record<string, boolean | number>>): Promise<void> {
     const script = `import json, os, signal, sys
 with open('/run/node/patroni.json', 'r+') as file:
@@ -75,7 +75,7 @@ for name in filter(str.isdigit, os.listdir('/proc')):
     await this.#python(script, JSON.stringify(tags));
   }
 
-  /** Writes so many bytes to the log that change no data. */
+  /** Writes this many bytes of WAL without changing any data. */
   async fillLog(bytes: number): Promise<void> {
     const [piece, count] = [500_000, Math.ceil(bytes / 500_000) + 1];
     await this.query(
@@ -85,7 +85,7 @@ for name in filter(str.isdigit, os.listdir('/proc')):
     await this.query('select pg_switch_wal()');
   }
 
-  /** Takes all room on its volume. */
+  /** Fills the member's volume. */
   async fillVolume(): Promise<void> {
     await this.#python(`import os
 with open('/data/ballast', 'wb') as file:
@@ -98,7 +98,7 @@ with open('/data/ballast', 'wb') as file:
             portion //= 2`);
   }
 
-  /** Freezes the process that replays the log. A pause by PostgreSQL's own function is ended by Patroni. */
+  /** Freezes or resumes the WAL replay process with a signal, because Patroni would undo `pg_wal_replay_pause()`. */
   async replay(does: 'stops' | 'goes-on'): Promise<void> {
     const [row] = await this.query(`select pid from pg_stat_activity where backend_type = 'startup'`);
     const { pid } = z.object({ pid: z.number() }).parse(row);
@@ -175,14 +175,14 @@ function patroniConfiguration({ node, address, cluster }: MemberSpec): unknown {
       connect_address: `${address}:8008`,
       certfile,
       keyfile,
-      // Members ask each other before one of them leads.
+      // Members query each other's REST API before a failover, so they must trust this certificate.
       cafile: certfile,
       authentication: { username: 'operator', password },
     },
     etcd3: { hosts: Object.values(cluster).map((host) => `${host}:2379`) },
     bootstrap: {
       dcs: {
-        // The shortest that Patroni takes: tests wait for elections.
+        // The minimum that Patroni accepts, because tests wait for elections.
         ttl: 20,
         loop_wait: 2,
         retry_timeout: 5,
@@ -205,7 +205,7 @@ function patroniConfiguration({ node, address, cluster }: MemberSpec): unknown {
         { 'locale-provider': 'icu' },
         { 'icu-locale': 'en' },
         'data-checksums',
-        // The host outlives these clusters, and on a busy disk this would take a minute.
+        // Test data need not survive a crash, and syncing would take a minute on a busy disk.
         'no-sync',
       ],
     },

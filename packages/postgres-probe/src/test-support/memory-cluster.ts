@@ -12,7 +12,7 @@ class Members {
   readonly away = new Set<string>();
   readonly frozen = new Set<string>();
   readonly wrongWays = new Map<string, string>();
-  /** Pages of the log that a member has to replay. */
+  /** Each member's replay lag, in WAL pages. */
   readonly behind = new Map<string, number>();
   #leader = 'pg-1';
   #timeline = 2;
@@ -22,7 +22,7 @@ class Members {
     this.#timeline += 1;
   }
 
-  /** Another one leads when the leader is gone, and enough are left to choose it. */
+  /** Elects a new primary if the current one is down and a quorum remains. */
   settle(): void {
     const up = this.#up();
     if (this.#hasQuorum() && !up.includes(this.#leader)) this.lead(up[0] ?? '');
@@ -53,7 +53,7 @@ class Members {
     };
   }
 
-  /** Nobody listens where a member is away; a frozen one takes the question and keeps it. */
+  /** Simulates a connection: a stopped member refuses it, and a frozen one never responds. */
   async reached(name: string, question: string, signal: AbortSignal | undefined): Promise<void> {
     if (this.away.has(name)) throw new MemberSilent({ member: name, question }, 'connection', 0, null);
     if (!this.frozen.has(name)) return;

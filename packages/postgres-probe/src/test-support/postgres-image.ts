@@ -94,7 +94,7 @@ const bookworm: readonly Pin[] = [
   ['etcd-server', '3.4.23-4+b4', '3a9445d4560ad6de1c375756b2a17d97713df44cbd20a658c871fe108af7ef5d'],
 ];
 
-/** Patroni is Python alone, and the one of Debian 12 may fork a database: it takes the leader's lock back after a partition. */
+/** Debian 13's Patroni is pure Python. Debian 12's can reacquire the leader lock after a partition and cause split brain. */
 const trixie: readonly Pin[] = [
   ['patroni', '4.0.7-3~deb13u1', 'b8a6d276d3adb0c9b8a6d6198575c6081134bd2038b4780d08a6c34375972931'],
   ['python3-ydiff', '1.4.2-1', 'a190592dd43cc4e3a751133d407ae27d9275f896fe7a0c263461e87aabc8148e'],
@@ -104,7 +104,7 @@ function pinned(suite: string, pins: readonly Pin[]): readonly PinnedPackage[] {
   return pins.map(([name, version, sha256]) => ({ suite, name, version, sha256 }));
 }
 
-/** The tag of an image with PostgreSQL 15, Patroni 4 and etcd 3.4. Its program is Python, which runs `node.py`. */
+/** The tag of an image with PostgreSQL 15, Patroni 4 and etcd 3.4. Its entry point is Python, which runs `node.py`. */
 export function postgresImage(): Promise<string> {
   const packages = [...pinned('bookworm', bookworm), ...pinned('trixie', trixie)];
   return fixtureImage({ name: 'postgres-fixture', packages, program: '/usr/bin/python3.11' });

@@ -2,7 +2,7 @@ import type { ClusterSeen, MemberFacts } from '../gather/seen.js';
 
 const names = ['pg-1', 'pg-2', 'pg-3'] as const;
 
-/** What a member of a cluster that is well says; `pg-1` leads, and both others are synchronous. */
+/** The facts of a member of a healthy cluster. `pg-1` is the primary, and both standbys are synchronous. */
 export function factsOf(name: string): MemberFacts {
   const isLeader = name === 'pg-1';
   return {
@@ -43,7 +43,7 @@ export function factsOf(name: string): MemberFacts {
   };
 }
 
-/** A look at three members that are well, each changed as a test likes; null for silence. */
+/** An observation of three healthy members. `change` modifies a member's facts, or returns null to make it unreachable. */
 export function seenWith(
   change: (facts: MemberFacts, name: string) => MemberFacts | null = (same) => same,
 ): ClusterSeen {

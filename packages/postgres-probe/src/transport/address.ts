@@ -1,6 +1,6 @@
 import { type AddressRead, readAddress as readAny } from '@moult/member-probe';
 
-/** Patroni's own default, `restapi.listen`. */
+/** The default port of Patroni's REST API (`restapi.listen`). */
 export const defaultPort = 8008;
 
 /** Reads where a member's Patroni listens: `host`, `host:port` or `http(s)://host[:port]`. The port is 8008 unless given. */

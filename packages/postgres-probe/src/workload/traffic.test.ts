@@ -6,12 +6,12 @@ import { type MemberPool, PostgresPools } from './pools.js';
 
 type Row = Readonly<Record<string, unknown>>;
 
-/** What a member answers to a statement; `undefined`: it takes no connection. */
+/** A fake member's response to a statement. An undefined member refuses connections. */
 type Member = (text: string, values: readonly unknown[]) => readonly Row[] | Promise<readonly Row[]>;
 
 const never = new AbortController().signal;
 
-/** The members by name, and every statement that one was asked for. */
+/** A fake cluster of these members, with a record of every statement. */
 function cluster(members: Record<string, Member | undefined>): {
   readonly pools: PostgresPools;
   readonly heard: string[];
@@ -43,7 +43,7 @@ function refusal(severity: string, code: string): DatabaseError {
   return Object.assign(new DatabaseError('no', 2, 'error'), { severity, code });
 }
 
-test('a write goes to the member that takes writes, whichever was named, and follows it', async () => {
+test('a write goes to the primary, whichever member was named, and follows a failover', async () => {
   const members: Record<string, Member | undefined> = { a: standby, b: leader, c: undefined };
   const { pools, heard } = cluster(members);
   const target = postgresTarget('a', pools);
@@ -53,7 +53,7 @@ test('a write goes to the member that takes writes, whichever was named, and fol
   expect(heard).toEqual(['b: insert', 'b: insert', 'a: insert']);
 });
 
-test('writes that wait for a leader share their questions for it', async () => {
+test('writes that wait for a primary share their queries for it', async () => {
   let questions = 0;
   const counting: Member = (text, values) => {
     if (text.includes('standby')) questions += 1;
@@ -80,7 +80,7 @@ test.each([
   expect(answer.kind).toBe(kind);
 });
 
-test('a write that is not answered in time may have been made; one that found no member was not', async () => {
+test('a write that times out may have been applied; one that found no primary was not', async () => {
   const silent: Member = (text) =>
     text.includes('standby') ? [{ standby: false }] : new Promise(() => undefined);
   const [waiting, nobody] = [cluster({ a: silent }), cluster({ a: undefined })];
@@ -104,7 +104,7 @@ test('a row that changed since it was found is not written over', async () => {
   });
 });
 
-/** A node's member of the store, which votes and is never silent unless told so. */
+/** A fake probe of a node's etcd member, which is a voter and reachable unless `is.silent`. */
 const voteOf = (node: string, is: { silent: boolean } = { silent: false }): QuorumProbe => ({
   node,
   look: () =>
@@ -130,7 +130,7 @@ const says =
   (own: string): Member =>
   () => [{ version: '15.20', address: own, position: 9, timeline: 2, leader: '10.0.0.1' }];
 
-test('a standby names the leader once that one has told its address', async () => {
+test('a standby names the primary once that has reported its address', async () => {
   const { pools } = cluster({ a: says('10.0.0.1'), b: says('10.0.0.2') });
   const sight = { pools, addresses: new Map<string, string>() };
   const look = async (node: string) => {
@@ -140,7 +140,7 @@ test('a standby names the leader once that one has told its address', async () =
   expect([await look('b'), await look('a'), await look('b')]).toEqual([null, 'a', 'a']);
 });
 
-test('the first look has all the time that its caller has', async () => {
+test('the first sample gets the caller’s whole deadline', async () => {
   const slow: Member = async () => {
     await new Promise((resolve) => setTimeout(resolve, 700));
     return await says('10.0.0.1')('', []);
@@ -150,7 +150,7 @@ test('the first look has all the time that its caller has', async () => {
   expect(answer.kind).toBe('ok');
 });
 
-test('a node votes while its PostgreSQL restarts, and not when its vote is gone', async () => {
+test('a node counts as a voter while its PostgreSQL restarts, but not when its etcd is down', async () => {
   const members: Record<string, Member | undefined> = { a: says('10.0.0.1') };
   const { pools } = cluster(members);
   const vote = { silent: false };

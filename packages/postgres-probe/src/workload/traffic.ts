@@ -29,7 +29,7 @@ export function postgresTarget(member: string, pools: PostgresPools): KvTarget {
       if (whose === 'own') {
         return withResult(await pools.at(member, [`select ${columns} from ${row}`, [key]], signal), foundIn);
       }
-      // The message needs a standby's confirmation, which a deposed primary does not get.
+      // Emitting a WAL message makes the read wait for a standby's confirmation, which a deposed primary does not get.
       const confirmed = `select ${columns}, pg_logical_emit_message(true, 'read', '') from ${row}`;
       const answer = withResult(await pools.atLeader([confirmed, [key]], signal), foundIn);
       return answer.kind === 'unknown' && !signal.aborted ? { ...answer, kind: 'failed' } : answer;

@@ -1,6 +1,6 @@
 import { defineImage, type ImageDefinitionInput } from '@moult/image-builder';
 
-/** As little as an image can be: for tests of the building, not of what is built. */
+/** A minimal image, for tests of the builder itself. */
 export const image: ImageDefinitionInput = defineImage({
   name: 'light',
   version: 'v1',

@@ -8,8 +8,8 @@ const good = etcdImage({
 });
 
 /**
- * Passes every test of an image and is no good all the same: etcd starts, stays up and never answers. Only a cluster shows that,
- * which is what the canary is for.
+ * A broken image that passes every image test: etcd starts and stays up, but never responds. Only a cluster reveals this, which is the
+ * purpose of the canary.
  */
 export const image: ImageDefinitionInput = {
   ...good,

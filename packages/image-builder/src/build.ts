@@ -98,7 +98,7 @@ async function unchanged(
   const known = kmsKey === undefined ? same[0] : await firstEncryptedWith(ec2, same, kmsKey);
   if (known === undefined) return undefined;
   if ((await makeNewest(ec2, known, { among: usable, now: now() })) === 'made')
-    watch({ kind: 'note', text: `${known.imageId} is unchanged; from now on upgrades take it again` });
+    watch({ kind: 'note', text: `${known.imageId} is unchanged; upgrades will select it again` });
   return known;
 }
 

@@ -24,6 +24,6 @@ export class Teardown {
     for (const step of this.#steps.reverse()) {
       await step().catch((error: unknown) => errors.push(error));
     }
-    if (errors.length > 0) throw new AggregateError(errors, 'The cloud could not be taken down completely.');
+    if (errors.length > 0) throw new AggregateError(errors, 'The cloud could not be shut down completely.');
   }
 }

@@ -19,6 +19,6 @@ export async function readFile(path: string, maxBytes: number = longestFile): Pr
     if (bytes.length <= maxBytes) return bytes;
   }
   throw new Error(
-    `${path} is longer than ${String(maxBytes)} bytes, the most that is read; split it by keys, because each key is judged by itself`,
+    `${path} is longer than ${String(maxBytes)} bytes, which is the limit; split it by keys, because each key is checked separately`,
   );
 }

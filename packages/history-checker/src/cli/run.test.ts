@@ -28,7 +28,7 @@ describe('history-checker check', () => {
   test('exits with 0 and one sentence when there is no violation', async () => {
     const { code, out } = await command(['check', 'h'], { h: good });
     expect(code).toBe(0);
-    expect(out).toBe('OK: 2 operations on 1 key are linearizable. No member was read in the end.\n');
+    expect(out).toBe('OK: 2 operations on 1 key are linearizable. No final values were checked.\n');
   });
 
   test('exits with 1 and a timeline when the history is not linearizable', async () => {

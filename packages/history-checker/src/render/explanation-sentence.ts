@@ -15,15 +15,15 @@ function because(explanation: Explanation, shown: number): string {
     case 'value-from-nowhere':
       return `${named(explanation.seen)} found ${quote(explanation.value)}, which was never written`;
     case 'failed-write-seen':
-      return `${named(explanation.seen)} found what ${named(explanation.failed)} was said not to have written`;
+      return `${named(explanation.seen)} found the value of ${named(explanation.failed)}, which was reported as failed`;
     case 'value-before-written':
       return `${named(explanation.seen)} found a value before ${named(explanation.writer)} began to write it`;
     case 'swapped-twice':
-      return `${named(explanation.first)} and ${named(explanation.second)} both replaced a value that was there once`;
+      return `${named(explanation.first)} and ${named(explanation.second)} both replaced a value that was written only once`;
     case 'stale-read':
       return `stale read: ${named(explanation.seen)} found ${quote(explanation.value)} after ${named(explanation.newer)} had replaced it`;
     case 'stale-compare-and-set':
-      return `lost update: ${named(explanation.seen)} went by ${quote(explanation.value)} after ${named(explanation.newer)} had replaced it`;
+      return `lost update: ${named(explanation.seen)} succeeded against ${quote(explanation.value)} after ${named(explanation.newer)} had replaced it`;
     case 'went-backwards':
       return `time went backwards: ${named(explanation.seen)} found ${quote(explanation.value)} after ${named(explanation.newer)} had found the newer ${quote(explanation.newerValue)}`;
     case 'split-view':
@@ -31,6 +31,6 @@ function because(explanation: Explanation, shown: number): string {
     case 'refused-though-equal':
       return `${named(explanation.refused)}, though the register held what it expected`;
     case 'no-order':
-      return `these ${String(shown)} operations contradict each other, in whatever order they are put`;
+      return `these ${String(shown)} operations contradict each other in every possible order`;
   }
 }

@@ -30,7 +30,7 @@ function headline({ kind, operations, keys, members, linearizability, findings }
     case 'ok': {
       const final =
         members === 0
-          ? 'No member was read in the end'
+          ? 'No final values were checked'
           : `Nothing acknowledged is missing on ${count(members, 'member')}`;
       return `OK: ${size} are linearizable. ${final}.`;
     }

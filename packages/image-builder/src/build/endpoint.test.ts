@@ -91,7 +91,7 @@ test('a build whose endpoint disappears reports the endpoint, the leftover resou
   const { endpoint } = await cloud(() => 200, { at: 'RunInstances' });
   const { events, end } = await built(endpoint);
   await expect(end).rejects.toThrow(
-    `Nothing listens at ${endpoint} any more. If that is a local cloud, it has ended: start another one and build there; ` +
+    `Nothing listens at ${endpoint} any more. If it was a local cloud, start a new one and build again; ` +
       '"npx @moult/local-cloud down --all" removes',
   );
   expect(events).toContainEqual({
@@ -118,6 +118,6 @@ test('an endpoint that is still starting is retried until it responds', async ()
   expect(events).toContainEqual({
     kind: 'output',
     step: 'find base',
-    text: 'the endpoint answers 503: it is starting, or has too much to do\n',
+    text: 'the endpoint answers 503: it is starting or overloaded\n',
   });
 });

@@ -44,7 +44,7 @@ export async function onceAnswering<T>(
         if (!isStarting(error)) throw error;
         return {
           kind: 'not-yet',
-          because: 'the endpoint answers 503: it is starting, or has too much to do',
+          because: 'the endpoint answers 503: it is starting or overloaded',
         };
       }
     },
@@ -68,8 +68,8 @@ function isStarting(error: unknown): boolean {
 export function endpointGone({ endpoint }: EndpointGone, cause: unknown): BuildRefused {
   return new BuildRefused(
     'launch',
-    `Nothing listens at ${endpoint} any more. If that is a local cloud, it has ended: start another one and build there; ` +
-      `"${packageCommand('local-cloud', process.env)} down --all" removes what a killed one left. ` +
+    `Nothing listens at ${endpoint} any more. If it was a local cloud, start a new one and build again; ` +
+      `"${packageCommand('local-cloud', process.env)} down --all" removes the resources of a killed one. ` +
       'Otherwise check AWS_ENDPOINT_URL and the network, then build again.',
     { cause },
   );

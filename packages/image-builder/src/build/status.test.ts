@@ -21,7 +21,7 @@ test('marking a candidate as tested is refused, and no tag is written', async ()
   const record = { [tagKeys.image]: 'demo', [tagKeys.version]: 'v1', [tagKeys.status]: 'candidate' };
   const { ec2, calls } = fakeEc2(() => ({ Images: [{ ImageId: 'ami-1', Tags: tags(record) }] }));
   await expect(changeStatus(ec2, 'ami-1', 'tested')).rejects.toThrow(
-    'ami-1 is candidate: from there it cannot become tested.',
+    'Cannot change the status of ami-1 from candidate to tested.',
   );
   expect(calls.map(({ action }) => action)).toEqual(['DescribeImages']);
 });

@@ -82,9 +82,12 @@ export async function changeStatus(
 ): Promise<CatalogueImage> {
   const [image] = await listImages(ec2, { imageId });
   if (image === undefined)
-    throw new BuildRefused('catalogue', `There is no image ${imageId} that Moult has baked.`);
+    throw new BuildRefused('catalogue', `Image ${imageId} does not exist or was not built by Moult.`);
   if (!mayBecome(image.status, to)) {
-    throw new BuildRefused('catalogue', `${imageId} is ${image.status}: from there it cannot become ${to}.`);
+    throw new BuildRefused(
+      'catalogue',
+      `Cannot change the status of ${imageId} from ${image.status} to ${to}.`,
+    );
   }
   // Safety rule: other accounts cannot see the status tag, so they lose access instead. This comes first, so that a failure can be retried.
   if (to === 'revoked') await stopSharing(ec2, imageId);

@@ -38,12 +38,12 @@ export function decidePrune(
         ? {
             image,
             verdict: 'keep',
-            because: `among the newest ${world.keep} of ${group} that nothing else holds`,
+            because: `among the newest ${world.keep} unused images of ${group}`,
           }
         : {
             image,
             verdict: 'remove',
-            because: `older than the newest ${world.keep} of ${group} that nothing else holds`,
+            because: `older than the newest ${world.keep} unused images of ${group}`,
           };
     });
 }

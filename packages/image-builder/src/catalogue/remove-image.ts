@@ -50,7 +50,7 @@ async function snapshotsShown(ec2: EC2Client, imageId: string, deadlineMs: numbe
         const behind = await snapshotsBehind(ec2, imageId);
         return behind.length > 0
           ? { kind: 'done', value: behind }
-          : { kind: 'not-yet', because: 'it is not shown with its snapshots' };
+          : { kind: 'not-yet', because: 'EC2 does not list its snapshots yet' };
       },
       { what: `the image ${imageId}, to remove it`, everyMs: 500, deadlineMs },
     );

@@ -53,7 +53,7 @@ test('another program can mount the commands under its own name and gets data an
 
 test('an image not built by Moult and an invalid status change are refused in one sentence', async () => {
   await expect(moult('', 'promote', 'ami-9')).rejects.toThrow(
-    'There is no image ami-9 that Moult has baked.',
+    'Image ami-9 does not exist or was not built by Moult.',
   );
   await expect(moult(image('ami-1', 'candidate'), 'promote', 'ami-1')).rejects.toThrow(
     /ami-1 .*candidate.*released/,
@@ -65,7 +65,7 @@ test('an image not built by Moult and an invalid status change are refused in on
 
 test('an invalid number is reported with its option', async () => {
   await expect(moult('', 'prune', '--keep', '0')).rejects.toThrow(
-    '--keep 0: it must be a whole number from 1 on.',
+    '--keep 0: it must be a whole number of at least 1.',
   );
 });
 
@@ -96,7 +96,7 @@ test('a build that fails after an interrupt reports the interrupt, and keeps the
   });
   await expect(program.parseAsync(['build', '/nowhere'], { from: 'user' })).rejects.toMatchObject({
     kind: 'interrupted',
-    message: 'The build was interrupted; what could be undone has been undone.',
+    message: 'The build was interrupted, and its resources were removed where possible.',
     cause: { kind: 'definition' },
   });
 });

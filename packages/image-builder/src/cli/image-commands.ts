@@ -97,7 +97,7 @@ async function orInterrupted<T>(signal: AbortSignal, work: () => Promise<T>): Pr
     if (!signal.aborted) throw cause;
     throw new BuildRefused(
       'interrupted',
-      'The build was interrupted; what could be undone has been undone.',
+      'The build was interrupted, and its resources were removed where possible.',
       {
         cause,
       },
@@ -112,7 +112,7 @@ function catalogueCommands(program: Command, { answer }: ImageCommandContext, ec
     .action(async (name?: string) => answer(await listImages(ec2(), { name })));
   program
     .command('promote <image-id>')
-    .description('mark a tested image as released')
+    .description('promote a tested image (status: released)')
     .action(async (id: string) => answer(await changeStatus(ec2(), id, 'released')));
   program
     .command('revoke <image-id>')
@@ -126,7 +126,7 @@ function catalogueCommands(program: Command, { answer }: ImageCommandContext, ec
     .action(async ({ keep, dryRun }: { keep: string; dryRun?: true }) => {
       const count = Number(keep);
       if (!Number.isInteger(count) || count < 1) {
-        throw new BuildRefused('catalogue', `--keep ${keep}: it must be a whole number from 1 on.`);
+        throw new BuildRefused('catalogue', `--keep ${keep}: it must be a whole number of at least 1.`);
       }
       answer(await prune(ec2(), { keep: count, dryRun: dryRun === true }));
     });

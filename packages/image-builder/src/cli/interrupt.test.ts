@@ -21,7 +21,13 @@ test('the first Ctrl-C cleans up, and a second one leaves cleanup to the next bu
   expect(heardAt().signal.aborted).toBe(false);
   expect(heardAt(1000).said).toEqual(['interrupted']);
   expect(heardAt(1000).signal.aborted).toBe(true);
-  expect(heardAt(1000, 3000).said).toEqual(['interrupted', 'left as it is', 'reason', 'reason', 'exit']);
+  expect(heardAt(1000, 3000).said).toEqual([
+    'interrupted',
+    'stopped without cleanup',
+    'reason',
+    'reason',
+    'exit',
+  ]);
 });
 
 test('one Ctrl-C that is delivered twice, as under npx, counts once', () => {

@@ -19,13 +19,13 @@ export function interruptible(
   const controller = new AbortController();
   const wished = (): void => {
     if (controller.signal.aborted) {
-      say('left as it is: the next build removes what this one made');
+      say('stopped without cleanup: the next build removes the leftover resources');
       say('reason: interrupted');
       say('reason: stopped-at-once');
       leave();
       return;
     }
-    say('interrupted: undoing what was made (once more to leave it to the next build)');
+    say('interrupted: cleaning up (press Ctrl-C again to leave that to the next build)');
     controller.abort(new Error('interrupted'));
   };
   return { signal: controller.signal, heard: oncePerWish(wished, now) };

@@ -33,7 +33,7 @@ export function lineRenderer(print: (line: string) => void, options: { readonly 
         write(`           removed ${event.what}`);
         return;
       case 'undo-failed':
-        write(`           could not remove ${event.what} (${event.message}): the next build does`);
+        write(`           could not remove ${event.what} (${event.message}); the next build will try again`);
         return;
     }
   };

@@ -94,7 +94,7 @@ test('a file that cannot be read is refused with the reason, and one that is too
   };
   expect(await refusal('none')).toMatch(/image\.ts: files\[0\]\.from: none cannot be read: .*no such file/);
   expect(await refusal('loop')).toMatch(/loop cannot be read: .*too many symbolic links/);
-  expect(await refusal('a folder')).toContain('a folder cannot be read: it is no file.');
+  expect(await refusal('a folder')).toContain('a folder cannot be read: it is not a regular file.');
   expect(await refusal('long')).toContain('long cannot be read: it is longer than 512 MiB.');
   expect(await refusal(...Array.from({ length: 9 }, (_, at) => `${at}`))).toContain(
     'longer than 4 GiB together',

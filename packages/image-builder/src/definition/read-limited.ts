@@ -11,7 +11,7 @@ export async function readLimited(path: string, maxBytes: number): Promise<Buffe
 /** Returns a file's size. Rejects if it is not a regular file or exceeds `maxBytes`. */
 export async function lengthWithin(path: string, maxBytes: number): Promise<number> {
   const found = await stat(path);
-  if (!found.isFile()) throw new Error('it is no file');
+  if (!found.isFile()) throw new Error('it is not a regular file');
   if (found.size > maxBytes) throw new Error(`it is longer than ${Math.floor(maxBytes / mebibyte)} MiB`);
   return found.size;
 }

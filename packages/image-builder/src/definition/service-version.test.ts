@@ -77,7 +77,7 @@ test('versions outside the supported range are refused, and its bounds are accep
     expect(withServiceVersion(loaded, version).exactly).toBe(version);
   for (const version of ['1.7.14', '0.9.0', '2.2.0', '10.0.0'])
     expect(() => withServiceVersion(loaded, version)).toThrow(
-      `--service-version ${version}: image.ts of tool v3 serves 1.8 to 2.1: it is not known to configure others.`,
+      `--service-version ${version}: image.ts of tool v3 supports only versions 1.8 to 2.1.`,
     );
 });
 
@@ -85,7 +85,7 @@ test('an incomplete version is refused', async () => {
   const loaded = await defined([released('tool')]);
   for (const version of ['1.12', 'latest', '', '1.12.9/../x'])
     expect(() => withServiceVersion(loaded, version)).toThrow(
-      `--service-version ${version}: it must be a whole version, for example 1.12.9.`,
+      `--service-version ${version}: it must be a full version number, for example 1.12.9.`,
     );
 });
 
@@ -94,12 +94,12 @@ test('a definition with only pinned files refuses another service version', asyn
   const variant = { kind: 'url', version: '1.10.1', url, sha256: 'a'.repeat(64) };
   const pinned = await defined([{ name: 'tool', variants: [variant] }, released('other')]);
   expect(() => withServiceVersion(pinned, '1.12.9')).toThrow(
-    '--service-version 1.12.9: image.ts of tool v3 pins the files of tool: name others there.',
+    '--service-version 1.12.9: image.ts of tool v3 pins the files of tool; edit it to use another version.',
   );
 });
 
 test('a release whose URL does not name its version is refused', async () => {
   const release = { version: '2.1.0', url: 'https://a.example/newest.zip', checksums: 'https://a.example/x' };
   const loaded = await defined([{ name: 'tool', release, variants: [] }]);
-  expect(() => withServiceVersion(loaded, '1.12.9')).toThrow('does not name its version');
+  expect(() => withServiceVersion(loaded, '1.12.9')).toThrow('does not contain the version');
 });

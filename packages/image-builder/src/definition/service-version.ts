@@ -13,19 +13,19 @@ export function withServiceVersion(loaded: LoadedDefinition, asked: string): Loa
   const refused = (why: string): BuildRefused =>
     new BuildRefused('definition', `--service-version ${asked}: ${why}`);
   if (!/^\d+\.\d+\.\d+([-+][0-9A-Za-z.+-]+)?$/.test(version))
-    throw refused('it must be a whole version, for example 1.12.9.');
+    throw refused('it must be a full version number, for example 1.12.9.');
   const release = serviceRelease(definition);
   const image = `image.ts of ${definition.name} ${definition.version}`;
   if (release === undefined)
-    throw refused(`${image} pins the files of ${definition.name}: name others there.`);
+    throw refused(`${image} pins the files of ${definition.name}; edit it to use another version.`);
   const { serves } = definition;
   if (serves !== undefined && !isWithin(version, serves))
     throw refused(
-      `${image} serves ${serves.from} to ${serves.to}: it is not known to configure others. Change image.ts for one.`,
+      `${image} supports only versions ${serves.from} to ${serves.to}. Edit image.ts to use another one.`,
     );
   const other = releaseOf(release, version);
   if (other === undefined)
-    throw refused(`the URL of the release in ${image} does not name its version: change image.ts.`);
+    throw refused(`the download URL in ${image} does not contain the version. Edit image.ts.`);
   const sources = definition.sources.map((source) =>
     source.release?.url === release.url ? { ...source, release: other } : source,
   );

@@ -34,7 +34,7 @@ export async function startContainer(
       { deadlineSeconds: 120, signal },
     );
     if (!succeeded(outcome)) {
-      throw new BuildRefused('base', `No container starts from ${base}: ${lastLine(outcome.tail)}`);
+      throw new BuildRefused('base', `Cannot start a container from ${base}: ${lastLine(outcome.tail)}`);
     }
     return { id: outcome.stdout.trim(), [Symbol.asyncDispose]: () => remove(name).then(() => undefined) };
   } catch (error) {
@@ -49,10 +49,7 @@ export async function removeDeadContainers(watch: Watch): Promise<void> {
   const filter = ['--all', '--no-trunc', '--filter', `label=${ownerLabel}`];
   const listed = await docker(['ps', ...filter, '--format', format], { deadlineSeconds: 60 });
   if (!succeeded(listed)) {
-    throw new BuildRefused(
-      'base',
-      `Docker does not say which containers there are: ${lastLine(listed.tail)}`,
-    );
+    throw new BuildRefused('base', `Cannot list Docker containers: ${lastLine(listed.tail)}`);
   }
   for (const line of listed.stdout.split('\n')) {
     const [id = '', text = ''] = line.trim().split(' ');

@@ -39,7 +39,7 @@ export async function buildDockerImage(
   if (definition.docker === undefined) {
     throw new BuildRefused(
       'definition',
-      `image.ts of ${definition.name}: docker: it names no command to run.`,
+      `image.ts of ${definition.name}: docker: a command is required to build a container image.`,
     );
   }
   const { command } = definition.docker;

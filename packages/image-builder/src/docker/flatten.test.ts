@@ -33,14 +33,14 @@ test("the export is piped into the import, which sets the image's command", asyn
 test('a truncated export is refused even though its import succeeds', async () => {
   const docker = await client('echo half; echo "no space left" >&2; exit 1', 'cat >/dev/null');
   await expect(flatten('c0ffee', names, { docker })).rejects.toThrow(
-    'demo:v1 could not be made: docker export ended with exit code 1, it last said: no space left.',
+    'demo:v1 could not be created: docker export ended with exit code 1, last output: no space left.',
   );
 });
 
 test('an import that fails is refused, and the export does not wait for it', async () => {
   const docker = await client('cat /dev/zero', 'echo "invalid tar" >&2; exit 2');
   await expect(flatten('c0ffee', names, { docker })).rejects.toThrow(
-    /docker import ended with exit code 2, it last said: invalid tar/,
+    /docker import ended with exit code 2, last output: invalid tar/,
   );
 });
 

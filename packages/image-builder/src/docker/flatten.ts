@@ -30,7 +30,7 @@ export async function flatten(
   await pipeline(source.stdout, sink.stdin).catch(() => undefined);
   const failed = (await Promise.all(ends)).filter((end) => end !== undefined);
   signal?.throwIfAborted();
-  if (failed.length > 0) throw new BuildRefused('base', `${tag} could not be made: ${failed.join('; ')}.`);
+  if (failed.length > 0) throw new BuildRefused('base', `${tag} could not be created: ${failed.join('; ')}.`);
 }
 
 /** Waits for a process and describes its failure; undefined if it succeeded. */
@@ -46,7 +46,7 @@ async function ended(
     });
     child.once('close', (code, by) => {
       const how = code === null ? `was ended by ${by ?? 'a signal'}` : `ended with exit code ${code}`;
-      resolve(code === 0 ? undefined : `docker ${name} ${how}, it last said: ${lastLine(said)}`);
+      resolve(code === 0 ? undefined : `docker ${name} ${how}, last output: ${lastLine(said)}`);
     });
   });
 }

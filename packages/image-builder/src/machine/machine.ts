@@ -40,6 +40,6 @@ export function describeEnd(ended: CommandExit): string {
     case 'deadline':
       return `did not end within ${ended.afterMs / 1000} s`;
     case 'connection-lost':
-      return 'was cut off: the connection to the machine was lost';
+      return 'was interrupted: the connection to the machine was lost';
   }
 }

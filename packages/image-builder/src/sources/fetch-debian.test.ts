@@ -52,7 +52,7 @@ test('without a network a package comes from the cache of verified downloads', a
 test("without a network or cache the package is unreachable, with apt's error and no leftover files", async () => {
   await aptWithoutNetwork();
   await expect(offline()).rejects.toThrow(
-    /^image\.ts of demo v1: sources\[0\]: "tool" is out of reach: variants\[0\]: apt cannot get tool 1\.8\.7-1 \(E: Unable to locate package tool\)\.$/,
+    /^image\.ts of demo v1: sources\[0\]: "tool" is unreachable: variants\[0\]: apt cannot get tool 1\.8\.7-1 \(E: Unable to locate package tool\)\.$/,
   );
   expect(await readdir(cacheDir)).toEqual([]);
 });
@@ -63,7 +63,7 @@ test("apt's working folder is named after the owning process", async () => {
   const where = join(bin, 'where');
   const script = `#!/bin/sh\ncase "$*" in *update*) pwd >${where} ;; *) exit 100 ;; esac\n`;
   await writeFile(join(bin, 'apt-get'), script, { mode: 0o755 });
-  await expect(offline()).rejects.toThrow('out of reach');
+  await expect(offline()).rejects.toThrow('is unreachable');
   expect((await readFile(where, 'utf8')).trimEnd().endsWith(partName(''))).toBe(true);
 });
 
@@ -76,8 +76,8 @@ test.each<[string, object, string]>([
     'E: Unable to locate package consul',
   ],
   ['what was called, when it said nothing', { stderr: '' }, 'Command failed: apt-get'],
-  ['how long it was waited for', { stderr: '', killed: true }, 'it was not done within 180 s'],
-  ['that there is no apt-get', { code: 'ENOENT' }, 'there is no apt-get here'],
+  ['how long it was waited for', { stderr: '', killed: true }, 'it timed out after 180 s'],
+  ['that there is no apt-get', { code: 'ENOENT' }, 'apt-get is not installed'],
 ])('an apt failure is reported as %s', (_, more, says) => {
   expect(reason(failed(more))).toBe(says);
 });

@@ -68,8 +68,8 @@ export async function fetchDebian(
 /** Describes an apt-get failure, using its last line of stderr if there is one. */
 export function reason(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  if ('code' in error && error.code === 'ENOENT') return 'there is no apt-get here';
-  if ('killed' in error && error.killed === true) return `it was not done within ${String(aptMs / 1000)} s`;
+  if ('code' in error && error.code === 'ENOENT') return 'apt-get is not installed';
+  if ('killed' in error && error.killed === true) return `it timed out after ${String(aptMs / 1000)} s`;
   const stderr = 'stderr' in error && typeof error.stderr === 'string' ? error.stderr.trim() : '';
   return stderr === '' ? error.message : (stderr.split('\n').at(-1) ?? '');
 }

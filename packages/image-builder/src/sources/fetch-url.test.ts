@@ -50,14 +50,14 @@ test('a status other than 200 is reported', async () => {
 test('a server that never responds times out', async () => {
   await using server = await serving(() => undefined);
   await expect(fetchUrl(server, undefined, { ...limits, answerMs: 300 })).rejects.toThrow(
-    /tool\.zip was given up: no answer for 0\.3 s$/,
+    /tool\.zip timed out: no answer for 0\.3 s$/,
   );
 });
 
 test('a download that stalls halfway times out', async () => {
   await using stalled = await serving((_request, response) => void response.write('half'));
   await expect(fetchUrl(stalled, undefined, { ...limits, silenceMs: 1000 })).rejects.toThrow(
-    /was given up: nothing came after 4 bytes for 1 s$/,
+    /timed out: no data after 4 bytes for 1 s$/,
   );
 });
 
@@ -90,7 +90,7 @@ test('an oversized download is refused, even without a Content-Length', async ()
     response.write(Buffer.alloc(600));
     response.end(Buffer.alloc(600));
   });
-  await expect(fetchUrl(server, undefined, limits)).rejects.toThrow('is larger than a source may be');
+  await expect(fetchUrl(server, undefined, limits)).rejects.toThrow('exceeds the download size limit');
 });
 
 test('an interrupt is not reported as unreachable', async () => {

@@ -28,13 +28,13 @@ export async function fetchUrl(
     if (!ok) throw new Unreachable(`${url} answers ${status}`, { status });
     const chunks: Uint8Array[] = [];
     let length = 0;
-    patience.allow(limits.silenceMs, `nothing came after ${length} bytes`);
+    patience.allow(limits.silenceMs, `no data after ${length} bytes`);
     for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
       length += chunk.byteLength;
       // Count the bytes, because Content-Length is optional.
-      if (length > limits.bytes) throw new Unreachable(`${url} is larger than a source may be`);
+      if (length > limits.bytes) throw new Unreachable(`${url} exceeds the download size limit`);
       chunks.push(chunk);
-      patience.allow(limits.silenceMs, `nothing came after ${length} bytes`);
+      patience.allow(limits.silenceMs, `no data after ${length} bytes`);
     }
     return Buffer.concat(chunks);
   } catch (error) {
@@ -60,7 +60,7 @@ class Patience implements Disposable {
   allow(ms: number, otherwise: string): void {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
-      this.over = `was given up: ${otherwise} for ${ms / 1000} s`;
+      this.over = `timed out: ${otherwise} for ${ms / 1000} s`;
       this.#controller.abort();
     }, ms);
   }

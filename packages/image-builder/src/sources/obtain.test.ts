@@ -68,7 +68,7 @@ test('a wrong checksum fails the build without trying other variants or caching 
 
 test('if all variants are unreachable, each is reported with its reason', async () => {
   await expect(obtain({ fetcher: fetched({}) })).rejects.toThrow(
-    'image.ts of demo v1: sources[0]: "tool" is out of reach: variants[0]: no server answers; variants[1]: no server answers.',
+    'image.ts of demo v1: sources[0]: "tool" is unreachable: variants[0]: no server answers; variants[1]: no server answers.',
   );
 });
 
@@ -76,7 +76,7 @@ test('a verified download is not fetched again, and a tampered cache is', async 
   await obtain({ fetcher: fetched({ url: 'the real archive' }) });
   expect((await obtain({ fetcher: fetched({}) })).content).toEqual(good);
   await writeFile(join(cacheDir, url.sha256), 'tampered');
-  await expect(obtain({ fetcher: fetched({}) })).rejects.toThrow('out of reach');
+  await expect(obtain({ fetcher: fetched({}) })).rejects.toThrow('is unreachable');
 });
 
 test('two builds of one process that want the same source at once both get it', async () => {
@@ -107,7 +107,7 @@ test('any cached variant is preferred to the network, and the skipped variants a
   };
   const one = await obtain({ fetcher });
   expect(one.variant).toBe(debian);
-  expect(one.passedOver).toEqual(['url: not asked for, because the cache has tool 1.8.7-1']);
+  expect(one.passedOver).toEqual(['url: skipped, because the cache has tool 1.8.7-1']);
   expect(asked).toEqual([]);
   // Requesting the first variant's kind bypasses the cached fallback.
   await expect(obtain({ only: 'url', fetcher })).rejects.toThrow('variants[0]: no server answers');

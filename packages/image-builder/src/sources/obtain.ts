@@ -159,7 +159,7 @@ async function fromCache(
     if (content === undefined) continue;
     const notAsked = eligible
       .slice(0, rank)
-      .map(({ variant: { kind } }) => `${kind}: not asked for, because the cache has ${nameOf(variant)}`);
+      .map(({ variant: { kind } }) => `${kind}: skipped, because the cache has ${nameOf(variant)}`);
     return {
       name,
       variant,
@@ -189,7 +189,7 @@ async function fromOutside(
     }
   }
   const reasons = missed.map(({ at, because }) => `${at}: ${because}`).join('; ');
-  throw new BuildRefused('source', `${place}: "${name}" is out of reach: ${reasons}.`);
+  throw new BuildRefused('source', `${place}: "${name}" is unreachable: ${reasons}.`);
 }
 
 const inWords = ({ kind, because }: Missed): string => `${kind}: ${because}`;

@@ -123,9 +123,9 @@ test.each([
     'a list that was changed after it was signed',
     list,
     `${sums}\n`,
-    /no signature of .*SHA256SUMS by [0-9A-F]{40}/,
+    /not a valid signature of .*SHA256SUMS by [0-9A-F]{40}/,
   ],
-  ['no signature but a page', `${list}.sig`, '<html></html>', /no signature of/],
+  ['no signature but a page', `${list}.sig`, '<html></html>', /not a valid signature of/],
 ])('%s fails the build', async (_what, name, text, because) => {
   served.files.set(name, text);
   const obtaining = obtained(await loaded());
@@ -136,7 +136,7 @@ test.each([
 
 test('a list signed by another key fails the build', async () => {
   served.files.set(`${list}.sig`, newPublisher().sign(sums));
-  await expect(obtained(await loaded())).rejects.toThrow('no signature of');
+  await expect(obtained(await loaded())).rejects.toThrow('not a valid signature of');
 });
 
 // Safety rule: a file that the publisher has replaced must not be accepted.
@@ -207,7 +207,7 @@ test('a requested version has no fallback to another version', async () => {
   );
   served.files.set('tool_1.12.9_SHA256SUMS', 503);
   await expect(obtained(withServiceVersion(await loaded(), '1.12.9'))).rejects.toThrow(
-    '"tool" is out of reach: release: ',
+    '"tool" is unreachable: release: ',
   );
   await expect(obtained(withServiceVersion(await loaded(), '1.12.9'), 'debian')).rejects.toThrow(
     '"tool" has no variant of kind "debian" and version 1.12.9.',
@@ -219,7 +219,7 @@ test('a requested version has no fallback to another version', async () => {
 test('the kind "url" disables fallback, and "debian" skips the publisher', async () => {
   served.files.set(list, 503);
   await expect(obtained(await loaded(), 'url')).rejects.toThrow(
-    `"tool" is out of reach: release: ${served.url}/${list} answers 503.`,
+    `"tool" is unreachable: release: ${served.url}/${list} answers 503.`,
   );
   served.asked.length = 0;
   expect(await obtained(await loaded(), 'debian')).toMatchObject({ variant: debian });

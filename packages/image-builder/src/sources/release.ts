@@ -26,10 +26,13 @@ export async function checksumOf(
       : `file signed with ${[fileSignature.fingerprint, ...(fileSignature.otherFingerprints ?? [])].join(' or ')}`;
   if (signature !== undefined) {
     const key = readPublisherKey(signature.key);
-    if (key === undefined) throw refused('signature.key', 'it is no RSA public key');
+    if (key === undefined) throw refused('signature.key', 'it is not an RSA public key');
     const bytes = await fetchUrl(signature, signal, limits);
     if (!isSignedBy(key, list, bytes))
-      throw refused('signature', `${signature.url} is no signature of ${checksums} by ${key.fingerprint}`);
+      throw refused(
+        'signature',
+        `${signature.url} is not a valid signature of ${checksums} by ${key.fingerprint}`,
+      );
     signer = `signed with ${key.fingerprint}`;
   }
   const name = decodeURIComponent(new URL(url).pathname.split('/').at(-1) ?? '');

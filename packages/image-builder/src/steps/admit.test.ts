@@ -75,7 +75,7 @@ async function admitted(
 
 test('behind a proxy the public address is looked up directly, and --admit is required if that fails', async () => {
   await using proxy = await onlyByProxy('198.51.100.1');
-  await expect(admitted(open)).rejects.toThrow(/SSH uses no proxy.*Name it with --admit/);
+  await expect(admitted(open)).rejects.toThrow(/SSH uses no proxy.*Set it with --admit/);
   vi.stubGlobal('fetch', () => Promise.resolve(new Response('203.0.113.7\n')));
   expect(await admitted(open)).toBe('203.0.113.7/32');
   expect(proxy.seen).toEqual([]);

@@ -78,7 +78,7 @@ function notKnown(cause: unknown): BuildRefused {
   const because = errorMessage(cause);
   return new BuildRefused(
     'launch',
-    `It is not known from which address SSH reaches the build: ${because}. Name it with --admit ADDRESS/32.`,
+    `Cannot determine the source address of SSH connections to the build instance: ${because}. Set it with --admit ADDRESS/32.`,
     { cause },
   );
 }

@@ -171,6 +171,6 @@ test('the build instance uses a proxy only if MOULT_BUILD_PROXY is set', () => {
   expect(asked.get('http_proxy')).toBe('http://proxy.example:3128');
   expect(asked.get('no_proxy')).toContain('169.254.169.254');
   expect(() => networkVariables({ environment: { MOULT_BUILD_PROXY: 'proxy' } })).toThrow(
-    'MOULT_BUILD_PROXY: "proxy" is no URL like http://proxy.example:3128.',
+    'MOULT_BUILD_PROXY: "proxy" is not a URL like http://proxy.example:3128.',
   );
 });

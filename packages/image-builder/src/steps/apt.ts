@@ -94,7 +94,7 @@ export function networkVariables({ environment }: Pick<Provisioning, 'environmen
   if (!/^https?:\/\/\S+$/.test(proxy)) {
     throw new BuildRefused(
       'definition',
-      `MOULT_BUILD_PROXY: "${proxy}" is no URL like http://proxy.example:3128.`,
+      `MOULT_BUILD_PROXY: "${proxy}" is not a URL like http://proxy.example:3128.`,
     );
   }
   // The instance metadata service must bypass the proxy.
@@ -118,7 +118,7 @@ export async function prepareApt(machine: Machine, work: Provisioning): Promise<
   if (!succeeded(outcome)) {
     throw new BuildRefused(
       'provisioning',
-      `The first boot of the base ${describeEnd(outcome.ended)}; it last said: ${lastLine(outcome.tail)} (log: ${work.log.path}).`,
+      `The first boot of the base image ${describeEnd(outcome.ended)}; last output: ${lastLine(outcome.tail)} (log: ${work.log.path}).`,
     );
   }
   const sources = variable(work.environment, 'MOULT_BUILD_APT_SOURCES') ?? '';

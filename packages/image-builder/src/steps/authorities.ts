@@ -61,5 +61,5 @@ export async function joinAuthorities(
   const outcome = await machine.run(joined, { deadlineSeconds: 60, signal });
   if (succeeded(outcome)) return;
   const end = describeEnd(outcome.ended);
-  throw new BuildRefused('provisioning', `Joining ${variable} with the authorities of the base ${end}.`);
+  throw new BuildRefused('provisioning', `Merging ${variable} with the base image's CA certificates ${end}.`);
 }

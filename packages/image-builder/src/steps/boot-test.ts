@@ -60,7 +60,7 @@ export async function runTests(
       if (succeeded(outcome)) return;
       const said = testReason(outcome.tail);
       const because =
-        outcome.ended.kind === 'exited' ? said : `it ${describeEnd(outcome.ended)} and last said: ${said}`;
+        outcome.ended.kind === 'exited' ? said : `it ${describeEnd(outcome.ended)}; last output: ${said}`;
       throw imageTestFailed(name, because, work.log.path);
     });
   }

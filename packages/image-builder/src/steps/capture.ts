@@ -56,7 +56,7 @@ export async function capture(
       ],
     }),
   );
-  if (imageId === undefined) throw new BuildRefused('launch', 'EC2 made no image and gave no reason.');
+  if (imageId === undefined) throw new BuildRefused('launch', 'CreateImage returned no image id.');
   undo.add({ what: `image ${imageId}`, step: 'remove image' }, () => removeImage(settings.ec2, imageId));
   await poll(
     async (abortSignal) => {

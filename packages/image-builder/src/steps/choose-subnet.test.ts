@@ -49,7 +49,7 @@ test('where no subnet is in such a zone, the zones are named', async () => {
   const { subnet } = choose({
     DescribeInstanceTypeOfferings: { InstanceTypeOfferings: [{ Location: 'c' }] },
   });
-  await expect(subnet).rejects.toThrow('which is in c: name a subnet there with --subnet');
+  await expect(subnet).rejects.toThrow('which is offered in c: name a subnet there with --subnet');
 });
 
 test('a build continues without permission to describe instance types', async () => {

@@ -16,7 +16,7 @@ export async function chooseSubnet(
   const { instanceType } = loaded.definition;
   const ask = async <Answer>(question: Promise<Answer>): Promise<Answer | 'unknown'> =>
     question.catch((error: unknown) => {
-      log.write(`EC2 does not say what is to be known of ${instanceType}: ${errorMessage(error)}\n`);
+      log.write(`Cannot describe instance type ${instanceType}: ${errorMessage(error)}\n`);
       return 'unknown' as const;
     });
   const [type, zones, subnets] = await Promise.all([
@@ -50,7 +50,7 @@ function noneOf(seen: {
 }): string {
   const { subnetId, instanceType, zones, found } = seen;
   if (found > 0) {
-    const where = `which is in ${[zones].flat().join(', ')}`;
+    const where = `which is offered in ${[zones].flat().join(', ')}`;
     return subnetId === undefined
       ? `No default subnet is in a zone that has instance type ${instanceType}, ${where}: name a subnet there with --subnet.`
       : `The zone of subnet ${subnetId} has no instance type ${instanceType}, ${where}: name a subnet there with --subnet.`;

@@ -23,6 +23,6 @@ export async function clean(machine: Machine, work: Provisioning): Promise<reado
   }
   throw new BuildRefused(
     'provisioning',
-    `Cleaning ${describeEnd(outcome.ended)}; it last said: ${lastLine(outcome.tail)} (log: ${work.log.path}).`,
+    `Cleaning ${describeEnd(outcome.ended)}; last output: ${lastLine(outcome.tail)} (log: ${work.log.path}).`,
   );
 }

@@ -44,7 +44,7 @@ test('a deprecated base image is used with a warning', async () => {
   expect(await found(image(2023), image(2024))).toEqual({
     imageId: 'ami-2024',
     said: [
-      'the base debian-11-2024 is deprecated since 2026-06-01: plan a newer one, its owner may remove it',
+      'the base debian-11-2024 is deprecated since 2026-06-01; switch to a newer one, because its owner may remove it',
     ],
   });
 });

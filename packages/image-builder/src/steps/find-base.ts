@@ -39,7 +39,7 @@ export async function findBase(
   }
   if (isDeprecated(newest)) {
     const since = newest.DeprecationTime?.slice(0, 10) ?? '';
-    const text = `the base ${newest.Name ?? newest.ImageId} is deprecated since ${since}: plan a newer one, its owner may remove it`;
+    const text = `the base ${newest.Name ?? newest.ImageId} is deprecated since ${since}; switch to a newer one, because its owner may remove it`;
     watch({ kind: 'note', text });
   }
   return {

@@ -12,7 +12,7 @@ test('a key pair that is one byte short is regenerated', () => {
 });
 
 test('the number of attempts is limited', () => {
-  expect(() => loginKey('test', () => pair(50))).toThrow('no usable key pair was drawn in 8 tries');
+  expect(() => loginKey('test', () => pair(50))).toThrow('could not generate a valid key pair in 8 attempts');
 });
 
 test('the returned key always has the right length', () => {

@@ -16,5 +16,5 @@ export function loginKey(comment: string, draw: (comment: string) => LoginKey = 
     const [, blob = ''] = pair.publicKey.split(' ');
     if (Buffer.from(blob, 'base64').length === wholeBytes) return pair;
   }
-  throw new Error(`no usable key pair was drawn in ${tries} tries`);
+  throw new Error(`could not generate a valid key pair in ${tries} attempts`);
 }

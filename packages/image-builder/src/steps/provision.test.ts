@@ -65,7 +65,7 @@ test("a failed script's output is logged, and the error names the log file", asy
   expect(log).toContain('first words\nlast words\n');
   expect(failure).toMatchObject({
     kind: 'provisioning',
-    message: `image.ts of demo v1: provision[0]: setup.sh ended with exit code 3; it last said: last words (log: ${join(logDir, 'demo.log')}).`,
+    message: `image.ts of demo v1: provision[0]: setup.sh ended with exit code 3; last output: last words (log: ${join(logDir, 'demo.log')}).`,
   });
 });
 

@@ -57,7 +57,7 @@ export async function provision(machine: Machine, work: Provisioning): Promise<v
       const origin = work.loaded.origin ?? `image.ts of ${name} ${version}: provision[${index}]`;
       throw new BuildRefused(
         'provisioning',
-        `${origin}: ${script.script} ${describeEnd(outcome.ended)}; it last said: ${lastLine(outcome.tail)} (log: ${work.log.path}).`,
+        `${origin}: ${script.script} ${describeEnd(outcome.ended)}; last output: ${lastLine(outcome.tail)} (log: ${work.log.path}).`,
       );
     });
   }

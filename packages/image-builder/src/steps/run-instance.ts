@@ -39,7 +39,7 @@ export async function runInstance(run: LaunchedBy, access: Access, what: Launch)
     },
   );
   const id = Instances[0]?.InstanceId;
-  if (id === undefined) throw new BuildRefused('launch', 'EC2 launched no instance and gave no reason.');
+  if (id === undefined) throw new BuildRefused('launch', 'RunInstances returned no instance.');
   return id;
 }
 

@@ -31,6 +31,6 @@ test('sources that still do not fit in the tag are refused, not truncated', () =
     [...Array.from({ length: 7 }, () => 'a'.repeat(10)), 'b'.repeat(last)].map(source);
   expect(sourcesTag(definition, names(11))).toHaveLength(256);
   expect(() => sourcesTag(definition, names(12))).toThrow(
-    'image.ts of demo v1: sources: the tag moult:sources holds 256 characters, these 8 take 257',
+    'image.ts of demo v1: sources: the tag moult:sources holds 256 characters, but these 8 sources need 257',
   );
 });

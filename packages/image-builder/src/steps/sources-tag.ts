@@ -30,6 +30,6 @@ export function sourcesTag(
   if (text.length <= valueLength) return text;
   throw new BuildRefused(
     'definition',
-    `image.ts of ${image} ${version}: sources: the tag ${tagKeys.sources} holds ${valueLength} characters, these ${sources.length} take ${text.length}: shorten their names or have fewer of them.`,
+    `image.ts of ${image} ${version}: sources: the tag ${tagKeys.sources} holds ${valueLength} characters, but these ${sources.length} sources need ${text.length}. Shorten their names or use fewer sources.`,
   );
 }

@@ -15,7 +15,7 @@ async function told(answer: () => unknown, signal?: AbortSignal): Promise<BuildE
 
 const note = (why: string): BuildEvent => ({
   kind: 'note',
-  text: `not looked for leftovers again, which the next build does: ${why}`,
+  text: `skipped the final cleanup, which the next build will do: ${why}`,
 });
 
 // The image is already published, so an error in the final cleanup must not fail the build.

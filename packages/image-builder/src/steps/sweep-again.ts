@@ -16,7 +16,7 @@ export async function sweepAgain(
     const why = errorMessage(error);
     context.watch({
       kind: 'note',
-      text: `not looked for leftovers again, which the next build does: ${why}`,
+      text: `skipped the final cleanup, which the next build will do: ${why}`,
     });
   }
 }

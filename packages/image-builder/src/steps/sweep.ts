@@ -76,7 +76,7 @@ export async function sweep(
     return { kind: 'not-yet', because: await removeAll(ec2, ripe, say) };
   };
   await poll(round, {
-    what: 'the removal of what earlier builds left',
+    what: 'the cleanup of earlier builds',
     everyMs: 300,
     deadlineMs: sweepMs,
     signal: options.signal,
@@ -90,7 +90,7 @@ async function removeAll(
   dead: readonly Leftover[],
   say: (text: string) => void,
 ): Promise<string> {
-  let because = 'one more look';
+  let because = 'checking for more leftover resources';
   for (const leftover of dead) {
     const { kind, id } = leftover;
     try {

@@ -18,7 +18,7 @@ export async function terminate(ec2: EC2Client, instanceId: string): Promise<voi
         ? { kind: 'done', value: undefined }
         : { kind: 'not-yet', because: `it is ${state}` };
     },
-    { what: `the end of ${instanceId}`, everyMs: 200, deadlineMs: terminateMs },
+    { what: `the termination of ${instanceId}`, everyMs: 200, deadlineMs: terminateMs },
   );
 }
 

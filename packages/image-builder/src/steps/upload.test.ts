@@ -82,7 +82,7 @@ test.each([
     await expect(uploaded(here, owner)).rejects.toMatchObject({
       name: 'BuildRefused',
       kind: 'provisioning',
-      message: `image.ts of demo v1: files[1].owner: the base has no ${missing}: files are placed before the scripts run, so the script that makes it must give it /etc/b.conf.`,
+      message: `image.ts of demo v1: files[1].owner: the base has no ${missing}: files are copied before the scripts run, so the script that creates it must chown /etc/b.conf.`,
     });
     expect(placed).toEqual([]);
   },

@@ -66,14 +66,14 @@ async function refuseUnknownOwners(machine: Machine, work: Provisioning): Promis
     const said = lastLine(outcome.tail);
     throw refused(
       work,
-      `files: looking for their owners ${describeEnd(outcome.ended)}; it last said: ${said}`,
+      `files: the lookup of their owners ${describeEnd(outcome.ended)}; last output: ${said}`,
     );
   }
   const said = outcome.tail.split('\n');
   for (const [index, { owner, to }] of files.entries()) {
     const missing = parts(owner).find((one) => said.includes(`unknown ${one}`));
     if (missing === undefined) continue;
-    const why = `files are placed before the scripts run, so the script that makes it must give it ${to}`;
+    const why = `files are copied before the scripts run, so the script that creates it must chown ${to}`;
     throw refused(work, `files[${index}].owner: the base has no ${missing}: ${why}`);
   }
 }

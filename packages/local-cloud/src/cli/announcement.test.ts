@@ -40,6 +40,6 @@ test('the JSON reports whether security groups are enforced, and why not', () =>
 test('a damaged image in the store is reported with the reason', () => {
   const damagedImages = [{ imageId: 'ami-1', reason: 'Its files are gone.' }];
   expect(announcement({ ...cloud, damagedImages }, false).words).toContain(
-    "The image store's ami-1 is damaged and left out. Its files are gone.\n",
+    "The image store's ami-1 is damaged and was skipped. Its files are gone.\n",
   );
 });

@@ -25,7 +25,7 @@ export function announcement(
   const words = [
     `Cloud ${cloudId}, base image ${baseImageId}, seed ${seed}. Ctrl-C ends it.\n`,
     ...damagedImages.map(
-      ({ imageId, reason }) => `The image store's ${imageId} is damaged and left out. ${reason}\n`,
+      ({ imageId, reason }) => `The image store's ${imageId} is damaged and was skipped. ${reason}\n`,
     ),
     ...(whyNotEnforced === undefined
       ? []

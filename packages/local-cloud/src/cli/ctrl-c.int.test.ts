@@ -52,7 +52,7 @@ test.each<[program: string, command: string, subnet: string, code: number]>([
     terminal.child.stdin?.write(ctrlC);
     expect(await terminal.ended).toEqual([code, null]);
 
-    expect(said()).toContain('Taking the cloud down.');
+    expect(said()).toContain('Stopping the cloud.');
     expect(said()).not.toContain('Interrupted twice');
     await expect(fetch(env['AWS_ENDPOINT_URL'] ?? '')).rejects.toThrow();
     expect(await leavings([cloudId], stateDir, vpcIds)).toEqual(nothing);

@@ -43,7 +43,7 @@ test('an unreachable Docker engine is reported with the command that fixes it, a
   process.env['DOCKER_HOST'] = 'unix:///nonexistent/docker.sock';
   const { stdout, codes } = await doctor();
   expect(stdout).toMatch(
-    /MISSING +engine +The local cloud needs a rootful Docker Engine, and none answers\.\n +type: /,
+    /MISSING +engine +The local cloud needs a rootful Docker Engine, but none is reachable\.\n +fix: /,
   );
   expect(codes).toEqual([1]);
 });

@@ -33,7 +33,7 @@ export function findingsText(findings: readonly Finding[]): string {
   return columns(
     findings.flatMap(({ check, verdict, says, type }) => [
       [signs[verdict], check, says],
-      ...(type === undefined ? [] : [['', '', `type: ${type}`]]),
+      ...(type === undefined ? [] : [['', '', `fix: ${type}`]]),
     ]),
   );
 }

@@ -53,7 +53,7 @@ test("down --all removes a killed cloud's resources, key and moto server, and sp
   const { err } = await finished('down', '--all');
 
   expect(err).toContain(`${cloudId}: removed.`);
-  expect(err).toContain(`${livingId}: runs (process ${String(living.child.pid)}), left alone`);
+  expect(err).toContain(`${livingId}: still running (process ${String(living.child.pid)}), so it was kept`);
   expect(await leavings([cloudId], stateDir, vpcIds)).toEqual(nothing);
   expect([await exists(key), await exists(stateDir)]).toEqual([false, false]);
   expect(await readdir(join(defaultRegistryDir, 'clouds'))).not.toContain(`${cloudId}.json`);

@@ -23,7 +23,7 @@ test('a running cloud is spared and reported, with the option that removes it', 
   expect(await said(false, false)).toEqual({
     out: '',
     forced: false,
-    err: 'dead: removed.\nliving: runs (process 2), left alone; --force removes it too.\n',
+    err: 'dead: removed.\nliving: still running (process 2), so it was kept; --force removes it too.\n',
   });
 });
 

@@ -23,7 +23,7 @@ export async function down(
     terminal.stderr(
       kind === 'removed'
         ? `${cloudId}: removed.\n`
-        : `${cloudId}: runs (process ${pid}), left alone; --force removes it too.\n`,
+        : `${cloudId}: still running (process ${pid}), so it was kept; --force removes it too.\n`,
     );
   }
   if (clouds.length === 0) terminal.stderr('No clouds on this machine.\n');

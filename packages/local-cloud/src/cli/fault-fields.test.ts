@@ -38,6 +38,6 @@ test('numbers, lists and partition sides of machine faults are parsed', () => {
 });
 
 test('a word without a field is refused', () => {
-  expect(() => parseField('count')).toThrow('count is no field=value.');
-  expect(() => parseField('=3')).toThrow('=3 is no field=value.');
+  expect(() => parseField('count')).toThrow('count is not of the form field=value.');
+  expect(() => parseField('=3')).toThrow('=3 is not of the form field=value.');
 });

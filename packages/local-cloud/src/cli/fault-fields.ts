@@ -10,7 +10,7 @@ const numbers: ReadonlySet<string> = new Set([
  */
 export function parseField(text: string): [string, unknown] {
   const at = text.indexOf('=');
-  if (at < 1) throw new Error(`${text} is no field=value.`);
+  if (at < 1) throw new Error(`${text} is not of the form field=value.`);
   const [field, value] = [text.slice(0, at), text.slice(at + 1)];
   const listed = value.split(',');
   if (field === 'operations') return [field, listed];

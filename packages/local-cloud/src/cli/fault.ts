@@ -67,9 +67,9 @@ export async function listEvents(options: FaultOptions, terminal: Terminal): Pro
     return;
   }
   const { events, forgotten } = answer;
-  if (forgotten > 0) terminal.stderr(`${forgotten} earlier events are not kept any more.\n`);
+  if (forgotten > 0) terminal.stderr(`${forgotten} earlier events were dropped.\n`);
   if (events.length === 0) {
-    terminal.stderr(`No fault has done anything in ${cloud.cloudId}.\n`);
+    terminal.stderr(`No fault events in ${cloud.cloudId}.\n`);
     return;
   }
   const rows = events.map(({ time, fault, kind, what }) => [time, fault, kind, what]);

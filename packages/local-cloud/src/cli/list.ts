@@ -15,7 +15,7 @@ export async function list(options: ListOptions, terminal: Terminal): Promise<vo
     return;
   }
   if (clouds.length === 0) {
-    terminal.stderr('No cloud runs.\n');
+    terminal.stderr('No cloud is running.\n');
     return;
   }
   const rows = clouds.map(({ cloudId, endpoint, region, pid, since }) => [

@@ -31,7 +31,7 @@ export async function up(options: UpOptions, terminal: Terminal): Promise<void> 
     terminal.stderr(`Interrupted twice: stopping now. "${down}" removes the leftover resources.\n`);
     process.exit(130);
   });
-  terminal.stderr('Starting; the first time on a machine the base image is made, which takes minutes.\n');
+  terminal.stderr('Starting; the first start on a host builds the base image, which takes minutes.\n');
   // A Ctrl-C during startup takes effect once startup has finished, so that every created resource is known and removed.
   const cloud = await LocalCloud.start({
     ...startOptions(options),
@@ -45,7 +45,7 @@ export async function up(options: UpOptions, terminal: Terminal): Promise<void> 
     const stopWatching = watch(cloud, terminal);
     await interrupt.promise;
     stopWatching();
-    terminal.stderr('Taking the cloud down.\n');
+    terminal.stderr('Stopping the cloud.\n');
   } finally {
     await cloud[Symbol.asyncDispose]();
     interrupt.dispose();
@@ -58,7 +58,9 @@ async function inAccountOf(cloudId: string | undefined): Promise<Pick<StartOptio
   if (cloudId === undefined) return {};
   const accountOf = (await runningClouds()).find((cloud) => cloud.cloudId === cloudId);
   if (accountOf === undefined)
-    throw new Error(`No cloud ${cloudId} of yours runs; "${typedCommand('list', process.env)}" shows them.`);
+    throw new Error(
+      `Cloud ${cloudId} is not running; "${typedCommand('list', process.env)}" shows your clouds.`,
+    );
   return { accountOf };
 }
 

@@ -28,14 +28,14 @@ const say = (line: string): void => void process.stderr.write(`${line}\n`);
 async function agreed(account: string): Promise<boolean> {
   const { hours, instanceHours, instance, storage } = estimate;
   const dollars = Math.ceil(10 * (instanceHours * instance + storage)) / 10;
-  say(`The rows work in AWS account ${account}, region ${region}, in VPCs of their own.`);
-  say('They launch some dozens of small instances, make volumes, snapshots and images, and remove them.');
+  say(`The conformance tests run in AWS account ${account}, region ${region}, in VPCs of their own.`);
+  say('They launch a few dozen small instances, create volumes, snapshots and images, and remove them.');
   say(
     `Estimate: ${hours} hours and less than $${dollars.toFixed(2)} at the prices of us-east-1, April 2026; other regions cost up to twice as much.`,
   );
   if (values.yes === true) return true;
   if (!process.stdin.isTTY) {
-    say('There is no terminal to answer on: add --yes.');
+    say('Cannot ask for confirmation without a terminal: add --yes.');
     return false;
   }
   const lines = createInterface({ input: process.stdin, output: process.stderr });
@@ -47,7 +47,7 @@ async function agreed(account: string): Promise<boolean> {
 async function main(): Promise<number> {
   const { Account = '' } = await new STSClient({ region }).send(new GetCallerIdentityCommand({}));
   if (values.before === true && !(await agreed(Account))) {
-    say('Nothing was made.');
+    say('Nothing was created.');
     return 1;
   }
   const world = { now: Date.now(), here, lives: processLives };
@@ -56,7 +56,8 @@ async function main(): Promise<number> {
     (run) => (values.after === true ? runName(run) === runName(thisRun) : isOver(run, world)),
   );
   // EC2 lists the tags of deleted resources for a while, so removals are not reported after this run's own tests.
-  for (const name of values.after === true ? [] : removed) say(`removed what the run ${name} left`);
+  for (const name of values.after === true ? [] : removed)
+    say(`removed the leftover resources of run ${name}`);
   return 0;
 }
 

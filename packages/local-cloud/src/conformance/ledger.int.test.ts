@@ -131,6 +131,6 @@ test('a resource that cannot be removed is reported, and the rest are still remo
   await makePlace(target, 56);
   // The base image belongs to another account, so removing it fails.
   target.ledger.made.images.push(target.imageId);
-  await expect(target.ledger.clear()).rejects.toThrow('Not everything that was made could be removed');
+  await expect(target.ledger.clear()).rejects.toThrow('Some test resources could not be removed');
   expect(await whatIsThere(target)).toEqual(nothing);
 });

@@ -55,7 +55,7 @@ export async function removeAll(ec2: EC2Client, made: Made): Promise<void> {
   await each(made.vpcs, (VpcId) => ec2.send(new DeleteVpcCommand({ VpcId })));
   // Clear the lists, so that another call removes only newer resources.
   for (const ids of Object.values(made) as string[][]) ids.length = 0;
-  if (errors.length > 0) throw new AggregateError(errors, 'Not everything that was made could be removed.');
+  if (errors.length > 0) throw new AggregateError(errors, 'Some test resources could not be removed.');
 }
 
 async function volumesOf(ec2: EC2Client, instanceIds: readonly string[]): Promise<string[]> {

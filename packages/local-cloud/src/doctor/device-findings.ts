@@ -29,7 +29,7 @@ export function deviceFilter(filter: DeviceFilter, cgroup: EngineFacts['cgroup']
     case 'untried':
       return partly(
         check,
-        'Not tried: that takes a base image, which the first start makes, and loop devices.',
+        'Not tested: this needs loop devices and a base image, which the first start builds.',
         `${typedCommand('up', process.env)}, and ${typedCommand('doctor', process.env)} after it`,
       );
     case 'denies-all':
@@ -42,10 +42,10 @@ export function deviceFilter(filter: DeviceFilter, cgroup: EngineFacts['cgroup']
 /** Evaluates block I/O throttling, which only the `volume-slow` fault needs. */
 export function slowVolumes(hasBlockCgroups: boolean, cgroup: EngineFacts['cgroup']): Finding {
   const check = 'slow volumes';
-  if (hasBlockCgroups) return works(check, 'The kernel limits block devices by cgroup.');
+  if (hasBlockCgroups) return works(check, 'The kernel supports block I/O throttling.');
   return partly(
     check,
-    'This kernel limits no block devices by cgroup, so the fault volume-slow is refused.',
+    'This kernel does not support block I/O throttling, so the fault volume-slow is refused.',
     cgroup === 'v1' ? mount('blkio') : 'take cgroup_disable=io off the kernel’s command line',
   );
 }

@@ -115,11 +115,11 @@ describe('partly met requirements', () => {
   test('engine API versions are compared numerically', () => {
     const says = (apiVersion: string) => found({ engine: { ...engine, apiVersion } }, 'engine API')?.says;
     expect(['1.9', '1.43', '1.44', '1.52', '2.0'].map(says)).toEqual([
-      '1.9: link-layer addresses are given for the whole container.',
-      '1.43: link-layer addresses are given for the whole container.',
-      '1.44: link-layer addresses are given network by network.',
-      '1.52: link-layer addresses are given network by network.',
-      '2.0: link-layer addresses are given network by network.',
+      '1.9: MAC addresses are set per container.',
+      '1.43: MAC addresses are set per container.',
+      '1.44: MAC addresses are set per network.',
+      '1.52: MAC addresses are set per network.',
+      '2.0: MAC addresses are set per network.',
     ]);
   });
 
@@ -171,5 +171,5 @@ test('the text has one line per finding, followed by the command that fixes it',
       { check: 'moto', verdict: 'missing', says: 'None.', type: 'apt-get' },
       { check: 'room', verdict: 'works', says: 'Enough.' },
     ]),
-  ).toBe('MISSING  moto  None.\n               type: apt-get\nok       room  Enough.\n');
+  ).toBe('MISSING  moto  None.\n               fix: apt-get\nok       room  Enough.\n');
 });

@@ -94,14 +94,14 @@ function engine(facts: HostFacts): Finding {
   if (mode === 'rootless') {
     return missing(
       'engine',
-      'The engine is rootless: it can neither give machines devices nor bridges.',
+      'The engine is rootless: it cannot give containers block devices or bridges.',
       'unset DOCKER_HOST; docker context use default',
     );
   }
   if (mode === 'user-namespaces') {
     return missing(
       'engine',
-      'The engine maps users (userns-remap): root of a machine could make no device.',
+      'The engine maps users (userns-remap): root in a container could not create devices.',
       'remove "userns-remap" from /etc/docker/daemon.json',
     );
   }
@@ -110,7 +110,7 @@ function engine(facts: HostFacts): Finding {
   return isOld
     ? partly(
         'engine',
-        `Docker Engine ${version} is older than any that was tried (20.10).`,
+        `Docker Engine ${version} is older than the oldest tested version (20.10).`,
         'apt-get update && apt-get install docker.io',
       )
     : works('engine', `Docker Engine ${version}, rootful.`);
@@ -119,9 +119,9 @@ function engine(facts: HostFacts): Finding {
 /** Informational findings about engine features that change how containers are created but need no action. */
 function handled(facts: EngineFacts): Finding[] {
   const { cgroup, appArmor, apiVersion } = facts;
-  const macs = speaks(facts, macPerNetwork) ? 'network by network' : 'for the whole container';
+  const macs = speaks(facts, macPerNetwork) ? 'per network' : 'per container';
   return [
-    works('engine API', `${apiVersion}: link-layer addresses are given ${macs}.`),
+    works('engine API', `${apiVersion}: MAC addresses are set ${macs}.`),
     works(
       'cgroups',
       cgroup === 'v1' ? 'v1.' : 'v2: machines remount /sys/fs/cgroup writable before their init system.',
@@ -144,7 +144,7 @@ function programs(facts: HostFacts): Finding[] {
       ? works('file systems', Object.keys(usefulPrograms).join(', '))
       : partly(
           'file systems',
-          `Not found: ${useful.join(', ')}. Machines format by themselves; a forced detach needs chattr.`,
+          `Not found: ${useful.join(', ')}. Instances have their own mkfs, but a forced detach needs chattr.`,
           install(useful, usefulPrograms),
         ),
   ];
@@ -152,7 +152,7 @@ function programs(facts: HostFacts): Finding[] {
 
 function loops({ loopFailure }: HostFacts): Finding {
   return loopFailure === undefined
-    ? works('loop devices', 'A file was bound and let go.')
+    ? works('loop devices', 'A test file was attached and detached.')
     : missing('loop devices', loopFailure, 'modprobe loop');
 }
 
@@ -162,14 +162,11 @@ function devices(facts: HostFacts, { cgroup }: EngineFacts): Finding[] {
 
 function groups({ enforcement }: HostFacts): Finding {
   if (enforcement.kind === 'enforced') {
-    return works(
-      'security groups',
-      'Between two network namespaces an open rule let through and a closed one did not.',
-    );
+    return works('security groups', 'A test between two network namespaces showed that rules are enforced.');
   }
   return partly(
     'security groups',
-    `They are recorded, not enforced, and machines cannot be parted: ${enforcement.why}`,
+    `They are recorded, not enforced, and network partitions are unavailable: ${enforcement.why}`,
     'modprobe -a nf_conntrack xt_connmark xt_conntrack',
   );
 }
@@ -177,15 +174,15 @@ function groups({ enforcement }: HostFacts): Finding {
 function base({ base: found }: HostFacts): Finding {
   switch (found) {
     case 'made':
-      return works('base image', 'An earlier cloud made it.');
+      return works('base image', 'An earlier cloud built it.');
     case 'mmdebstrap':
-      return works('base image', 'It will be made by mmdebstrap, in about a minute.');
+      return works('base image', 'It will be built by mmdebstrap, in about a minute.');
     case 'registry-image':
-      return works('base image', 'It will be made from a registry image that is present.');
+      return works('base image', 'It will be built from a locally available Debian image.');
     case 'absent':
       return partly(
         'base image',
-        'Nothing to make it of is here; the first start tries to pull one from a registry.',
+        'Neither mmdebstrap nor a Debian image is available; the first start tries to pull one from a registry.',
         'apt-get install mmdebstrap debian-archive-keyring gpg',
       );
   }

@@ -17,14 +17,14 @@ export function moto(found: MotoFacts): Finding {
     case 'absent':
       return partly(
         'moto',
-        'None is on this machine; the first start pulls its image.',
+        'Not installed; the first start pulls its image.',
         'apt-get install python3-moto',
       );
     case 'fails':
-      return missing('moto', `${found.source} does not serve: ${found.why}`, install);
+      return missing('moto', `${found.source} failed to start: ${found.why}`, install);
     case 'serves':
       if (!isTooOld(found.version)) {
-        return works('moto', `${found.source}, ${found.version ?? 'of a version that cannot be told'}.`);
+        return works('moto', `${found.source}, ${found.version ?? 'unknown version'}.`);
       }
       return missing(
         'moto',

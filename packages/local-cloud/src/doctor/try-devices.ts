@@ -87,6 +87,6 @@ function outcome(code: number): DeviceFilter {
   if (code === codes.deniesNothing) return { kind: 'denies-nothing' };
   return {
     kind: 'denies-all',
-    why: code === codes.deniesAll ? 'it may not open it.' : `the trial ended with ${code}.`,
+    why: code === codes.deniesAll ? 'it may not open it.' : `the test container exited with ${code}.`,
   };
 }

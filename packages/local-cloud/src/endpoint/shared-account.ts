@@ -41,6 +41,6 @@ export async function holderOf({ port }: SharedAccount, accessKeyId: string): Pr
 
 function gone(port: number, cause: unknown): ApiError {
   const why = errorMessage(cause);
-  const message = `The cloud that keeps this account's IAM, at http://127.0.0.1:${port}, does not answer (${why}). Start both again.`;
+  const message = `The cloud that hosts this account's IAM, at http://127.0.0.1:${port}, is unreachable (${why}). Restart both clouds.`;
   return new ApiError('ServiceUnavailable', message, 503);
 }

@@ -11,11 +11,11 @@ export async function chooseCloud(
   const ids = clouds.map((cloud) => cloud.cloudId).join(', ');
   const [only, ...others] = cloudId === undefined ? clouds : clouds.filter((one) => one.cloudId === cloudId);
   if (only !== undefined && others.length === 0) return only;
-  if (clouds.length === 0) throw new Error('No cloud runs.');
+  if (clouds.length === 0) throw new Error('No cloud is running.');
   throw new Error(
     cloudId === undefined
-      ? `Several clouds run; say which with --cloud: ${ids}.`
-      : `No cloud ${cloudId} runs, only: ${ids}.`,
+      ? `Several clouds are running; select one with --cloud: ${ids}.`
+      : `Cloud ${cloudId} is not running. Running clouds: ${ids}.`,
   );
 }
 

@@ -94,7 +94,7 @@ test('a fault can be named "events" and removed by that name', async () => {
 });
 
 test.each<[string, string, string]>([
-  ['no JSON', '{"kind":', 'is no JSON'],
+  ['no JSON', '{"kind":', 'is not valid JSON'],
   ['a wrong field', '{"kind":"tag-lag","seconds":-1}', 'field seconds: must be above 0'],
 ])('%s is refused with a sentence', async (_, body, says) => {
   const answer = await fetch(url(), { method: 'POST', headers: bearer(), body });
@@ -127,7 +127,7 @@ test('machine faults use the same API, and an unsupported one is reported', asyn
   const parties = [`between=${instanceId}`, 'and=operator,us-east-1b'];
   expect(await fault('add', 'partition', ...parties)).toMatchObject({
     code: 1,
-    err: expect.stringContaining('cannot part machines') as string,
+    err: expect.stringContaining('does not support network partitions') as string,
   });
   expect((await fault('list')).out).toMatch(
     new RegExp(`^still +pause +- +- +- +instanceId=${instanceId}`, 'm'),

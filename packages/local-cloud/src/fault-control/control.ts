@@ -62,6 +62,6 @@ function json(body: Buffer): unknown {
   try {
     return JSON.parse(body.toString('utf8'));
   } catch {
-    throw new TypeError('Fault, as a whole: is no JSON');
+    throw new TypeError('Fault, as a whole: is not valid JSON');
   }
 }

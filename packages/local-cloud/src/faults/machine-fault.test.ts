@@ -24,12 +24,15 @@ test.each([
   [{ kind: 'kill', instanceId: [] }, 'field instanceId'],
   [{ kind: 'kill', instanceId: 'i-01234567', seconds: 3 }, 'field seconds'],
   [{ kind: 'pause', instanceId: 'i-01234567', seconds: 0 }, 'field seconds: must be above 0'],
-  [{ kind: 'partition', between: [], and: 'everybody-else' }, 'field between: must name somebody'],
+  [
+    { kind: 'partition', between: [], and: 'everybody-else' },
+    'field between: must name an instance, a zone or the operator',
+  ],
   [{ kind: 'partition', between: [{ kind: 'zone', zone: '' }], and: [] }, 'field between.0.zone'],
   [{ kind: 'volume-full', volumeId: 'vol-x' }, 'field volumeId: must be the id of a volume'],
   [
     { kind: 'volume-slow', volumeId: 'vol-01234567' },
-    'field bytesPerSecond: must be given, or operationsPerSecond',
+    'field bytesPerSecond: is required unless operationsPerSecond is given',
   ],
   [{ kind: 'volume-slow', volumeId: 'vol-01234567', bytesPerSecond: 0.5 }, 'field bytesPerSecond'],
 ])('%o is refused by name', (given, words) => {

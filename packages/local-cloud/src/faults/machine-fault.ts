@@ -87,7 +87,7 @@ const party: z.ZodType<Party> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('zone'), zone: z.string().min(1, 'must name a zone') }),
   z.strictObject({ kind: z.literal('operator') }),
 ]);
-const side = z.array(party).min(1, 'must name somebody');
+const side = z.array(party).min(1, 'must name an instance, a zone or the operator');
 const limit = z.int('must be a whole number').min(1, 'must be at least 1').exactOptional();
 
 const schema: z.ZodType<MachineFault> = z.discriminatedUnion('kind', [
@@ -109,7 +109,7 @@ const schema: z.ZodType<MachineFault> = z.discriminatedUnion('kind', [
       operationsPerSecond: limit,
     })
     .refine((fault) => fault.bytesPerSecond !== undefined || fault.operationsPerSecond !== undefined, {
-      error: 'must be given, or operationsPerSecond',
+      error: 'is required unless operationsPerSecond is given',
       path: ['bytesPerSecond'],
     }),
 ]);

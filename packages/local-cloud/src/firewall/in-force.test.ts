@@ -62,7 +62,7 @@ test('a retry reports a duplicate rule only once the rule is enforced', async ()
   const again = () => refusal('AuthorizeSecurityGroupIngress', rules);
   expect(await again()).toBe('InternalError');
   await expect(call('AuthorizeSecurityGroupIngress', rules)).rejects.toThrow(
-    'The change is recorded and not in force: the rules of 1 machines could not be put in force.',
+    'The change was recorded but is not enforced: the rules of 1 machines could not be enforced.',
   );
   host.failing.clear();
   expect(await again()).toBe('InvalidPermission.Duplicate');
@@ -89,7 +89,7 @@ test('an instance whose own rules cannot be enforced is terminated with the reas
   await settled();
   const { instances } = cloud.context.store;
   expect(instances.get(second)).toMatchObject({
-    stateReason: { message: expect.stringContaining('could not be put in force') as unknown },
+    stateReason: { message: expect.stringContaining('could not be enforced') as unknown },
   });
   expect(instances.get(first)?.state).toBe('running');
   cloud.host.deaf.clear();

@@ -11,7 +11,11 @@ type Keeping = Pick<Context, 'traffic'>;
 export async function requireInForce({ traffic }: Keeping): Promise<void> {
   const failure = await traffic.follow();
   if (failure === undefined) return;
-  throw new ApiError('InternalError', `The change is recorded and not in force: ${failure.message}.`, 500);
+  throw new ApiError(
+    'InternalError',
+    `The change was recorded but is not enforced: ${failure.message}.`,
+    500,
+  );
 }
 
 /**

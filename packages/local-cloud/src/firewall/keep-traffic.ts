@@ -85,7 +85,7 @@ export class NotInForce extends AggregateError {
   readonly instanceIds: readonly string[];
 
   constructor(failed: readonly Failed[]) {
-    const message = `the rules of ${failed.length} machines could not be put in force`;
+    const message = `the rules of ${failed.length} machines could not be enforced`;
     super(
       failed.map(({ reason }) => reason),
       message,

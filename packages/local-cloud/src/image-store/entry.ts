@@ -85,6 +85,6 @@ function json(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw new Error('entry.json is no JSON.');
+    throw new Error('entry.json is not valid JSON.');
   }
 }

@@ -59,7 +59,7 @@ async function readEntry(folder: string, imageId: string): Promise<Entry> {
     },
   );
   const entry = parseEntry(text);
-  if (entry.image.id !== imageId) throw new Error(`entry.json is of another image, ${entry.image.id}.`);
+  if (entry.image.id !== imageId) throw new Error(`entry.json describes another image, ${entry.image.id}.`);
   return entry;
 }
 

@@ -213,7 +213,7 @@ test('a damaged entry is reported with its problem, and the others are offered',
     second.cloud.damagedImages.map(({ imageId, reason }) => [imageId, reason]),
   );
   expect(reasons).toEqual({
-    [id('1')]: 'entry.json is no JSON.',
+    [id('1')]: 'entry.json is not valid JSON.',
     [id('2')]: expect.stringMatching(/^entry.json, image.name: /) as string,
     [id('3')]: expect.stringMatching(/^entry.json, format: /) as string,
     [id('4')]: expect.stringMatching(/^entry.json cannot be read: .*no such file/) as string,

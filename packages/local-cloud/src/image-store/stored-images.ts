@@ -37,7 +37,7 @@ async function describe({ image, content, tags }: Entry): Promise<StoredImage> {
   const { id: imageId, name, description, createdAt } = image;
   const kept = await keptImage(imageId);
   if (kept?.content !== content) {
-    return { kind: 'damaged', imageId, reason: 'The container engine has its files no more.' };
+    return { kind: 'damaged', imageId, reason: 'Its files are missing from the container engine.' };
   }
   const created = timestamp(createdAt);
   const own = tags[imageId] ?? {};

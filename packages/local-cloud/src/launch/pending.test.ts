@@ -10,14 +10,14 @@ test('an instance is pending with a reason while its base image is built, and th
     finish = () => resolve({ description: 'made' });
   });
   host.images.provideBase = (_id, _suite, watch) => {
-    watch?.tell?.('the Debian 11 base is being made: extracting archives');
+    watch?.tell?.('building the Debian 11 base image: extracting archives');
     return made;
   };
   await call('RunInstances', `ImageId=${olderBaseImageId}&InstanceType=t3.medium&MinCount=1&MaxCount=1`);
   const seen = (): Instance | undefined => context.store.instances.all()[0];
   await expect.poll(seen).toMatchObject({
     state: 'pending',
-    stateReason: { code: 'pending', message: 'the Debian 11 base is being made: extracting archives' },
+    stateReason: { code: 'pending', message: 'building the Debian 11 base image: extracting archives' },
   });
   finish();
   await expect.poll(() => seen()?.state).toBe('running');

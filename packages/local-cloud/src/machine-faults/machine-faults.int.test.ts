@@ -194,7 +194,7 @@ test('a slow volume obeys its limits across a reboot until healed, or is refused
   const { cgroup } = await engineFacts(openEngine());
   if (!(await hasBlockCgroups(cgroup))) {
     await expect(slow({ bytesPerSecond: 2 ** 20 })).rejects.toThrow(
-      'This kernel has no cgroups for block devices, so no volume can be slowed.',
+      'This kernel has no cgroups for block devices, so volumes cannot be throttled.',
     );
     expect(eventsOf('slow')).toEqual([]);
     return;
@@ -231,7 +231,7 @@ test('a killed machine stops its instance as a crash does', async () => {
     'Client.InstanceInitiatedShutdown',
   );
   await expect(cloud.machineFaults.inject({ kind: 'kill', instanceId: InstanceId })).rejects.toThrow(
-    `${InstanceId} does not run: stopped.`,
+    `${InstanceId} is not running: stopped.`,
   );
 });
 

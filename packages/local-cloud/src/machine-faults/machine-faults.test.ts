@@ -125,7 +125,7 @@ test('a terminated machine cannot be partitioned, but an empty zone can', async 
   const { machines, names } = cloudOf();
   const gone = [{ kind: 'instance', instanceId: 'i-00000009' }] as const;
   await expect(machines.inject({ ...parted, and: gone })).rejects.toThrow(
-    'i-00000009 cannot be parted: terminated.',
+    'i-00000009 cannot be partitioned: terminated.',
   );
   await machines.inject({ ...parted, and: [{ kind: 'zone', zone: 'us-east-1f' }] });
   expect(names()).toEqual(['parted']);
@@ -172,13 +172,13 @@ test('the timer of a healed fault does not heal a later fault with the same name
 test('a partition that cannot be enforced is refused and rolled back', async () => {
   const { machines, failing, done, names } = cloudOf();
   failing.add('follow');
-  await expect(machines.inject(parted)).rejects.toThrow('could not be told: iptables-restore failed');
+  await expect(machines.inject(parted)).rejects.toThrow('could not be applied: iptables-restore failed');
   expect(names()).toEqual([]);
   expect(done).toEqual(['follow parted', 'follow ']);
   failing.clear();
   await machines.inject(parted);
   failing.add('follow');
-  await expect(machines.heal('parted')).rejects.toThrow('could not be told');
+  await expect(machines.heal('parted')).rejects.toThrow('could not be applied');
   expect(names()).toEqual(['parted']);
 });
 
@@ -222,11 +222,11 @@ test('only a machine that runs is drawn; where none does the fault is refused, a
     await machines.inject({ kind: 'kill', instanceId: [gone, last, gone] });
   expect(new Set(done)).toEqual(new Set([`kill ${last}`]));
   await expect(machines.inject({ kind: 'pause', instanceId: gone })).rejects.toThrow(
-    'i-00000009 does not run: terminated.',
+    'i-00000009 is not running: terminated.',
   );
   const [refused, other] = [cloudOf(5), cloudOf(5)];
   await expect(refused.machines.inject({ kind: 'pause', instanceId: [gone, gone] })).rejects.toThrow(
-    'i-00000009 does not run: terminated.',
+    'i-00000009 is not running: terminated.',
   );
   for (let time = 0; time < 12; time += 1)
     for (const { machines: one } of [refused, other]) await one.inject({ kind: 'kill', instanceId: ids });

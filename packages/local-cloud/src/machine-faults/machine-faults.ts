@@ -115,12 +115,12 @@ export class MachineFaults {
   ): Promise<() => Promise<void>> {
     const { cuts, traffic, host } = this.#context;
     if (host.enforcement.kind === 'recorded-only') {
-      throw new Error(`This host cannot part machines: ${host.enforcement.why}`);
+      throw new Error(`This host does not support network partitions: ${host.enforcement.why}`);
     }
     const inForce = async () => {
       const failure = await traffic.follow();
       if (failure !== undefined)
-        throw new Error(`Machines could not be told: ${failure.message}`, { cause: failure });
+        throw new Error(`The partition could not be applied: ${failure.message}`, { cause: failure });
     };
     const heal = () => {
       cuts.delete(name);
@@ -170,7 +170,7 @@ export class MachineFaults {
     const draw = typeof victim === 'string' || running.length === 0 ? 0 : this.#random();
     const drawn = running[Math.floor(draw * running.length)];
     if (drawn !== undefined) return drawn;
-    throw new Error(among.map((id) => `${id} does not run: ${stateOf(id)}.`).join(' '));
+    throw new Error(among.map((id) => `${id} is not running: ${stateOf(id)}.`).join(' '));
   }
 
   #healLater(active: Active, seconds: number): void {

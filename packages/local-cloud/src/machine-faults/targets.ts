@@ -34,7 +34,8 @@ function requireParties(ground: Ground, side: 'between' | 'and', parties: readon
     if (party.kind === 'instance') {
       const instance = requireInstance(ground, `${side}.${index}.instanceId`, party.instanceId);
       // A stopped instance is accepted, because the partition applies when it starts.
-      if (!holdsResources(instance)) throw new Error(`${instance.id} cannot be parted: ${instance.state}.`);
+      if (!holdsResources(instance))
+        throw new Error(`${instance.id} cannot be partitioned: ${instance.state}.`);
     }
     if (party.kind === 'zone' && !hasZone(ground.region, party.zone)) {
       throw none(`${side}.${index}.zone`, `zone ${party.zone} in ${ground.region}`);
@@ -54,7 +55,7 @@ function requireVolume({ store }: Ground, id: string): void {
   if (volume === undefined) throw none('volumeId', `volume ${id}`);
   if (volume.kind === 'root') {
     throw new TypeError(
-      `Fault of machines, field volumeId: ${id} is a root volume, and only volumes beside it are devices here`,
+      `Fault of machines, field volumeId: ${id} is a root volume, and only data volumes support this fault`,
     );
   }
 }

@@ -37,7 +37,7 @@ export function createAttachments(host: HostContext): Attachments {
     attach: async (wanted, file) => {
       const { volumeId, instanceId } = wanted;
       const device = deviceName(wanted.device);
-      if (device === undefined) throw new Error(`${wanted.device} is no device name.`);
+      if (device === undefined) throw new Error(`${wanted.device} is not a valid device name.`);
       const taken = devicesOf(instanceId).find((other) => other.device === device);
       if (taken) throw new Error(`${device} of ${instanceId} is ${taken.volumeId} already.`);
       const minor = await bindFree(await host.minors.reserve(instanceId), file);

@@ -33,7 +33,7 @@ export async function baseImage(engine: Engine, wanted: WantedBase): Promise<Mad
     return { tag, description: describe(wanted, present.Config.Labels[fromLabel] ?? 'an earlier cloud') };
   const unfinished = unfinishedTag(cloudId, wanted);
   const tell = (phase: string): void =>
-    wanted.tell(`the Debian ${suiteNumber[suite]} base is being made: ${phase}`);
+    wanted.tell(`building the Debian ${suiteNumber[suite]} base image: ${phase}`);
   try {
     const root = await rootFilesystem(engine, { ...wanted, tag: unfinished, tell, signal });
     tell('finishing it in a container');

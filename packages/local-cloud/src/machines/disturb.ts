@@ -26,10 +26,10 @@ export function createDisturbances(host: HostContext, whereIs: WhereIs): Disturb
   const container = (id: string) => host.engine.getContainer(containerName(host.cloudId, id));
   const inMachine = async (volumeId: string, script: string): Promise<void> => {
     const at = whereIs(volumeId);
-    if (at === undefined) throw new Error(`${volumeId} is attached to no machine.`);
+    if (at === undefined) throw new Error(`${volumeId} is not attached to an instance.`);
     const { State } = await container(at.instanceId).inspect();
     if (!State.Running || State.Paused)
-      throw new Error(`${at.instanceId}, which has ${volumeId}, does not run.`);
+      throw new Error(`${at.instanceId}, which has ${volumeId}, is not running.`);
     await execInside(host, at.instanceId, ['/bin/sh', '-c', script, 'sh', `7:${at.minor}`]);
   };
   return {

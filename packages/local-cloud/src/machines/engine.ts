@@ -51,7 +51,9 @@ export function readEngine(info: EngineInfo, { ApiVersion, Version }: EngineVers
 export async function engineFacts(engine: Engine): Promise<EngineFacts> {
   const [info, version] = await Promise.all([engine.info() as Promise<EngineInfo>, engine.version()]).catch(
     (error: unknown) => {
-      throw new Error('The local cloud needs a rootful Docker Engine, and none answers.', { cause: error });
+      throw new Error('The local cloud needs a rootful Docker Engine, but none is reachable.', {
+        cause: error,
+      });
     },
   );
   return readEngine(info, version);

@@ -70,7 +70,7 @@ export function createImageStore(engine: Engine, cloudId: string): ImageStore {
     keep: async (imageId, name) => (await keepImage(engine, tagOf(tags, imageId), name)).content,
     adopt: async (imageId, { name, content }) => {
       const kept = await keptImage(name, engine);
-      if (kept === undefined) throw new Error('The container engine has its files no more.');
+      if (kept === undefined) throw new Error('Its files are missing from the container engine.');
       if (kept.content !== content) throw new Error('The container engine has other files under its name.');
       // Add this cloud's own tag, so that the image survives if another cloud removes the stored one.
       await engine.getImage(keptTag(name)).tag({ repo: `lc-${cloudId}`, tag: imageId });
@@ -84,6 +84,6 @@ export function createImageStore(engine: Engine, cloudId: string): ImageStore {
 
 function tagOf(tags: ReadonlyMap<string, string>, imageId: string): string {
   const tag = tags.get(imageId);
-  if (tag === undefined) throw new Error(`${imageId} is no image of this host.`);
+  if (tag === undefined) throw new Error(`${imageId} is not an image on this host.`);
   return tag;
 }

@@ -86,7 +86,7 @@ test('an image may be removed while a machine made from it lives, and the machin
   await cloud.host.machines.reboot('i-late');
   expect((await cloud.run('i-late', 'cut -c1-5 /root/stays')).output).toBe('kept-');
   await expect(cloud.launch('i-later', 13, { imageId: 'ami-after' })).rejects.toThrow(
-    'ami-after is no image',
+    'ami-after is not an image',
   );
 });
 

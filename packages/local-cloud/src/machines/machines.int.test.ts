@@ -252,7 +252,7 @@ test('a machine made from a captured one has its files, and host keys and a mach
   await cloud.host.machines.remove('i-h');
   await cloud.host.images.remove('ami-g');
   await expect(cloud.launch('i-i', 19, { imageId: 'ami-g' })).rejects.toThrow(
-    'ami-g is no image of this host',
+    'ami-g is not an image on this host',
   );
 });
 

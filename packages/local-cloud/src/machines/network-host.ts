@@ -41,7 +41,7 @@ export function createNetworks(
     if (known?.cidr === cidr) return;
     if (known) throw new HostConflict(`${vpcId} exists already with ${known.cidr}.`);
     const block = vpcBlock(cidr);
-    if (block === undefined) throw new HostConflict(`${cidr} is no CIDR block between /16 and /28.`);
+    if (block === undefined) throw new HostConflict(`${cidr} is not a CIDR block between /16 and /28.`);
     const taken = conflictWith(block, await readUsedBlocks(routeMetric(cloudId)));
     if (taken !== undefined)
       throw new HostConflict(`${cidr} overlaps ${taken}, which this host already uses.`);

@@ -88,6 +88,6 @@ test('where rules cannot be enforced, machines stay reachable, groups are record
       between: [{ kind: 'instance', instanceId }],
       and: 'everybody-else',
     }),
-  ).rejects.toThrow('This host cannot part machines: unshare cannot make a network namespace');
+  ).rejects.toThrow('This host does not support network partitions: unshare cannot make a network namespace');
   expect(cloud.failures()).toEqual([]);
 });

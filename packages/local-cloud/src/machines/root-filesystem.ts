@@ -32,9 +32,9 @@ export async function rootFilesystem(engine: Engine, wanted: WantedRoot): Promis
 
 function noRootFilesystem(suite: Suite): Error {
   return new Error(
-    'No base image can be made: mmdebstrap is not installed, and none of ' +
+    'Cannot build a base image: mmdebstrap is not installed, and none of ' +
       `${registryImages(suite).join(', ')} is present or can be pulled. ` +
-      'Type: apt-get install mmdebstrap debian-archive-keyring gpg',
+      'Run: apt-get install mmdebstrap debian-archive-keyring gpg',
   );
 }
 

@@ -29,7 +29,7 @@ test.each([
     const limits = createSpeedLimits(version, await hierarchies(file, text));
     await limits.booted('i-1', process.pid);
     for (const at of [undefined, { instanceId: 'i-1', minor: 256 }]) {
-      await expect(limits.set('vol-1', slow, at)).rejects.toThrow('no volume can be slowed');
+      await expect(limits.set('vol-1', slow, at)).rejects.toThrow('volumes cannot be throttled');
     }
     // Lifting a limit succeeds even without kernel support.
     await limits.set('vol-1', undefined, undefined);

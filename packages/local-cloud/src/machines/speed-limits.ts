@@ -78,7 +78,7 @@ export function createSpeedLimits(version: 'v1' | 'v2', hierarchies: string = cg
   };
 }
 
-const noBlockCgroups = 'This kernel has no cgroups for block devices, so no volume can be slowed.';
+const noBlockCgroups = 'This kernel has no cgroups for block devices, so volumes cannot be throttled.';
 
 /** Whether the kernel can throttle block devices by cgroup: `blkio.throttle` files on v1, the `io` controller on v2. */
 export async function hasBlockCgroups(

@@ -51,7 +51,7 @@ test('rules that are accepted but have no effect are detected by a probe', async
   process.env['PATH'] = `${folder}:${path}`;
   expect(await triedAnew()).toEqual({
     kind: 'recorded-only',
-    why: 'a rule that should lead to "silence" led to "answered".',
+    why: 'the firewall self-test expected "silence" but got "answered".',
   });
 });
 

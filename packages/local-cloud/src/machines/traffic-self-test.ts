@@ -46,7 +46,10 @@ async function selfTest(): Promise<Enforcement> {
     ] as const) {
       const seen = await tried(near, far, policy);
       if (seen !== expected) {
-        return { kind: 'recorded-only', why: `a rule that should lead to "${expected}" led to "${seen}".` };
+        return {
+          kind: 'recorded-only',
+          why: `the firewall self-test expected "${expected}" but got "${seen}".`,
+        };
       }
     }
     return { kind: 'enforced' };

@@ -48,7 +48,7 @@ test('a moto that exits immediately is reported with its output, and leaves noth
   await writeFile(command, '#!/bin/sh\necho "No module named werkzeug" >&2\nexit 1\n', { mode: 0o755 });
   const before = performance.now();
   const started = serveMoto({ kind: 'command', path: command }, 'broken', process.env);
-  await expect(started).rejects.toThrow('moto ended at start: No module named werkzeug');
+  await expect(started).rejects.toThrow('moto exited during startup: No module named werkzeug');
   expect(performance.now() - before).toBeLessThan(10_000);
   const { stdout } = await run('ps', ['-eo', 'args']);
   expect(stdout).not.toContain(path);

@@ -123,7 +123,7 @@ function keepTail(child: ChildProcess): () => string {
 async function untilAnswering(port: number, child: ChildProcess, stderr: () => string): Promise<void> {
   const answers = async (): Promise<true | undefined> => {
     if (child.exitCode !== null || child.signalCode !== null)
-      throw new NoControlPlane(`moto ended at start: ${stderr()}`);
+      throw new NoControlPlane(`moto exited during startup: ${stderr()}`);
     const signal = AbortSignal.timeout(5000);
     const response = await fetch(`http://127.0.0.1:${port}/moto-api/data.json`, { signal }).catch(() => null);
     return response?.ok === true ? true : undefined;

@@ -13,7 +13,7 @@ import { sourcesTag } from './steps/sources-tag.js';
 import { sweepAgain } from './steps/sweep-again.js';
 import { sweep } from './steps/sweep.js';
 import { bake, type Baked } from './bake.js';
-import { outlastingOutages, endpointGone, onceAnswering } from './build/endpoint.js';
+import { withOutageRetries, endpointGone, retryWhileStarting } from './build/endpoint.js';
 import { BuildLog } from './build/log.js';
 import type { BuildResult } from './build/result.js';
 import type { BaseImage, BuildRun } from './build/run.js';
@@ -28,7 +28,7 @@ import { UndoStack } from './build/undo-stack.js';
  */
 export async function build(loaded: LoadedDefinition, given: BuildSettings): Promise<BuildResult> {
   let gone: EndpointGone | undefined;
-  const ec2 = outlastingOutages(given, (seen) => (gone = seen));
+  const ec2 = withOutageRetries(given, (seen) => (gone = seen));
   try {
     return await buildOrFind(loaded, { ...given, ec2 });
   } catch (error) {
@@ -51,7 +51,7 @@ async function buildOrFind(loaded: LoadedDefinition, given: BuildSettings): Prom
     tags: settings.tags,
   };
   const base = await step(context, 'find base', (tell) =>
-    onceAnswering(() => findBase(settings.ec2, definition, settings), { signal: settings.signal, tell }),
+    retryWhileStarting(() => findBase(settings.ec2, definition, settings), { signal: settings.signal, tell }),
   );
   const sources = await step(context, 'obtain sources', (tell) => obtainAll(loaded, settings, { tell, log }));
   // Fail before creating any resource if the sources do not fit in the image's tag.
@@ -80,7 +80,7 @@ async function buildOrFind(loaded: LoadedDefinition, given: BuildSettings): Prom
       return finish({ outcome: 'found', imageId: known.imageId, status: known.status, tests: [] });
     }
   }
-  const { imageId, tests } = await bakeOrUndo({ ...facts, settings, mark, log });
+  const { imageId, tests } = await buildOrCleanUp({ ...facts, settings, mark, log });
   await sweepAgain(settings.ec2, world, context);
   return finish({ outcome: settings.mode === 'test' ? 'tested' : 'built', imageId, status: 'tested', tests });
 }
@@ -102,7 +102,7 @@ async function unchanged(
   return known;
 }
 
-async function bakeOrUndo(run: Omit<BuildRun, 'undo'>): Promise<Baked> {
+async function buildOrCleanUp(run: Omit<BuildRun, 'undo'>): Promise<Baked> {
   const { settings } = run;
   await using undo = new UndoStack(settings.watch, run.log);
   try {

@@ -20,7 +20,7 @@ import { createDisturbances } from './machines/disturb.js';
 import { createProcessorWeights } from './machines/processor-weights.js';
 import { createSpeedLimits } from './machines/speed-limits.js';
 import { createTrafficControl } from './machines/traffic-control.js';
-import { enforcementHere, type Enforcement } from './machines/traffic-self-test.js';
+import { probeEnforcement, type Enforcement } from './machines/traffic-self-test.js';
 import { createVolumeHost } from './machines/volume-host.js';
 
 /** The settings that a cloud passes to its Docker machine host. */
@@ -52,7 +52,7 @@ export async function createDockerHost(options: DockerHostOptions): Promise<Mach
       `Machines need a rootful Docker Engine; this one is ${facts.mode}. "${typedCommand('doctor', process.env)}" says more.`,
     );
   }
-  const enforcement = await enforcementHere();
+  const enforcement = await probeEnforcement();
   await register(registryDir, cloudId, stateDir);
   try {
     await mkdir(options.stateDir, { recursive: true, mode: 0o700 });

@@ -20,7 +20,7 @@ import { machineExited } from './lifecycle/exited.js';
 import { MachineFaults } from './machine-faults/machine-faults.js';
 import { createDockerHost } from './docker-host.js';
 import type { Software } from './machines/port.js';
-import { enforcementHere } from './machines/traffic-self-test.js';
+import { probeEnforcement } from './machines/traffic-self-test.js';
 import { sharedAccount } from './endpoint/shared-account.js';
 import { MotoClient, type SharedAccount } from './moto/client.js';
 import { startMoto } from './moto/process.js';
@@ -112,7 +112,7 @@ async function startControlPlane(
   const credentials = settings.accountOf?.credentials ?? keys.issueRoot();
   keys.admit(credentials.accessKeyId, 'root');
   // Start the firewall self-test now, so that it runs in parallel with moto's startup. The host awaits its result later.
-  if (options.host === undefined) void enforcementHere();
+  if (options.host === undefined) void probeEnforcement();
   const server = await startMoto(settings.cloudId, process.env, ownAccountId(settings).accountId);
   teardown.add(() => server[Symbol.asyncDispose]());
   const moto = new MotoClient(server.port, settings.region, account);

@@ -1,6 +1,6 @@
 import { isAcknowledgedWrite, type Operation } from '../history/operation.js';
 import { type Gap, longestGaps, silences } from './gaps.js';
-import { longestWindowMs, perSecond, type Second, type Thin, tooThin } from './rate.js';
+import { longestWindowMs, perSecond, type Second, type Thin, findLowTraffic } from './rate.js';
 import { dueWrites, type Interval, type Schedule } from './schedule.js';
 
 /** The write schedule and the downtime limit that availability is measured against. */
@@ -86,7 +86,7 @@ function judge(
   gap: Gap,
   seconds: readonly Second[],
 ): AvailabilityVerdict {
-  const stretch = tooThin(seconds, schedule.minimumPerSecond, maxGapMs);
+  const stretch = findLowTraffic(seconds, schedule.minimumPerSecond, maxGapMs);
   if (stretch !== undefined) return { kind: 'too-little-traffic', stretch };
   return { kind: gap.ms > maxGapMs ? 'exceeded' : 'within' };
 }

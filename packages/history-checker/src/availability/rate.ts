@@ -51,7 +51,7 @@ export interface Thin {
  * shorter client pause only lengthens the measured gap, but a longer one could hide an outage. The minimum is prorated for a short last
  * period.
  */
-export function tooThin(
+export function findLowTraffic(
   seconds: readonly Second[],
   minimumPerSecond: number,
   maxGapMs: number,

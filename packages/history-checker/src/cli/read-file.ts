@@ -4,13 +4,13 @@ import { readFile as readWhole, stat } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 
 /** V8's maximum string length, 512 MiB. That is millions of operations, more than a check can process in its default minute. */
-const longestFile = constants.MAX_STRING_LENGTH;
+const maxFileBytes = constants.MAX_STRING_LENGTH;
 
 /**
  * Reads a history or final-reads file. Rejects with an error that names the file if it is unreadable or larger than `maxBytes`. The size of
  * a regular file is checked before reading.
  */
-export async function readFile(path: string, maxBytes: number = longestFile): Promise<Uint8Array> {
+export async function readFile(path: string, maxBytes: number = maxFileBytes): Promise<Uint8Array> {
   const found = await stat(path);
   if (found.size <= maxBytes) {
     // A pipe has no known length, so read one byte past the limit to detect oversized input.

@@ -2,7 +2,7 @@ import { isAcknowledgedWrite, type History, type Operation, type Value } from '.
 import { byKey } from '../linearizability/by-key.js';
 import type { FinalReads } from './final-reads.js';
 import type { Finding } from './finding.js';
-import { membersThatDiffer } from './members-that-differ.js';
+import { findDivergentMembers } from './members-that-differ.js';
 import { type Origin, originOf } from './origin.js';
 
 /**
@@ -23,7 +23,7 @@ export function findLostWrites(history: History, members: FinalReads): Finding[]
         .filter((write) => isOlder(origin, write, holds))
         .map((write) => ({ kind: 'lost-write', key, member, holds, write }));
     });
-    return [...found, ...membersThatDiffer(keyHistory, members)];
+    return [...found, ...findDivergentMembers(keyHistory, members)];
   });
 }
 

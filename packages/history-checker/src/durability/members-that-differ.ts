@@ -11,20 +11,20 @@ interface Answer extends Held {
  * Reports members that have different values for a key. A write with an unknown outcome may have been applied between two final reads, so
  * its value is ignored unless two members report different values at the same index.
  */
-export function membersThatDiffer(history: KeyHistory, members: FinalReads): Finding[] {
+export function findDivergentMembers(history: KeyHistory, members: FinalReads): Finding[] {
   const { key } = history;
   const answers = [...members].map(([member, keys]): Answer => ({
     member,
     ...(keys.get(key) ?? { value: null }),
   }));
-  const certain = answers.filter(({ value }) => !mayHaveJustArrived(history, value));
+  const certain = answers.filter(({ value }) => !hasUnknownWriter(history, value));
   const split =
     new Set(certain.map(({ value }) => value)).size > 1 || answers.some((one) => contradicted(one, answers));
   if (!split) return [];
   return [{ kind: 'members-differ', key, values: answers.map(({ member, value }) => ({ member, value })) }];
 }
 
-function mayHaveJustArrived(history: KeyHistory, value: Answer['value']): boolean {
+function hasUnknownWriter(history: KeyHistory, value: Answer['value']): boolean {
   const origin = originOf(history, value);
   return origin.kind === 'writers' && origin.writers.some(({ outcome }) => outcome === 'unknown');
 }

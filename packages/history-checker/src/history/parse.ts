@@ -10,7 +10,7 @@ export type Parsed =
   | { readonly kind: 'invalid'; readonly problems: readonly Problem[] };
 
 /** A file in the wrong format has a problem on every line, so the list is capped. */
-const mostProblems = 20;
+const maxProblems = 20;
 
 /** Reads JSON lines: a header, then one operation per line. Empty lines are skipped. Never throws. */
 export function parseHistory(saved: Saved): Parsed {
@@ -19,7 +19,7 @@ export function parseHistory(saved: Saved): Parsed {
   let initial: History['initial'] | undefined;
   for (const [index, line] of savedText(saved).split('\n').entries()) {
     if (line.trim() === '') continue;
-    if (problems.length >= mostProblems) break;
+    if (problems.length >= maxProblems) break;
     if (initial === undefined) {
       const header = parseLine(headerSchema, index + 1, line);
       // Without a valid header the format is unknown, so parsing the other lines is pointless.
@@ -35,7 +35,7 @@ export function parseHistory(saved: Saved): Parsed {
     const message = 'the file is empty; its first line must be {"format":"moult-history","version":1}';
     return { kind: 'invalid', problems: [{ line: 1, message }] };
   }
-  if (problems.length > 0) return { kind: 'invalid', problems: problems.slice(0, mostProblems) };
+  if (problems.length > 0) return { kind: 'invalid', problems: problems.slice(0, maxProblems) };
   return { kind: 'history', history: { initial, operations } };
 }
 

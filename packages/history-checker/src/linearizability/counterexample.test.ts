@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Operation } from '../history/operation.js';
 import { plant, plantNames } from '../simulator/plant.js';
 import { simulate } from '../simulator/simulate.js';
-import { isLinearizableByTrying } from '../test-support/brute-force.js';
+import { isLinearizableByBruteForce } from '../test-support/brute-force.js';
 import { unknown } from '../test-support/say.js';
 import { checkLinearizability } from './check.js';
 import type { Violation } from './check-key.js';
@@ -45,7 +45,7 @@ describe('a counterexample', () => {
     expect(all.length).toBeGreaterThan(40);
     for (const violation of all) {
       expect(violation.operations.length).toBeLessThanOrEqual(8);
-      expect(isLinearizableByTrying(knownThen(violation), null)).toBe(false);
+      expect(isLinearizableByBruteForce(knownThen(violation), null)).toBe(false);
     }
   });
 
@@ -54,7 +54,7 @@ describe('a counterexample', () => {
       const without = knownThen(violation).map((operation) =>
         operation === violation.culprit ? unknown(operation) : operation,
       );
-      expect(isLinearizableByTrying(without, null)).toBe(true);
+      expect(isLinearizableByBruteForce(without, null)).toBe(true);
     }
   });
 });

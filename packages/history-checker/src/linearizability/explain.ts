@@ -2,7 +2,7 @@ import { isAcknowledgedWrite, type Operation, type Value } from '../history/oper
 import { type Call, isOpen, neededBy, writtenBy } from './call.js';
 import type { KeyHistory } from './by-key.js';
 import type { Contradiction, Explanation } from './contradiction.js';
-import { backwards, splitView, staleLook } from './stale.js';
+import { backwards, splitView, findStaleRead } from './stale.js';
 
 /** Classifies a small counterexample. Each explanation is true of these calls on their own. */
 export function explain(calls: readonly Call[], history: KeyHistory): Explanation {
@@ -10,7 +10,7 @@ export function explain(calls: readonly Call[], history: KeyHistory): Explanatio
   return (
     unwritten(contradiction, history.operations) ??
     swappedTwice(contradiction) ??
-    staleLook(contradiction) ??
+    findStaleRead(contradiction) ??
     backwards(contradiction) ??
     splitView(contradiction) ??
     refused(contradiction) ?? { kind: 'no-order' }

@@ -18,7 +18,7 @@ export const defaultLimits: Limits = { configurations: 2_000_000, steps: 200_000
 export type Exhausted = 'configurations' | 'steps' | 'deadline';
 
 /** Reading the clock costs more than a step, so the deadline is checked only after this many steps (about a millisecond). */
-const stepsBetweenLooks = 8192;
+const stepsBetweenDeadlineChecks = 8192;
 
 /** Tracks the resources that one search uses. */
 export class Budget {
@@ -35,7 +35,7 @@ export class Budget {
     this.#steps += 1;
     if (this.#steps > this.#limits.steps) return 'steps';
     if (this.#configurations > this.#limits.configurations) return 'configurations';
-    const look = this.#steps % stepsBetweenLooks === 1;
+    const look = this.#steps % stepsBetweenDeadlineChecks === 1;
     return look && this.#limits.expired?.() === true ? 'deadline' : undefined;
   }
 

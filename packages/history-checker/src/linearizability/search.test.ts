@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../history/operation.js';
 import { simulate } from '../simulator/simulate.js';
-import { isLinearizableByTrying } from '../test-support/brute-force.js';
+import { isLinearizableByBruteForce } from '../test-support/brute-force.js';
 import { checkLinearizability } from './check.js';
 
 /** Few distinct values and timestamps produce many conflicts, so both verdicts are common. */
@@ -44,7 +44,7 @@ describe('the search agrees with trying every order', () => {
       fc.property(fc.array(operation, { minLength: 1, maxLength }), (operations) => {
         const { kind } = checkLinearizability({ initial: new Map(), operations });
         verdicts[kind] += 1;
-        expect(kind).toBe(isLinearizableByTrying(operations, null) ? 'linearizable' : 'violation');
+        expect(kind).toBe(isLinearizableByBruteForce(operations, null) ? 'linearizable' : 'violation');
       }),
       { numRuns: 1500, seed: 1 },
     );
@@ -61,7 +61,7 @@ describe('the search agrees with trying every order', () => {
         const operations = disturbed(seed);
         const { kind } = checkLinearizability({ initial: new Map(), operations });
         verdicts[kind] += 1;
-        const expected = isLinearizableByTrying(operations, null) ? 'linearizable' : 'violation';
+        const expected = isLinearizableByBruteForce(operations, null) ? 'linearizable' : 'violation';
         expect(kind, `seed ${String(seed)}`).toBe(expected);
       }
       expect(verdicts.linearizable).toBeGreaterThan(150);

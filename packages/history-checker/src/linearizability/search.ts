@@ -46,7 +46,7 @@ class Search {
   }
 
   run(): Found {
-    this.#placeLooks();
+    this.#placeReads();
     let entry = this.#timeline.after(head);
     while (this.#missing > 0) {
       const exhausted = this.#budget.step();
@@ -70,7 +70,7 @@ class Search {
   #tryChange(index: number): boolean {
     if (!this.#register.admits(this.#call(index))) return false;
     this.#place(index, false);
-    this.#placeLooks();
+    this.#placeReads();
     const configuration = this.#configuration();
     if (!this.#tried.has(configuration)) {
       this.#tried.add(configuration);
@@ -85,7 +85,7 @@ class Search {
    * Greedily places every eligible read that matches the register. A read changes nothing, so any valid order that has it later is also
    * valid with it here. One pass is enough, because reads do not affect each other.
    */
-  #placeLooks(): void {
+  #placeReads(): void {
     let entry = this.#timeline.after(head);
     for (;;) {
       const index = this.#timeline.startsAt(entry);

@@ -15,13 +15,13 @@ export function settle(calls: readonly Call[], initial: Value): Call[] {
   if (!settled.some(isOpen)) return settled;
   // Each round closes or drops at least one open call, so there are at most as many rounds as calls.
   for (;;) {
-    const next = dropUnseen(closeSeen(settled, initial));
+    const next = dropUnobservedWrites(closeObservedWrites(settled, initial));
     if (next.length === settled.length && next.every((call, index) => call === settled[index])) return next;
     settled = next;
   }
 }
 
-function closeSeen(calls: readonly Call[], initial: Value): Call[] {
+function closeObservedWrites(calls: readonly Call[], initial: Value): Call[] {
   const writers = countWriters(calls, initial);
   const seenAt = new Map<Value, number>();
   for (const call of calls) {
@@ -38,7 +38,7 @@ function closeSeen(calls: readonly Call[], initial: Value): Call[] {
   });
 }
 
-function dropUnseen(calls: readonly Call[]): Call[] {
+function dropUnobservedWrites(calls: readonly Call[]): Call[] {
   const needed = new Set(calls.map(neededBy));
   const denied = new Set(calls.flatMap(({ effect }) => (effect.kind === 'differ' ? [effect.value] : [])));
   return calls.filter((call) => {

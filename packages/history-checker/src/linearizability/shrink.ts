@@ -50,7 +50,7 @@ function without(calls: readonly Call[], removed: ReadonlySet<Call>): Call[] {
       grown = true;
     }
   }
-  return withoutBlind(
+  return withoutExplainedRefusals(
     calls.filter((call) => !gone.has(call)),
     [...gone].filter((call) => writtenBy(call) !== undefined),
   );
@@ -60,7 +60,7 @@ function without(calls: readonly Call[], removed: ReadonlySet<Call>): Call[] {
  * Keeps a failed comparison (`differ`) only if no removed write can explain it: each one began too late or had been overwritten by a
  * remaining write.
  */
-function withoutBlind(calls: readonly Call[], writers: readonly Call[]): Call[] {
+function withoutExplainedRefusals(calls: readonly Call[], writers: readonly Call[]): Call[] {
   const kept = calls.filter((call) => writtenBy(call) !== undefined);
   return calls.filter(
     (look) =>

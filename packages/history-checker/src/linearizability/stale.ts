@@ -3,7 +3,7 @@ import { type Call, isOpen, neededBy, precedes, writtenBy } from './call.js';
 import type { Contradiction, Explanation, Stale } from './contradiction.js';
 
 /** Finds a read of a value that an acknowledged write had replaced before the read began. */
-export function staleLook(contradiction: Contradiction): Explanation | undefined {
+export function findStaleRead(contradiction: Contradiction): Explanation | undefined {
   const { calls } = contradiction;
   // `settle` gives some open writes an end time too, but they were never acknowledged, so they are excluded.
   const changes = calls.filter((call) => call.end === call.operation.end && writtenBy(call) !== undefined);
@@ -25,16 +25,16 @@ export function backwards(contradiction: Contradiction): Explanation | undefined
     if (value === undefined || value === initial) return undefined;
     return { value, since: calls.filter((call) => writtenBy(call) === value) };
   };
-  const goneByThen = (look: Call) => {
+  const replacedByThen = (look: Call) => {
     const value = neededBy(look);
     return value === undefined ? undefined : { value, since: [look] };
   };
   const stale =
-    firstStale(contradiction, looks, writtenLater) ?? firstStale(contradiction, looks, goneByThen);
+    firstStale(contradiction, looks, writtenLater) ?? firstStale(contradiction, looks, replacedByThen);
   return stale === undefined ? undefined : { ...stale, kind: 'went-backwards' };
 }
 
-type WhatItProves = (call: Call) => { readonly value: Value; readonly since: readonly Call[] } | undefined;
+type EvidenceOf = (call: Call) => { readonly value: Value; readonly since: readonly Call[] } | undefined;
 
 /**
  * Finds a read whose value must be older than that of `newer`: all writers of the old value finished before any writer of the new value
@@ -43,7 +43,7 @@ type WhatItProves = (call: Call) => { readonly value: Value; readonly since: rea
 function firstStale(
   { calls, initial }: Contradiction,
   evidence: readonly Call[],
-  proves: WhatItProves,
+  proves: EvidenceOf,
 ): (Stale & { readonly kind: 'stale-read' | 'stale-compare-and-set' }) | undefined {
   for (const seen of calls) {
     const value = isOpen(seen) ? undefined : neededBy(seen);

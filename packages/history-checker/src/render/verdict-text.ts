@@ -7,7 +7,7 @@ import { spelled } from './spelled.js';
 import { violationTimeline } from './timeline.js';
 
 /** Further findings are only counted, because the first ones usually show the cause. */
-const mostShown = 10;
+const maxFindingsShown = 10;
 
 /** Renders the verdict in one sentence, followed by the evidence: counterexample timelines and incorrect final values. */
 export function verdictText(verdict: Verdict): string {
@@ -19,9 +19,9 @@ export function verdictText(verdict: Verdict): string {
     ...findings.map(findingSentence),
     ...undecided.map(undecidedSentence),
   ];
-  const more = blocks.length - mostShown;
+  const more = blocks.length - maxFindingsShown;
   const rest = more > 0 ? [`… and ${count(more, 'more finding')}.`] : [];
-  return `${[headline(verdict), ...blocks.slice(0, mostShown), ...rest].join('\n\n')}\n`;
+  return `${[headline(verdict), ...blocks.slice(0, maxFindingsShown), ...rest].join('\n\n')}\n`;
 }
 
 function headline({ kind, operations, keys, members, linearizability, findings }: Verdict): string {

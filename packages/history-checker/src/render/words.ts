@@ -1,17 +1,17 @@
 import type { Operation, Value } from '../history/operation.js';
 
 /** Longer values are truncated to keep counterexamples readable. */
-const longestValue = 40;
+const maxValueLength = 40;
 
 /** Quotes a value for a message. A truncated value gets a hash of its full text, because values often share a prefix. */
 export function quote(value: Value): string {
   if (value === null) return 'nothing';
-  if (value.length <= longestValue) return JSON.stringify(value);
-  return `${JSON.stringify(`${value.slice(0, longestValue)}…`)} #${markOf(value)}`;
+  if (value.length <= maxValueLength) return JSON.stringify(value);
+  return `${JSON.stringify(`${value.slice(0, maxValueLength)}…`)} #${shortHash(value)}`;
 }
 
 /** FNV-1a in 32 bits: enough to tell the few values of one counterexample apart. */
-function markOf(text: string): string {
+function shortHash(text: string): string {
   let hash = 0x811c9dc5;
   for (let at = 0; at < text.length; at += 1) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
   return (hash >>> 0).toString(16).padStart(8, '0');

@@ -36,14 +36,14 @@ type Plant = (site: Site) => readonly Operation[] | undefined;
 /** The violation injectors. Each one produces a non-linearizable history. */
 const plants: Readonly<Record<PlantName, Plant>> = {
   'stale-read': (site) =>
-    exchangeRead(site, (read, writes) => {
+    corruptRead(site, (read, writes) => {
       const replaced = writes.findLast(({ end }) => end < read.start);
       const old = writes.find((write) => replaced !== undefined && write.end < replaced.start);
       return old?.value;
     }),
-  'value-from-nowhere': (site) => exchangeRead(site, () => 'written by nobody'),
+  'value-from-nowhere': (site) => corruptRead(site, () => 'written by nobody'),
   'value-of-another-key': (site) =>
-    exchangeRead(site, (read) => {
+    corruptRead(site, (read) => {
       const elsewhere = site.history.operations.filter(
         (operation) => operation.key !== read.key && isAcknowledgedWrite(operation),
       );
@@ -51,7 +51,7 @@ const plants: Readonly<Record<PlantName, Plant>> = {
       return other === undefined || other.kind === 'read' ? undefined : other.value;
     }),
   'failed-write-seen': (site) =>
-    exchangeRead(site, (read) => {
+    corruptRead(site, (read) => {
       const failed = site.history.operations.find(
         ({ kind, key, outcome, start }) =>
           kind === 'write' && outcome === 'failed' && key === read.key && start < read.end,
@@ -59,7 +59,7 @@ const plants: Readonly<Record<PlantName, Plant>> = {
       return failed?.kind === 'write' ? failed.value : undefined;
     }),
   'value-before-written': (site) =>
-    exchangeRead(site, (read, writes) => writes.find(({ start }) => start > read.end)?.value),
+    corruptRead(site, (read, writes) => writes.find(({ start }) => start > read.end)?.value),
   'lost-write': (site) => append(site, [write('x', 1), write('y', 3), look('x', 5)]),
   'swapped-twice': (site) => append(site, [write('x', 1), swap('x', 'y', 3), swap('x', 'z', 3.5)]),
   // A write with an unknown outcome could take effect in between and make the refusal correct.
@@ -106,7 +106,7 @@ interface Placed {
 }
 
 /** Replaces the result of one read with an impossible value. Reads are tried from a random position. */
-function exchangeRead(
+function corruptRead(
   { history, random }: Site,
   wrong: (read: AnsweredRead, writes: readonly Placed[]) => Value | undefined,
 ): readonly Operation[] | undefined {

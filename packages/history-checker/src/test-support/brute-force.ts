@@ -4,7 +4,7 @@ import type { Operation, Value } from '../history/operation.js';
  * A reference checker that tries every order of every subset of unanswered operations and shares no code with the real search. Suitable for
  * one key and up to about eight operations.
  */
-export function isLinearizableByTrying(operations: readonly Operation[], initial: Value): boolean {
+export function isLinearizableByBruteForce(operations: readonly Operation[], initial: Value): boolean {
   const relevant = operations.filter(
     ({ outcome, kind }) => outcome !== 'failed' && !(kind === 'read' && outcome === 'unknown'),
   );

@@ -14,7 +14,7 @@ import type { BuildSettings } from './settings.js';
 const startMs = 900_000;
 
 /** Wraps the EC2 client so that it retries refused connections during a short outage and reports the retries. */
-export function outlastingOutages(
+export function withOutageRetries(
   { ec2, watch, refusedMs: limitMs = refusedMs }: Pick<BuildSettings, 'ec2' | 'watch' | 'refusedMs'>,
   onGone: (gone: EndpointGone) => void,
 ): EC2Client {
@@ -32,7 +32,7 @@ export function outlastingOutages(
  * Sends the build's first request. Retries while the endpoint returns HTTP 503, as a local cloud does during startup; any other response is
  * final.
  */
-export async function onceAnswering<T>(
+export async function retryWhileStarting<T>(
   ask: () => Promise<T>,
   { signal, tell }: { readonly signal: AbortSignal | undefined; readonly tell: (news: string) => void },
 ): Promise<T> {

@@ -79,13 +79,13 @@ export function stepsAsWaits(waits: Pick<Waits, 'begin'>, build = ''): Watch {
     if (event.kind === 'step-started') wait = waits.begin(`${build}${event.step}`);
     if (event.kind === 'step-done' || event.kind === 'step-failed') wait?.[Symbol.dispose]();
     if (event.kind !== 'output') return;
-    const news = newsIn(event.text);
+    const news = lastOutputLine(event.text);
     if (news !== undefined) wait?.know(news);
   };
 }
 
 /** Returns the last non-blank line of the output, sanitized and truncated. */
-export function newsIn(output: string): string | undefined {
+export function lastOutputLine(output: string): string | undefined {
   return output
     .split(/[\r\n]/)
     .map((line) => terminalLine(line).trim())

@@ -7,7 +7,7 @@ import {
 import { DeadlinePassed, poll } from '@moult/aws';
 
 /** Returns the ids of an image's snapshots, or none if EC2 does not list the image. */
-export async function snapshotsBehind(ec2: EC2Client, imageId: string): Promise<string[]> {
+export async function imageSnapshotIds(ec2: EC2Client, imageId: string): Promise<string[]> {
   const { Images = [] } = await ec2.send(new DescribeImagesCommand({ ImageIds: [imageId] }));
   return Images.flatMap(({ BlockDeviceMappings = [] }) => BlockDeviceMappings).flatMap(
     ({ Ebs }) => Ebs?.SnapshotId ?? [],
@@ -15,7 +15,7 @@ export async function snapshotsBehind(ec2: EC2Client, imageId: string): Promise<
 }
 
 /** How long to wait for a new image to become visible. AWS documents no upper bound; seconds are typical. */
-const shownMs = 60_000;
+const visibilityMs = 60_000;
 
 /**
  * Deregisters an image and deletes its snapshots, which EC2 does not do by itself. It first waits for the image to list its snapshots,
@@ -25,9 +25,9 @@ const shownMs = 60_000;
 export async function removeImage(
   ec2: EC2Client,
   imageId: string,
-  withinMs: number = shownMs,
+  withinMs: number = visibilityMs,
 ): Promise<void> {
-  const snapshots = await snapshotsShown(ec2, imageId, withinMs);
+  const snapshots = await waitForSnapshotIds(ec2, imageId, withinMs);
   await ec2.send(new DeregisterImageCommand({ ImageId: imageId }));
   for (const SnapshotId of snapshots) {
     // The snapshot remains in use until the deregistration has propagated.
@@ -43,11 +43,11 @@ export async function removeImage(
   }
 }
 
-async function snapshotsShown(ec2: EC2Client, imageId: string, deadlineMs: number): Promise<string[]> {
+async function waitForSnapshotIds(ec2: EC2Client, imageId: string, deadlineMs: number): Promise<string[]> {
   try {
     return await poll(
       async () => {
-        const behind = await snapshotsBehind(ec2, imageId);
+        const behind = await imageSnapshotIds(ec2, imageId);
         return behind.length > 0
           ? { kind: 'done', value: behind }
           : { kind: 'not-yet', because: 'EC2 does not list its snapshots yet' };

@@ -1,11 +1,11 @@
 import ora from 'ora';
 import type { Watch } from '../build/events.js';
-import { newsIn } from '../build/waits.js';
+import { lastOutputLine } from '../build/waits.js';
 import { lineRenderer, seconds } from './render.js';
 import type { Terminal } from './terminal.js';
 
 /** The columns taken by the elapsed time and the spinner. */
-const besideText = 16;
+const reservedColumns = 16;
 
 /**
  * Renders progress on a terminal: a spinner line with the current step, its elapsed time and last output, below the lines of finished
@@ -26,10 +26,10 @@ export function liveRenderer(screen: Terminal['screen'], options: { readonly ver
       startedAt = performance.now();
       spinner.start(event.step);
     }
-    const news = event.kind === 'output' ? newsIn(event.text) : undefined;
+    const news = event.kind === 'output' ? lastOutputLine(event.text) : undefined;
     // Truncate to the terminal width, because a wrapped line would scroll the screen.
     if (event.kind === 'output' && news !== undefined)
-      spinner.text = `${event.step}: ${news}`.slice(0, (screen.columns ?? 80) - besideText);
+      spinner.text = `${event.step}: ${news}`.slice(0, (screen.columns ?? 80) - reservedColumns);
     if (event.kind === 'step-done' || event.kind === 'step-failed') spinner.stop();
     lines(event);
   };

@@ -3,7 +3,7 @@ import { stepsAsWaits, Waits } from '../build/waits.js';
 import { lineRenderer } from './render.js';
 
 /** How often to check for due progress lines (ms). */
-const lookEveryMs = 1_000;
+const pollIntervalMs = 1_000;
 
 /** Renders progress for a log file: one line per finished step, and periodic lines during a long step. */
 export function plainRenderer(write: (line: string) => void, options: { readonly verbose: boolean }): Watch {
@@ -18,7 +18,7 @@ export function plainRenderer(write: (line: string) => void, options: { readonly
       clearInterval(timer);
       timer = setInterval(() => {
         for (const line of waits.due()) write(`           ... ${line}`);
-      }, lookEveryMs).unref();
+      }, pollIntervalMs).unref();
     }
     if (event.kind === 'step-done' || event.kind === 'step-failed') clearInterval(timer);
   };

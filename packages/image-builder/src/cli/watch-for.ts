@@ -13,10 +13,10 @@ export function watchFor(
   const verbose = flags.verbose === true;
   const write = (line: string): void => void screen.write(`${line}\n`);
   if (flags.json === true) return (event) => write(spelledOut(JSON.stringify(event)));
-  return canMove(screen) ? liveRenderer(screen, { verbose }) : plainRenderer(write, { verbose });
+  return canAnimate(screen) ? liveRenderer(screen, { verbose }) : plainRenderer(write, { verbose });
 }
 
 /** A pseudo-terminal without a size is 0 columns wide, which makes ora 9 clear lines in an endless loop. */
-function canMove({ isTTY, columns = 80 }: Terminal['screen']): boolean {
+function canAnimate({ isTTY, columns = 80 }: Terminal['screen']): boolean {
   return isTTY === true && columns > 0;
 }

@@ -43,7 +43,10 @@ export async function readContents(
       readerOf: script,
     })),
   ];
-  const orRefused = async <T>({ field, path }: (typeof named)[number], reading: Promise<T>): Promise<T> =>
+  const orDefinitionError = async <T>(
+    { field, path }: (typeof named)[number],
+    reading: Promise<T>,
+  ): Promise<T> =>
     reading.catch((cause: unknown) => {
       const because = errorMessage(cause);
       throw new BuildRefused('definition', `${file}: ${field}: ${path} cannot be read: ${because}.`, {
@@ -55,7 +58,8 @@ export async function readContents(
   for (const one of named) {
     lengths.set(
       one.path,
-      given.get(one.path)?.length ?? (await orRefused(one, lengthWithin(onDisk(one.path), uploadLimitBytes))),
+      given.get(one.path)?.length ??
+        (await orDefinitionError(one, lengthWithin(onDisk(one.path), uploadLimitBytes))),
     );
   }
   if ([...lengths.values()].reduce((sum, length) => sum + length, 0) > wholeLimitBytes) {
@@ -67,7 +71,7 @@ export async function readContents(
     const bytes =
       contents.get(one.path) ??
       given.get(one.path) ??
-      (await orRefused(one, readLimited(onDisk(one.path), uploadLimitBytes)));
+      (await orDefinitionError(one, readLimited(onDisk(one.path), uploadLimitBytes)));
     contents.set(one.path, readableBy(one.readerOf(bytes), bytes));
   }
   return contents;

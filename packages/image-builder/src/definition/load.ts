@@ -12,7 +12,7 @@ import { utf16Of } from './saved-text.js';
 import { readLock, type SourceLock } from './source-lock.js';
 
 /** The size limit of `image.ts`, which is generous for a hand-written file. */
-const longestDefinition = 16 * 1024 * 1024;
+const maxDefinitionBytes = 16 * 1024 * 1024;
 
 /** A definition with everything it refers to, read and checked. */
 export interface LoadedDefinition {
@@ -93,7 +93,7 @@ async function definitionFile(folder: string): Promise<string> {
 }
 
 async function importFile(file: string, modules: ProvidedModules): Promise<object> {
-  const bytes = await readLimited(file, longestDefinition).catch((error: unknown) => {
+  const bytes = await readLimited(file, maxDefinitionBytes).catch((error: unknown) => {
     throw unreadable(file, error);
   });
   if (utf16Of(bytes) !== undefined)
@@ -102,7 +102,7 @@ async function importFile(file: string, modules: ProvidedModules): Promise<objec
   try {
     return (await import(url)) as object;
   } catch (error) {
-    if (!isForCompiler(error)) throw unreadable(file, error);
+    if (!needsCompilation(error)) throw unreadable(file, error);
   }
   return importCompiled(file, modules).catch((error: unknown) => {
     throw unreadable(file, error);
@@ -134,7 +134,7 @@ function isMissing(error: unknown): boolean {
   return error instanceof Error && 'code' in error && ['ENOENT', 'ENOTDIR'].includes(String(error.code));
 }
 
-function isForCompiler(error: unknown): boolean {
+function needsCompilation(error: unknown): boolean {
   const codes = ['ERR_UNKNOWN_FILE_EXTENSION', 'ERR_MODULE_NOT_FOUND'];
   return error instanceof Error && 'code' in error && codes.includes(String(error.code));
 }

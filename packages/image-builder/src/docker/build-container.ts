@@ -10,7 +10,7 @@ import { docker } from './docker.js';
 const ownerLabel = 'moult.build-owner';
 
 /** How long the Docker daemon may still create a container after its client was killed (ms). */
-const unheardMs = 2_000;
+const lateContainerMs = 2_000;
 
 /** A build container, which is removed on disposal. */
 export interface BuildContainer extends AsyncDisposable {
@@ -38,7 +38,7 @@ export async function startContainer(
     }
     return { id: outcome.stdout.trim(), [Symbol.asyncDispose]: () => remove(name).then(() => undefined) };
   } catch (error) {
-    await removeUnheard(name);
+    await removeLateContainer(name);
     throw error;
   }
 }
@@ -70,12 +70,12 @@ async function remove(id: string): Promise<boolean> {
  * Waits briefly for a container that the daemon may still be creating, and removes it. If it appears later, the next build finds it by its
  * label.
  */
-async function removeUnheard(name: string): Promise<void> {
+async function removeLateContainer(name: string): Promise<void> {
   await poll(
     async () =>
       (await remove(name))
         ? { kind: 'done', value: undefined }
         : { kind: 'not-yet', because: 'it is not there' },
-    { what: `the container ${name}`, everyMs: 200, deadlineMs: unheardMs },
+    { what: `the container ${name}`, everyMs: 200, deadlineMs: lateContainerMs },
   ).catch(() => undefined);
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { newsIn } from '../build/waits.js';
+import { lastOutputLine } from '../build/waits.js';
 import { lineRenderer } from '../cli/render.js';
 import { terminalLine } from './terminal-line.js';
 
@@ -22,5 +22,5 @@ test('script output cannot change colours or move the cursor on the terminal', (
     text: 'getting\u001b[2J 1 %\rgetting 2 %\u0007\n',
   });
   expect(lines).toEqual(['           | getting 1 % getting 2 %']);
-  expect(newsIn('done\u0007\b\n')).toBe('done');
+  expect(lastOutputLine('done\u0007\b\n')).toBe('done');
 });

@@ -16,11 +16,11 @@ export async function debianMirror(
   suite = '',
 ): Promise<string> {
   const archive = await mainArchive(environment);
-  return suite.endsWith('-security') ? besideIt(archive) : archive;
+  return suite.endsWith('-security') ? securityArchive(archive) : archive;
 }
 
 /** Security updates are in a separate archive, which mirrors serve beside the main one. */
-function besideIt(archive: string): string {
+function securityArchive(archive: string): string {
   return archive.replace(/\/debian\/?$/, '/debian-security');
 }
 

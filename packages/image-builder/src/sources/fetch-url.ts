@@ -19,7 +19,7 @@ export async function fetchUrl(
   signal?: AbortSignal,
   limits: DownloadLimits = usual,
 ): Promise<Buffer> {
-  using patience = new Patience();
+  using patience = new DownloadTimeout();
   const signals = signal === undefined ? patience.signal : AbortSignal.any([signal, patience.signal]);
   try {
     patience.allow(limits.answerMs, 'no answer');
@@ -47,7 +47,7 @@ export async function fetchUrl(
 }
 
 /** A resettable timeout that aborts a download. */
-class Patience implements Disposable {
+class DownloadTimeout implements Disposable {
   readonly #controller = new AbortController();
   #timer: NodeJS.Timeout | undefined;
   /** The reason for the timeout; undefined until it fires. */

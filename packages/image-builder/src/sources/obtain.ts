@@ -93,7 +93,7 @@ export async function obtain(
   const eligible = source.variants
     .map((variant, at): Placed => ({ variant, at: `variants[${at}]` }))
     .filter(({ variant: { kind } }) => options.only === undefined || kind === options.only)
-    .filter(({ variant }) => mayStandIn(variant, source, options.exactly));
+    .filter(({ variant }) => isAllowedFallback(variant, source, options.exactly));
   const hasRelease = source.release !== undefined && (options.only ?? 'url') === 'url';
   if (eligible.length === 0 && !hasRelease) {
     const which = options.exactly === undefined ? '' : ` and version ${options.exactly}`;
@@ -102,10 +102,16 @@ export async function obtain(
   }
   const released = hasRelease ? await fromRelease(asked) : [];
   if ('content' in released) return released;
-  return (await fromCache(asked, eligible, released)) ?? (await fromOutside(asked, eligible, released));
+  return (
+    (await fromCache(asked, eligible, released)) ?? (await downloadFirstReachable(asked, eligible, released))
+  );
 }
 
-function mayStandIn({ version }: SourceVariant, { release }: Source, exactly: string | undefined): boolean {
+function isAllowedFallback(
+  { version }: SourceVariant,
+  { release }: Source,
+  exactly: string | undefined,
+): boolean {
   return exactly === undefined || release?.version !== exactly || version === exactly;
 }
 
@@ -164,14 +170,14 @@ async function fromCache(
       name,
       variant,
       content,
-      passedOver: [...missed.map(inWords), ...notAsked],
+      passedOver: [...missed.map(describeMissed), ...notAsked],
       unreachable: originsOf(missed),
     };
   }
   return undefined;
 }
 
-async function fromOutside(
+async function downloadFirstReachable(
   { source: { name }, place, options }: Asked,
   eligible: readonly Placed[],
   missedBefore: readonly Missed[],
@@ -182,7 +188,13 @@ async function fromOutside(
     options.tell?.(`getting ${nameOf(variant)}`);
     try {
       const content = await download(placed, place, options);
-      return { name, variant, content, passedOver: missed.map(inWords), unreachable: originsOf(missed) };
+      return {
+        name,
+        variant,
+        content,
+        passedOver: missed.map(describeMissed),
+        unreachable: originsOf(missed),
+      };
     } catch (error) {
       if (!(error instanceof Unreachable)) throw error;
       missed.push({ kind: variant.kind, origin: originOf(variant), at, because: error.message });
@@ -192,7 +204,7 @@ async function fromOutside(
   throw new BuildRefused('source', `${place}: "${name}" is unreachable: ${reasons}.`);
 }
 
-const inWords = ({ kind, because }: Missed): string => `${kind}: ${because}`;
+const describeMissed = ({ kind, because }: Missed): string => `${kind}: ${because}`;
 
 const originsOf = (missed: readonly Missed[]): readonly string[] => [
   ...new Set(missed.map(({ origin }) => origin)),

@@ -5,7 +5,7 @@ import { markTags } from '../build/tags.js';
 import { removeLeftover, type LeftoverKind } from './leftovers.js';
 import { chooseSubnet } from './choose-subnet.js';
 import { loginKey } from './login-key.js';
-import { whoIsAdmitted } from './admit.js';
+import { resolveAllowedCidr } from './admit.js';
 
 /** The network placement and SSH credentials of a build's instances. */
 export interface Access {
@@ -23,7 +23,7 @@ export async function prepareAccess(run: BuildRun): Promise<Access> {
   const { settings, mark, undo } = run;
   const { ec2 } = settings;
   const subnet = await chooseSubnet(run);
-  const admitted = await whoIsAdmitted(settings, subnet, run.loaded.definition.user);
+  const admitted = await resolveAllowedCidr(settings, subnet, run.loaded.definition.user);
   const name = `moult-build-${mark.build}-${mark.owner.pid}-${settings.now().getTime()}`;
   const login = loginKey(name);
   const specification = (ResourceType: 'key-pair' | 'security-group') => [

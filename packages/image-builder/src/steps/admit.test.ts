@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import type { BuildSettings } from '../build/settings.js';
 import { ec2Error, fakeEc2 } from '../testing/fake-ec2.js';
 import { onlyByProxy } from '../testing/proxy.js';
-import { admit, whoIsAdmitted } from './admit.js';
+import { admit, resolveAllowedCidr } from './admit.js';
 
 // Block direct network access, so that even a broken implementation cannot reach the internet.
 beforeEach(() => void vi.stubGlobal('fetch', () => Promise.reject(new Error('it was asked directly'))));
@@ -70,7 +70,7 @@ async function admitted(
   const { ec2 } = fakeEc2(() => ({}));
   // Pass no other variables, because another proxy setting would bypass the stub.
   const environment = { PATH: folder, HTTPS_PROXY: process.env['HTTPS_PROXY'] };
-  return whoIsAdmitted({ ec2, admit, environment }, subnet, 'admin');
+  return resolveAllowedCidr({ ec2, admit, environment }, subnet, 'admin');
 }
 
 test('behind a proxy the public address is looked up directly, and --admit is required if that fails', async () => {

@@ -15,13 +15,13 @@ const notPublic = /^(10\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.|198\.1[89]\.)/;
  * Determines the address that may connect over SSH, before any resource is created. Undefined means the local address that routes to the
  * instance. Throws {@link BuildRefused} if the user must provide it.
  */
-export async function whoIsAdmitted(
+export async function resolveAllowedCidr(
   settings: Pick<BuildSettings, 'ec2' | 'environment' | 'admit'>,
   { CidrBlock = '', MapPublicIpOnLaunch }: Subnet,
   user: string,
 ): Promise<string | undefined> {
   const { admit: given, environment } = settings;
-  if (given !== undefined) return oneAddress(given);
+  if (given !== undefined) return requireSingleAddress(given);
   // A local cloud's instances run on this host and are never reached through a bastion.
   if (overBastion(settings).through === undefined) return undefined;
   const isPublic = MapPublicIpOnLaunch === true;
@@ -33,7 +33,7 @@ export async function whoIsAdmitted(
     );
     return isPublic ? `${await egressAddress(environment)}/32` : undefined;
   } catch (cause) {
-    throw notKnown(cause);
+    throw unknownSourceAddress(cause);
   }
 }
 
@@ -48,7 +48,7 @@ export async function admit(
   groupId: string,
   address: string,
 ): Promise<string> {
-  const cidr = oneAddress(known ?? `${await ownAddress(environment, address)}/32`);
+  const cidr = requireSingleAddress(known ?? `${await ownAddress(environment, address)}/32`);
   const rule = { IpProtocol: 'tcp', FromPort: 22, ToPort: 22, IpRanges: [{ CidrIp: cidr }] };
   const Tags = tags(own ?? {});
   const tagged =
@@ -62,7 +62,7 @@ export async function admit(
   return cidr;
 }
 
-function oneAddress(cidr: string): string {
+function requireSingleAddress(cidr: string): string {
   if (/^(\d{1,3}\.){3}\d{1,3}\/32$/.test(cidr)) return cidr;
   throw new BuildRefused('launch', `--admit ${cidr}: a build admits one address only, like 203.0.113.7/32.`);
 }
@@ -70,11 +70,11 @@ function oneAddress(cidr: string): string {
 async function ownAddress(environment: BuildSettings['environment'], towards: string): Promise<string> {
   if (notPublic.test(towards)) return localAddress(towards);
   return egressAddress(environment).catch((cause: unknown) => {
-    throw notKnown(cause);
+    throw unknownSourceAddress(cause);
   });
 }
 
-function notKnown(cause: unknown): BuildRefused {
+function unknownSourceAddress(cause: unknown): BuildRefused {
   const because = errorMessage(cause);
   return new BuildRefused(
     'launch',

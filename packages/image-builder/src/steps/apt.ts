@@ -2,7 +2,7 @@ import { type UploadedFile, variable } from '@moult/aws';
 import { BuildRefused } from '../build-refused.js';
 import { lastLine } from '../machine/last-line.js';
 import { describeEnd, succeeded, type Machine } from '../machine/machine.js';
-import { authoritiesForApt, authorityFiles, authorityVariables, joinAuthorities } from './authorities.js';
+import { aptCaSetting, authorityFiles, authorityVariables, mergeCaBundles } from './authorities.js';
 import { rootOnly, type Provisioning } from './provision.js';
 import { workDir } from './work-dir.js';
 
@@ -126,7 +126,7 @@ export async function prepareApt(machine: Machine, work: Provisioning): Promise<
   const authorities = authorityFiles(work);
   const text = [
     configuration,
-    ...(authorities.length === 0 ? [] : [authoritiesForApt()]),
+    ...(authorities.length === 0 ? [] : [aptCaSetting()]),
     ...(sources === '' ? [] : [otherSources]),
   ];
   const file = (name: string, content: string): UploadedFile => ({
@@ -140,5 +140,5 @@ export async function prepareApt(machine: Machine, work: Provisioning): Promise<
     ...(sources === '' ? [] : [file('sources.list', `${sources.replaceAll('$CODENAME', codename)}\n`)]),
   ];
   await machine.place([...files, ...authorities], { signal: work.signal });
-  if (authorities.length > 0) await joinAuthorities(machine, work);
+  if (authorities.length > 0) await mergeCaBundles(machine, work);
 }

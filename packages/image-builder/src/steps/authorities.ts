@@ -10,7 +10,7 @@ const variable = 'MOULT_BUILD_CA_BUNDLE';
 
 /** The CA bundle is on tmpfs, so that the image trusts no more CAs than its base. */
 const bundle = `${workDir}/authorities.pem`;
-const ofWget = `${workDir}/wgetrc`;
+const wgetConfig = `${workDir}/wgetrc`;
 
 /** Variables that override the system CA bundle for curl, OpenSSL (and so Python and Ruby), pip, git, Node.js and the AWS CLI. */
 const readers = [
@@ -19,7 +19,7 @@ const readers = [
 ];
 
 /** Reads the user's additional CA certificates; null if none are configured. Throws {@link BuildRefused}, naming the variable. */
-function companyAuthorities(environment: Provisioning['environment']): string | null {
+function customCaCertificates(environment: Provisioning['environment']): string | null {
   try {
     return certificatesIn(environment, variable) ?? null;
   } catch (cause) {
@@ -31,29 +31,29 @@ function companyAuthorities(environment: Provisioning['environment']): string | 
 
 /** Returns the variables that make build scripts trust the additional CAs, if any are configured. */
 export function authorityVariables(environment: Provisioning['environment']): readonly [string, string][] {
-  if (companyAuthorities(environment) === null) return [];
-  return [...readers.map((name): [string, string] => [name, bundle]), ['WGETRC', ofWget]];
+  if (customCaCertificates(environment) === null) return [];
+  return [...readers.map((name): [string, string] => [name, bundle]), ['WGETRC', wgetConfig]];
 }
 
 /** Returns the files to upload with the additional and the default CAs, or none if no CA bundle is configured. */
 export function authorityFiles({ environment }: Pick<Provisioning, 'environment'>): readonly UploadedFile[] {
-  const own = companyAuthorities(environment);
+  const own = customCaCertificates(environment);
   if (own === null) return [];
   // The files are world-readable, because apt downloads as an unprivileged user.
   const open = { ...rootOnly, mode: 0o644 };
   return [
     { ...open, path: bundle, content: Buffer.from(`${[own.trimEnd(), ...rootCertificates].join('\n')}\n`) },
-    { ...open, path: ofWget, content: Buffer.from(`ca_certificate = ${bundle}\n`) },
+    { ...open, path: wgetConfig, content: Buffer.from(`ca_certificate = ${bundle}\n`) },
   ];
 }
 
 /** Returns the apt configuration line that selects the CA bundle. */
-export function authoritiesForApt(): string {
+export function aptCaSetting(): string {
   return `Acquire::https::CaInfo "${bundle}";\n`;
 }
 
 /** Appends the base image's CA certificates to the uploaded bundle. */
-export async function joinAuthorities(
+export async function mergeCaBundles(
   machine: Machine,
   { signal }: Pick<Provisioning, 'signal'>,
 ): Promise<void> {

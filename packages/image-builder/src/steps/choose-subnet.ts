@@ -30,7 +30,7 @@ export async function chooseSubnet(
     ({ AvailabilityZone: zone = '' }) => zones === 'unknown' || zones.includes(zone),
   );
   if (subnet !== undefined) return subnet;
-  throw new BuildRefused('launch', noneOf({ subnetId, instanceType, zones, found: subnets.length }));
+  throw new BuildRefused('launch', noSubnetMessage({ subnetId, instanceType, zones, found: subnets.length }));
 }
 
 async function subnetsOf(ec2: EC2Client, subnetId: string | undefined): Promise<readonly Subnet[]> {
@@ -42,7 +42,7 @@ async function subnetsOf(ec2: EC2Client, subnetId: string | undefined): Promise<
   return Subnets;
 }
 
-function noneOf(seen: {
+function noSubnetMessage(seen: {
   readonly subnetId: string | undefined;
   readonly instanceType: string;
   readonly zones: readonly string[] | 'unknown';

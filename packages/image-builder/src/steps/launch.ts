@@ -33,7 +33,7 @@ const wholeMs = 3_600_000;
 const consoleMs = 300_000;
 
 /** The polling interval (ms). Five requests per second, for about half a minute, is well below EC2's sustained limit of twenty. */
-const lookMs = 200;
+const pollIntervalMs = 200;
 
 const loginMs = 180_000;
 
@@ -52,7 +52,7 @@ export async function launch(run: BuildRun, access: Access, what: Launch): Promi
     const [keys, cidr] = await Promise.all([
       readHostKeys(settings.ec2, instanceId, {
         deadlineMs: consoleMs,
-        everyMs: lookMs,
+        everyMs: pollIntervalMs,
         signal: settings.signal,
         tell,
       }),
@@ -71,7 +71,7 @@ export async function launch(run: BuildRun, access: Access, what: Launch): Promi
         hostKeys,
         ...overBastion(settings),
       },
-      { deadlineMs: loginMs, everyMs: lookMs, signal: settings.signal, tell },
+      { deadlineMs: loginMs, everyMs: pollIntervalMs, signal: settings.signal, tell },
     ),
   );
   return { instanceId, hostKeys, session, [Symbol.asyncDispose]: () => session[Symbol.asyncDispose]() };
@@ -92,14 +92,14 @@ async function awaitRunning(
       const state = found?.State?.Name ?? 'not shown yet';
       if (found !== undefined && state === 'running') return { kind: 'done', value: found };
       const reason = found?.StateReason?.Message;
-      refuseEnded(instanceId, state, reason);
+      requireNotStopped(instanceId, state, reason);
       // EC2 often repeats the state as the reason.
       const why = reason === undefined || reason === state ? '' : `: ${reason}`;
       return { kind: 'not-yet', because: `${instanceId} is ${state}${why}` };
     },
     {
       what: `${instanceId} of type ${loaded.definition.instanceType} to run`,
-      everyMs: lookMs,
+      everyMs: pollIntervalMs,
       deadlineMs: runningMs,
       wholeMs,
       signal: settings.signal,
@@ -112,7 +112,7 @@ async function awaitRunning(
   return host;
 }
 
-function refuseEnded(instanceId: string, state: string, reason = 'no reason given'): void {
+function requireNotStopped(instanceId: string, state: string, reason = 'no reason given'): void {
   if (!['shutting-down', 'terminated', 'stopping', 'stopped'].includes(state)) return;
   throw new BuildRefused('launch', `${instanceId} did not stay up: it is ${state} (${reason}).`);
 }

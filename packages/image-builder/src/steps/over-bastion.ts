@@ -10,9 +10,9 @@ export function overBastion({
   ec2,
   environment,
 }: Pick<BuildSettings, 'ec2' | 'environment'>): Pick<SshTarget, 'through'> {
-  const isElsewhere = [environment, process.env].some(
+  const hasCustomEndpoint = [environment, process.env].some(
     (one) => variable(one, 'AWS_ENDPOINT_URL') !== undefined,
   );
-  if (isElsewhere || ec2.config.endpoint !== undefined) return {};
+  if (hasCustomEndpoint || ec2.config.endpoint !== undefined) return {};
   return { through: userSshRoute(childEnvironment('ssh', environment)) };
 }

@@ -1,12 +1,12 @@
 import { CreateTagsCommand } from '@aws-sdk/client-ec2';
 import type { BuildRun } from '../build/run.js';
 import { tagKeys, tags } from '../build/tags.js';
-import { snapshotsBehind } from '../catalogue/remove-image.js';
+import { imageSnapshotIds } from '../catalogue/remove-image.js';
 import { unmark } from './unmark.js';
 
 /** Marks the image as tested, then removes its build tags. In this order, a crash between the two calls leaves an image that cleanup keeps. */
 export async function publish({ settings }: BuildRun, imageId: string): Promise<void> {
-  const Resources = [imageId, ...(await snapshotsBehind(settings.ec2, imageId))];
+  const Resources = [imageId, ...(await imageSnapshotIds(settings.ec2, imageId))];
   await settings.ec2.send(new CreateTagsCommand({ Resources, Tags: tags({ [tagKeys.status]: 'tested' }) }));
   await unmark(settings.ec2, Resources);
 }

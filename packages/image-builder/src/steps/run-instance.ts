@@ -10,13 +10,13 @@ import type { Launch } from './launch.js';
 /** How long to wait for a new resource to become visible in EC2's eventually consistent API (ms). */
 const visibleMs = 60_000;
 
-type LaunchedBy = Pick<BuildRun, 'settings' | 'mark' | 'loaded' | 'base'>;
+type LaunchContext = Pick<BuildRun, 'settings' | 'mark' | 'loaded' | 'base'>;
 
 /**
  * Launches an instance, retrying while the new key pair, security group or image is not yet visible. The client token makes retries
  * idempotent.
  */
-export async function runInstance(run: LaunchedBy, access: Access, what: Launch): Promise<string> {
+export async function runInstance(run: LaunchContext, access: Access, what: Launch): Promise<string> {
   const { ec2, signal } = run.settings;
   const command = launchCommand(run, access, what);
   const { Instances = [] } = await poll<RunInstancesCommandOutput>(
@@ -44,7 +44,7 @@ export async function runInstance(run: LaunchedBy, access: Access, what: Launch)
 }
 
 function launchCommand(
-  { mark, loaded, base, settings }: LaunchedBy,
+  { mark, loaded, base, settings }: LaunchContext,
   access: Access,
   what: Launch,
 ): RunInstancesCommand {

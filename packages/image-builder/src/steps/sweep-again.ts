@@ -11,7 +11,7 @@ export async function sweepAgain(
   context: Pick<Parameters<typeof sweep>[2], 'watch' | 'signal'>,
 ): Promise<void> {
   try {
-    await sweep(ec2, world, { ...context, overlookLiving: true });
+    await sweep(ec2, world, { ...context, ignoreRunningBuilds: true });
   } catch (error) {
     const why = errorMessage(error);
     context.watch({

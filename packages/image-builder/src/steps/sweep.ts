@@ -47,7 +47,7 @@ const sweepMs = 1_200_000;
 
 /**
  * Removes the resources of dead builds, repeating until none are found, because a new resource may become visible later than one that
- * depends on it. Throws if a build of the same definition is running, unless `overlookLiving` is set.
+ * depends on it. Throws if a build of the same definition is running, unless `ignoreRunningBuilds` is set.
  */
 export async function sweep(
   ec2: EC2Client,
@@ -55,7 +55,7 @@ export async function sweep(
   options: {
     readonly watch: Watch;
     readonly signal?: AbortSignal | undefined;
-    readonly overlookLiving?: true;
+    readonly ignoreRunningBuilds?: true;
   },
 ): Promise<void> {
   const told = new Set<string>();
@@ -63,7 +63,7 @@ export async function sweep(
   const round = async (): Promise<PollResult<void>> => {
     const found = (await findMarked(ec2)).map((leftover) => ({ leftover, verdict: judge(leftover, world) }));
     for (const { leftover, verdict } of found) {
-      if (verdict.kind === 'busy' && options.overlookLiving !== true)
+      if (verdict.kind === 'busy' && options.ignoreRunningBuilds !== true)
         throw busy(world.build, leftover, verdict.owner);
     }
     const of = (kind: Verdict['kind']): Leftover[] =>

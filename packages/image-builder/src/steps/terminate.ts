@@ -6,7 +6,7 @@ import { settleMs } from './settled.js';
 const terminateMs = 600_000;
 
 /** How long a failing TerminateInstances call is retried before the error counts as permanent (ms). */
-const askMs = 60_000;
+const retryMs = 60_000;
 
 /** Terminates an instance and waits until it is gone. An instance that EC2 does not list for several seconds counts as gone. */
 export async function terminate(ec2: EC2Client, instanceId: string): Promise<void> {
@@ -40,7 +40,7 @@ async function asked(ec2: EC2Client, instanceId: string): Promise<boolean> {
           : { kind: 'done', value: false };
       }
     },
-    { what: `EC2 to terminate ${instanceId}`, everyMs: 500, deadlineMs: askMs },
+    { what: `EC2 to terminate ${instanceId}`, everyMs: 500, deadlineMs: retryMs },
   );
 }
 

@@ -7,14 +7,16 @@ import { imageTestFailed } from './image-test-failed.js';
 import type { Provisioning } from './provision.js';
 
 /** The time limit for two systemd queries per unit on a freshly booted instance. */
-const askSeconds = 60;
+const querySeconds = 60;
 
-const placeOfUnits =
+const unitPathPattern =
   /^\/(?:etc|lib|usr\/lib)\/systemd\/system\/([^/]+\.(?:automount|mount|path|service|slice|socket|swap|target|timer))$/;
 
 /** Lists the systemd units that a definition installs. Templates are excluded, because only their instances have a state. */
 export function unitsOf({ files }: Pick<ImageDefinition, 'files'>): readonly string[] {
-  return files.flatMap(({ to }) => placeOfUnits.exec(to)?.[1] ?? []).filter((unit) => !unit.includes('@.'));
+  return files
+    .flatMap(({ to }) => unitPathPattern.exec(to)?.[1] ?? [])
+    .filter((unit) => !unit.includes('@.'));
 }
 
 /**
@@ -38,7 +40,7 @@ export async function testUnits(machine: Machine, work: Provisioning): Promise<r
   if (units.length === 0) return [];
   await step(work, 'test units', async () => {
     const outcome = await machine.run(unitsScript(units), {
-      deadlineSeconds: askSeconds,
+      deadlineSeconds: querySeconds,
       signal: work.signal,
       onOutput: (text) => {
         work.log.write(text);

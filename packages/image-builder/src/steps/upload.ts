@@ -7,7 +7,7 @@ import { contentOf, environmentFile, rootOnly, scriptFiles, type Provisioning } 
 import { workDir } from './work-dir.js';
 
 /** The time limit for looking up a few users and groups on a busy machine. */
-const lookSeconds = 60;
+const lookupSeconds = 60;
 
 /** A file to upload, with the field of `image.ts` that declares it, such as `files[0]`. */
 interface Asked extends UploadedFile {
@@ -61,7 +61,10 @@ async function refuseUnknownOwners(machine: Machine, work: Provisioning): Promis
     const known = kind === 'user' ? `id -u ${quoted(name)}` : `getent group ${quoted(name)}`;
     return `${known} >/dev/null 2>&1 || echo 'unknown ${one}'`;
   });
-  const outcome = await machine.run(script.join('\n'), { deadlineSeconds: lookSeconds, signal: work.signal });
+  const outcome = await machine.run(script.join('\n'), {
+    deadlineSeconds: lookupSeconds,
+    signal: work.signal,
+  });
   if (!succeeded(outcome)) {
     const said = lastLine(outcome.tail);
     throw refused(

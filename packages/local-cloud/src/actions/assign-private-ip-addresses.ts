@@ -1,7 +1,7 @@
 import type { Context } from '../context.js';
 import type { FreeInterface } from '../directory.js';
 import { moveAddresses } from '../lifecycle/addresses.js';
-import { giveToFree, takeFromFree } from '../lifecycle/free-interfaces.js';
+import { assignToUnattached, unassignFromUnattached } from '../lifecycle/free-interfaces.js';
 import { checkInSubnet, freeAddresses, heldAddresses } from '../model/addresses.js';
 import type { Instance, Placement } from '../model/instance.js';
 import { instanceTypes } from '../model/instance-types.js';
@@ -81,13 +81,13 @@ interface Wish {
 function checkNamed(wish: Wish): string[] {
   for (const address of wish.named) {
     checkInSubnet(address, wish.subnetCidr);
-    const why = whyTaken(wish, address);
+    const why = addressConflict(wish, address);
     if (why !== undefined) throw new ApiError('InvalidParameterValue', `[${address}] ${why}`);
   }
   return [...new Set(wish.named)];
 }
 
-function whyTaken({ id, held, free, reassign }: Wish, address: string): string | undefined {
+function addressConflict({ id, held, free, reassign }: Wish, address: string): string | undefined {
   const network = held.get(address)?.network;
   const holder =
     network === undefined
@@ -124,7 +124,7 @@ async function assign(context: Context, { id, vpcId, addresses, free }: Assignme
   const { instances } = context.store;
   const before = instanceOfInterface(context.store, id);
   if (before !== undefined) checkRoom(before, addresses);
-  await takeFromFree(context, free, addresses);
+  await unassignFromUnattached(context, free, addresses);
   // Re-read the state after the await. The code from here to the commit is synchronous, so it cannot race.
   const instance = instanceOfInterface(context.store, id);
   const losers = new Set<string>();
@@ -147,7 +147,7 @@ async function assign(context: Context, { id, vpcId, addresses, free }: Assignme
   }
   const moved = [...losers, ...(instance === undefined ? [] : [instance.id])];
   if (moved.length > 0) moveAddresses(context, moved);
-  if (before === undefined) await giveToFree(context, id, addresses);
+  if (before === undefined) await assignToUnattached(context, id, addresses);
   else if (instance === undefined) throw noInterface(id);
 }
 

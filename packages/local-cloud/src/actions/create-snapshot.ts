@@ -46,7 +46,7 @@ export async function takeSnapshot(
   description: string,
 ): Promise<Snapshot> {
   const { snapshots } = context.store;
-  await madeWithItsInstance(context, findVolume(context, volumeId));
+  await waitForLaunchVolume(context, findVolume(context, volumeId));
   const volume = findVolume(context, volumeId);
   const snapshot: Snapshot = {
     id: newId('snap'),
@@ -78,7 +78,7 @@ async function rootFiles(
 }
 
 /** Waits for a launching instance's volumes to be created, because there is no data to copy before that. */
-async function madeWithItsInstance({ store, work }: Context, { attachment }: Volume): Promise<void> {
+async function waitForLaunchVolume({ store, work }: Context, { attachment }: Volume): Promise<void> {
   if (attachment?.state !== 'attaching') return;
   // A volume attached after the launch already exists, and its attachment may be stuck indefinitely.
   if (store.instances.get(attachment.instanceId)?.state !== 'pending') return;

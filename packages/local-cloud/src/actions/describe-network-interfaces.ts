@@ -72,7 +72,7 @@ async function motoInterfaces(
   wanted: readonly string[] | undefined,
   filter: ParamTree,
 ): Promise<XmlNode[]> {
-  if (asksMore(filter)) return [];
+  if (hasInstanceOnlyFilter(filter)) return [];
   const byId = Object.fromEntries((wanted ?? []).map((id, index) => [`NetworkInterfaceId.${index + 1}`, id]));
   try {
     const answer = await context.plane.ec2('DescribeNetworkInterfaces', {
@@ -101,7 +101,7 @@ const motoFilters: ReadonlySet<string> = new Set([
 ]);
 
 /** Whether the request has a filter that moto does not support, in which case none of moto's interfaces match. */
-function asksMore(filter: ParamTree): boolean {
+function hasInstanceOnlyFilter(filter: ParamTree): boolean {
   if (typeof filter === 'string') return false;
   return Object.values(filter).some((one) => {
     const name = typeof one === 'string' ? undefined : one['Name'];

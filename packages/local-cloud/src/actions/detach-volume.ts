@@ -83,18 +83,22 @@ async function detach(context: Context, volumeId: string, { attachment, force }:
   const { instanceId } = attachment;
   const stuck = force ? undefined : sticks(context.faults, 'stuck-detach', { volumeId, instanceId });
   if (stuck === undefined) {
-    await takeOff(context, volumeId, { attachment, force });
+    await completeDetach(context, volumeId, { attachment, force });
     return;
   }
   // Wait outside the instance's queue, so that a forced detach, stop or terminate can run while this detach is stuck.
   void stuck.released.then(() => {
     context.work.queue(instanceId, `detach ${volumeId}`, () =>
-      takeOff(context, volumeId, { attachment, force }),
+      completeDetach(context, volumeId, { attachment, force }),
     );
   });
 }
 
-async function takeOff(context: Context, volumeId: string, { attachment, force }: Detachment): Promise<void> {
+async function completeDetach(
+  context: Context,
+  volumeId: string,
+  { attachment, force }: Detachment,
+): Promise<void> {
   const { volumes } = context.store;
   // The volume was force-detached in the meantime, and may have a new attachment.
   if (volumes.get(volumeId)?.attachment?.id !== attachment.id) return;
@@ -115,7 +119,7 @@ async function takeOff(context: Context, volumeId: string, { attachment, force }
   void context.clock.delay(retryMs, context.work.signal).then(() => {
     if (volumes.get(volumeId)?.attachment?.state !== 'busy') return;
     context.work.queue(attachment.instanceId, `detach ${volumeId} again`, () =>
-      takeOff(context, volumeId, { attachment, force: false }),
+      completeDetach(context, volumeId, { attachment, force: false }),
     );
   });
 }

@@ -1,4 +1,4 @@
-import { whatIsAsked } from '../protocol/asked.js';
+import { normalizeParams } from '../protocol/asked.js';
 import type { Action } from './action.js';
 import { assignPrivateIpAddresses } from './assign-private-ip-addresses.js';
 import { associateIamInstanceProfile } from './associate-iam-instance-profile.js';
@@ -132,7 +132,8 @@ export const ownedActions: ReadonlyMap<string, Action> = new Map(
 function hearing(action: Action): Action {
   return {
     ...action,
-    run: (context, call) => action.run(context, { ...call, params: whatIsAsked(action.name, call.params) }),
+    run: (context, call) =>
+      action.run(context, { ...call, params: normalizeParams(action.name, call.params) }),
   };
 }
 

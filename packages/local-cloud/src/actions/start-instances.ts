@@ -45,7 +45,7 @@ function start(context: Context, instance: Instance): void {
       await context.pause(context.latency.boot);
       await arrive(context, instance.id);
     } catch (cause) {
-      if (staysDown(context, instance.id)) return;
+      if (keepUnbootedRunning(context, instance.id)) return;
       await releasePublicAddress(context, instance.id).catch(() => undefined);
       // The container failed to start. Report it as stopped with a reason, so that it does not stay pending forever.
       context.store.instances.change(instance.id, (current) => ({
@@ -62,7 +62,7 @@ function start(context: Context, instance: Instance): void {
 }
 
 /** If the operating system had already failed to boot before the stop, reports the instance as running again, as EC2 would. */
-function staysDown({ store }: Context, instanceId: string): boolean {
+function keepUnbootedRunning({ store }: Context, instanceId: string): boolean {
   const isDown = store.instances.get(instanceId)?.systemDown === true;
   if (isDown) store.instances.change(instanceId, (current) => ({ ...current, state: 'running' }));
   return isDown;

@@ -13,12 +13,12 @@ export const terminateInstances: Action = defineAction({
   name: 'TerminateInstances',
   params: { InstanceId: requiredList(ids.instance), DryRun: flag },
   check: (context, params) => {
-    const { refusal } = sortOut(findInstances(context, params.InstanceId));
+    const { refusal } = splitByProtection(findInstances(context, params.InstanceId));
     // Only a dry run fails up front. The real call terminates the instances in other zones and then fails.
     if (params.DryRun === true && refusal !== undefined) throw refusal;
   },
   run(context, params) {
-    const { doomed, refusal } = sortOut(findInstances(context, params.InstanceId));
+    const { doomed, refusal } = splitByProtection(findInstances(context, params.InstanceId));
     for (const { id, state } of doomed) {
       if (state !== 'terminated' && state !== 'shutting-down') beginTerminate(context, id, userInitiated);
     }
@@ -37,18 +37,18 @@ interface Sorted {
  * Selects the instances to terminate. If one is protected, the request fails but those in other zones are terminated. AWS: "The specified
  * instances that are in the same Availability Zone as the protected instance are not terminated."
  */
-function sortOut(batch: readonly Instance[]): Sorted {
+function splitByProtection(batch: readonly Instance[]): Sorted {
   const kept = batch.filter((instance) => instance.disableApiTermination || instance.disableApiStop);
   const zones = new Set(kept.map(({ placement }) => placement.zone));
   const [first] = kept;
   return {
     doomed: batch.filter(({ placement }) => !zones.has(placement.zone)),
-    refusal: first === undefined ? undefined : protectedFrom(first),
+    refusal: first === undefined ? undefined : terminationProtectionError(first),
   };
 }
 
 /** Stop protection protects against termination as well: EC2 user guide, "Enable stop protection for your EC2 instances". */
-function protectedFrom({ id, disableApiTermination }: Instance): ApiError {
+function terminationProtectionError({ id, disableApiTermination }: Instance): ApiError {
   const attribute = disableApiTermination ? 'disableApiTermination' : 'disableApiStop';
   return new ApiError(
     'OperationNotPermitted',

@@ -1,6 +1,6 @@
 import type { Context } from '../context.js';
 import { moveAddresses } from '../lifecycle/addresses.js';
-import { takeFromFree } from '../lifecycle/free-interfaces.js';
+import { unassignFromUnattached } from '../lifecycle/free-interfaces.js';
 import { instanceOfInterface } from '../model/store.js';
 import { ApiError } from '../protocol/error.js';
 import { ids, requiredList, text } from '../protocol/params.js';
@@ -18,7 +18,7 @@ export const unassignPrivateIpAddresses: Action = defineAction({
   },
   async run(context, params) {
     if (instanceOfInterface(context.store, params.NetworkInterfaceId) === undefined)
-      return unassignFree(context, params.NetworkInterfaceId, params.PrivateIpAddress);
+      return unassignUnattached(context, params.NetworkInterfaceId, params.PrivateIpAddress);
     const { id } = findByInterface(context, params.NetworkInterfaceId);
     context.store.instances.change(id, (instance) =>
       withAssigned(
@@ -32,7 +32,7 @@ export const unassignPrivateIpAddresses: Action = defineAction({
 });
 
 /** Unassigns addresses from an unattached interface, which moto stores. */
-async function unassignFree(
+async function unassignUnattached(
   context: Context,
   id: string,
   addresses: readonly string[],
@@ -41,7 +41,7 @@ async function unassignFree(
   if (subnetId === undefined) throw noInterface(id);
   const own = (await context.networks.interfaces(subnetId)).filter((one) => one.id === id);
   checkHas(id, own[0]?.addresses ?? [], addresses);
-  await takeFromFree(context, own, addresses);
+  await unassignFromUnattached(context, own, addresses);
   return done;
 }
 

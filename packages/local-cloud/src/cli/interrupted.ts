@@ -10,7 +10,7 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
  * Signals within this many milliseconds of the first count as one interrupt. The terminal signals the whole process group, and `npx` and Nx
  * forward the signal too. Treating that as a second interrupt would exit before cleanup.
  */
-const sameWishMs = 500;
+const duplicateSignalMs = 500;
 
 /** Listens for the first interrupt. A second one calls `again`, so that the user can exit without waiting. */
 export function interrupted(again: () => void): Interrupt {
@@ -36,7 +36,7 @@ export function interruptible(
     if (firstHeard === undefined) {
       firstHeard = now();
       first();
-    } else if (now() - firstHeard >= sameWishMs) again();
+    } else if (now() - firstHeard >= duplicateSignalMs) again();
   };
   return { promise, heard };
 }

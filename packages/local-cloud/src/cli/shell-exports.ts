@@ -2,10 +2,15 @@
  * Variables to unset. A profile overrides keys in some AWS clients (the JavaScript SDK) but not in others (CLI, Terraform), and an old
  * session token or expiry would be combined with this cloud's keys.
  */
-const inTheWay = ['AWS_PROFILE', 'AWS_DEFAULT_PROFILE', 'AWS_SESSION_TOKEN', 'AWS_CREDENTIAL_EXPIRATION'];
+const conflictingVariables = [
+  'AWS_PROFILE',
+  'AWS_DEFAULT_PROFILE',
+  'AWS_SESSION_TOKEN',
+  'AWS_CREDENTIAL_EXPIRATION',
+];
 
 /** Adds loopback to NO_PROXY, because a proxy cannot reach it. Both spellings are set, since some clients read only one. */
-const pastProxies = `NO_PROXY="\${NO_PROXY:-\${no_proxy:-}}"
+const noProxyScript = `NO_PROXY="\${NO_PROXY:-\${no_proxy:-}}"
 case ",$NO_PROXY," in *,127.0.0.1,*) ;; *) NO_PROXY="\${NO_PROXY:+$NO_PROXY,}127.0.0.1,localhost" ;; esac
 export NO_PROXY no_proxy="$NO_PROXY"
 `;
@@ -15,5 +20,5 @@ export function shellExports(env: Readonly<Record<string, string>>): string {
   const exports = Object.entries(env).map(
     ([name, value]) => `export ${name}='${value.replaceAll("'", String.raw`'\''`)}'\n`,
   );
-  return [`unset ${inTheWay.join(' ')}\n`, pastProxies, ...exports].join('');
+  return [`unset ${conflictingVariables.join(' ')}\n`, noProxyScript, ...exports].join('');
 }

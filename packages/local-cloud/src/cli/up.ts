@@ -22,7 +22,7 @@ export interface UpOptions {
 }
 
 /** The refresh interval of the instance table (ms). */
-const lookEveryMs = 500;
+const refreshIntervalMs = 500;
 
 /** Runs a cloud until interrupted and leaves nothing behind. */
 export async function up(options: UpOptions, terminal: Terminal): Promise<void> {
@@ -86,6 +86,6 @@ function watch(cloud: LocalCloud, terminal: Terminal): () => void {
     if (table === shown) return;
     shown = table;
     terminal.stderr(`\n${table}`);
-  }, lookEveryMs);
+  }, refreshIntervalMs);
   return () => clearInterval(timer);
 }

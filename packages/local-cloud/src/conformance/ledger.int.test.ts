@@ -23,7 +23,7 @@ import { eventually } from './wait.js';
 // On AWS the leftovers of a failed test cost money. Setup and cleanup use the same code on every target.
 
 /** Counts the resources of each kind that the suite creates, excluding base images and default networks. */
-async function whatIsThere({ ec2 }: Target): Promise<Record<string, number>> {
+async function countResources({ ec2 }: Target): Promise<Record<string, number>> {
   const { Reservations = [] } = await ec2.send(new DescribeInstancesCommand({}));
   const instances = Reservations.flatMap(({ Instances = [] }) => Instances);
   const { Images = [] } = await ec2.send(new DescribeImagesCommand({ Owners: ['self'] }));
@@ -94,10 +94,10 @@ async function taggedTypes({ ec2 }: Target): Promise<ReadonlySet<string | undefi
 
 test("a failed test's resources are tagged, and removed when the target is closed", async () => {
   await using target = await openTarget('memory');
-  expect(await whatIsThere(target)).toEqual(nothing);
+  expect(await countResources(target)).toEqual(nothing);
   await leaveAll(target);
   await eventually('something of every kind', async () =>
-    Object.values(await whatIsThere(target)).every((count) => count > 0) ? true : undefined,
+    Object.values(await countResources(target)).every((count) => count > 0) ? true : undefined,
   );
   // DescribeTags may lag behind DescribeVolumes.
   await eventually('everything has its tag', async () => {
@@ -107,7 +107,7 @@ test("a failed test's resources are tagged, and removed when the target is close
   await target.ledger.clear();
   expect(
     await eventually('nothing is there', async () => {
-      const left = await whatIsThere(target);
+      const left = await countResources(target);
       return Object.values(left).every((count) => count === 0) ? left : undefined;
     }),
   ).toEqual(nothing);
@@ -121,9 +121,9 @@ test('a setup that fails halfway is cleaned up too', async () => {
     runnerCidrs: () => Promise.reject(new Error('nobody knows where this runs')),
   };
   await expect(makePlace(failing, 55)).rejects.toThrow('nobody knows');
-  expect((await whatIsThere(target)).vpcs).toBe(1);
+  expect((await countResources(target)).vpcs).toBe(1);
   await target.ledger.clear();
-  expect(await whatIsThere(target)).toEqual(nothing);
+  expect(await countResources(target)).toEqual(nothing);
 });
 
 test('a resource that cannot be removed is reported, and the rest are still removed', async () => {
@@ -132,5 +132,5 @@ test('a resource that cannot be removed is reported, and the rest are still remo
   // The base image belongs to another account, so removing it fails.
   target.ledger.made.images.push(target.imageId);
   await expect(target.ledger.clear()).rejects.toThrow('Some test resources could not be removed');
-  expect(await whatIsThere(target)).toEqual(nothing);
+  expect(await countResources(target)).toEqual(nothing);
 });

@@ -52,7 +52,7 @@ const letOut = (GroupId: string, ...IpPermissions: IpPermission[]) =>
   target.ec2.send(new AuthorizeSecurityGroupEgressCommand({ GroupId, IpPermissions }));
 
 /** Creates a security group that allows SSH from anywhere and no egress. */
-async function muteGroup(name: string): Promise<string> {
+async function noEgressGroup(name: string): Promise<string> {
   const GroupId = await place.newGroup(name);
   await authorize(GroupId, from('0.0.0.0/0'));
   const everything = { IpProtocol: '-1', IpRanges: [{ CidrIp: '0.0.0.0/0' }] };
@@ -61,16 +61,16 @@ async function muteGroup(name: string): Promise<string> {
 }
 
 /** The instance that sends the probes. It is in the fixture's group, while each probed instance is in the test's own group. */
-let looker: RunningInstance | undefined;
+let prober: RunningInstance | undefined;
 const inGroup = (...SecurityGroupIds: string[]) => place.runUp({ SecurityGroupIds });
-async function lookerUp(): Promise<RunningInstance> {
-  looker ??= await inGroup(place.groupId);
-  return looker;
+async function proberUp(): Promise<RunningInstance> {
+  prober ??= await inGroup(place.groupId);
+  return prober;
 }
 
 /** Returns the SSH banner that the probing instance receives from this address, or '' if there is none. */
 async function greeting(address: string): Promise<string> {
-  return sshBannerFrom({ target, place }, await lookerUp(), address);
+  return sshBannerFrom({ target, place }, await proberUp(), address);
 }
 
 /** Runs a command on an instance and returns its output, ignoring the exit code. */
@@ -109,7 +109,7 @@ row(
   async () => {
     const group = await place.newGroup('closed');
     const { PrivateIpAddress: address } = await inGroup(group);
-    const { PrivateIpAddress } = await lookerUp();
+    const { PrivateIpAddress } = await proberUp();
     expect(await greeting(address)).toBe('');
     await authorize(group, from(`${PrivateIpAddress}/32`));
     await greets(address);
@@ -125,7 +125,7 @@ row(
     const [group, peers] = [await place.newGroup('named'), await place.newGroup('peers')];
     await authorize(group, fromGroup(peers));
     const { PrivateIpAddress: address } = await inGroup(group);
-    const { InstanceId } = await lookerUp();
+    const { InstanceId } = await proberUp();
     expect(await greeting(address)).toBe('');
     const join = (...Groups: string[]) =>
       target.ec2.send(new ModifyInstanceAttributeCommand({ InstanceId, Groups }));
@@ -198,9 +198,9 @@ row(
   'what no egress rule lets out does not arrive',
   { doc: api('RevokeSecurityGroupEgress'), machines: true },
   async () => {
-    const group = await muteGroup('mute');
+    const group = await noEgressGroup('mute');
     const machine = await inGroup(group);
-    const { PrivateIpAddress: other } = await lookerUp();
+    const { PrivateIpAddress: other } = await proberUp();
     // The login still works, because security groups are stateful and replies need no egress rule.
     expect(await sshBannerFrom({ target, place }, machine, other)).toBe('');
     await letOut(group, from(`${other}/32`));
@@ -212,10 +212,10 @@ row(
   'an egress rule that names a group lets out to its members, as long as they are members',
   { doc: guide, machines: true },
   async () => {
-    const [group, peers] = [await muteGroup('mute-but-to-peers'), await place.newGroup('heard')];
+    const [group, peers] = [await noEgressGroup('mute-but-to-peers'), await place.newGroup('heard')];
     await letOut(group, fromGroup(peers));
     const machine = await inGroup(group);
-    const { InstanceId, PrivateIpAddress: other } = await lookerUp();
+    const { InstanceId, PrivateIpAddress: other } = await proberUp();
     const outcome = () => sshBannerFrom({ target, place }, machine, other);
     expect(await outcome()).toBe('');
     const join = (...Groups: string[]) =>
@@ -232,12 +232,12 @@ row(
   { doc: api('IpPermission'), machines: true },
   async () => {
     const group = await place.newGroup('pinged');
-    const looker = await lookerUp();
-    const me = [{ CidrIp: `${looker.PrivateIpAddress}/32` }];
+    const prober = await proberUp();
+    const me = [{ CidrIp: `${prober.PrivateIpAddress}/32` }];
     await authorize(group, { IpProtocol: 'tcp', FromPort: 0, ToPort: 65_535, IpRanges: me });
     const { PrivateIpAddress: address } = await inGroup(group);
     const received = () =>
-      said(looker, `ping -c 1 -W 2 ${address} | sed -n 's/.* \\([0-9]*\\) received.*/\\1/p'`);
+      said(prober, `ping -c 1 -W 2 ${address} | sed -n 's/.* \\([0-9]*\\) received.*/\\1/p'`);
     await greets(address);
     expect(await received()).toBe('0');
     await authorize(group, { IpProtocol: 'icmp', FromPort: 13, ToPort: -1, IpRanges: me });
@@ -252,19 +252,19 @@ row(
   'UDP is let in by port, and answered without a rule for the way back',
   { doc: tracking, machines: true },
   async () => {
-    const group = await muteGroup('datagrams');
+    const group = await noEgressGroup('datagrams');
     const machine = await inGroup(group);
-    const looker = await lookerUp();
+    const prober = await proberUp();
     const echo = `use IO::Socket::INET; $s = IO::Socket::INET->new(LocalPort => 7000, Proto => "udp"); while ($s->recv($m, 99)) { $s->send($m) }`;
     await said(machine, `setsid perl -e '${echo}' >/dev/null 2>&1 </dev/null & sleep 1`);
     const ask = `exec 3<>/dev/udp/${machine.PrivateIpAddress}/7000; echo hello >&3; timeout 2 head -n 1 <&3`;
-    const answer = () => said(looker, `bash -c '${ask}' 2>/dev/null`);
+    const answer = () => said(prober, `bash -c '${ask}' 2>/dev/null`);
     expect(await answer()).toBe('');
     const udp = (port: number) => ({
       IpProtocol: 'udp',
       FromPort: port,
       ToPort: port,
-      IpRanges: [{ CidrIp: `${looker.PrivateIpAddress}/32` }],
+      IpRanges: [{ CidrIp: `${prober.PrivateIpAddress}/32` }],
     });
     await authorize(group, udp(7001));
     expect(await answer()).toBe('');

@@ -4,7 +4,7 @@ import { baseTag, registryImages } from '../machines/base-recipe.js';
 import { engineFacts, ignoringAbsence, openEngine, type Engine } from '../machines/engine.js';
 import { hostCommand } from '../machines/host-command.js';
 import { hasBlockCgroups } from '../machines/speed-limits.js';
-import { enforcementHere } from '../machines/traffic-self-test.js';
+import { probeEnforcement } from '../machines/traffic-self-test.js';
 import { describeSource, presentMoto } from '../moto/find.js';
 import { serveMoto } from '../moto/process.js';
 import { neededPrograms, usefulPrograms, type HostFacts } from './findings.js';
@@ -18,7 +18,7 @@ export async function gatherHostFacts(env: NodeJS.ProcessEnv): Promise<HostFacts
   const base = await baseSource(engine, answer.kind);
   const [devices, enforcement, moto, programs, inotify] = await Promise.all([
     tryDevices(engine, base === 'made' ? baseTag({ suite: 'bookworm', kind: 'plain' }) : undefined),
-    enforcementHere(),
+    probeEnforcement(),
     tryMoto(env),
     findPrograms(),
     readFile('/proc/sys/fs/inotify/max_user_instances', 'utf8').catch(() => ''),

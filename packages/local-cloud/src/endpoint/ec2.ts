@@ -1,7 +1,7 @@
 import { ownedActions, refusedActions } from '../actions/index.js';
 import type { Context } from '../context.js';
 import { answerXml, apiVersion } from '../protocol/answer.js';
-import { withoutEmptyTexts } from '../protocol/asked.js';
+import { withoutEmptyStrings } from '../protocol/asked.js';
 import { ApiError, unsupported } from '../protocol/error.js';
 import { flatten, parseQuery, type ParamNode } from '../protocol/query.js';
 
@@ -40,7 +40,7 @@ export function parseEc2(encoded: string): Ec2Request {
  */
 export function bodyForMoto(request: Ec2Request, body: Buffer): Buffer {
   const given = flatten(request.params);
-  const kept = flatten(withoutEmptyTexts(request.params));
+  const kept = flatten(withoutEmptyStrings(request.params));
   if (body.length === 0 || Object.keys(kept).length === Object.keys(given).length) return body;
   const form = new URLSearchParams({ Action: request.action, Version: apiVersion, ...kept });
   return Buffer.from(form.toString());

@@ -105,7 +105,7 @@ async function handle(
     body: body?.toString('utf8') ?? '',
   });
   Object.assign(handling, call);
-  await meetFaults(parts, exchange, { credential, handling });
+  await applyFaults(parts, exchange, { credential, handling });
   handling.handled = 'passed';
   const { answered } = handling;
   const port = isGlobal(credential.service) ? (parts.account?.port ?? parts.motoPort) : parts.motoPort;
@@ -141,7 +141,7 @@ async function handleEc2(
     action: request.action,
     parameters: flatten(request.params),
   });
-  await meetFaults(parts, exchange, { credential, handling });
+  await applyFaults(parts, exchange, { credential, handling });
   throttle(parts.context, handling);
   handling.handled = request.handled;
   checkRegion(parts.context, credential, request);
@@ -169,7 +169,7 @@ async function handleAutoScaling(
   const query = parseQuery(body.length === 0 ? exchange.url.search.slice(1) : body.toString('utf8'));
   const { Action: action = '', ...parameters } = flatten(omit(query, 'Version'));
   Object.assign(handling, { action, parameters });
-  await meetFaults(parts, exchange, { credential, handling });
+  await applyFaults(parts, exchange, { credential, handling });
   handling.handled = 'ours';
   return sendXml(exchange, handling, await answerAutoScaling(parts.context, query, exchange.requestId));
 }
@@ -189,7 +189,7 @@ function sendXml({ response, requestId }: Exchange, { answered }: Handling, xml:
 }
 
 /** Applies injected faults to a call: delays it, fails it, or marks its response as lost. */
-async function meetFaults(
+async function applyFaults(
   parts: GatewayParts,
   exchange: Exchange,
   { credential, handling }: Arrival & { readonly credential: Credential },

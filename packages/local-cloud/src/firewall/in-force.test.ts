@@ -24,7 +24,7 @@ const answers: MotoAnswers = {
 };
 
 /** Creates a cloud with one instance whose firewall updates fail while `failing` is set. */
-async function deafCloud(more: MotoAnswers = {}) {
+async function cloudWithFailingFirewall(more: MotoAnswers = {}) {
   const cloud = await paperCloud({}, { ...answers, ...more });
   const id = await cloud.launch();
   await settled();
@@ -46,7 +46,7 @@ test.each<[string, (of: { id: string; eni: string }) => string]>([
   ['ModifyInstanceAttribute', ({ id }) => `InstanceId=${id}&GroupId.1=sg-00000001`],
   ['ModifyNetworkInterfaceAttribute', ({ eni }) => `NetworkInterfaceId=${eni}&SecurityGroupId.1=sg-00000001`],
 ])("%s does not report success while an instance's firewall cannot be updated", async (action, query) => {
-  const { refusal, host, instance, context } = await deafCloud();
+  const { refusal, host, instance, context } = await cloudWithFailingFirewall();
   const asked = query({ id: instance?.id ?? '', eni: instance?.network.id ?? '' });
   expect(await refusal(action, asked)).toBe('InternalError');
   expect(context.work.failures.map(({ what }) => what)).toEqual(['put security groups in force']);
@@ -58,7 +58,9 @@ test('a retry reports a duplicate rule only once the rule is enforced', async ()
   const duplicate = () => {
     throw new ApiError('InvalidPermission.Duplicate', 'it is there already');
   };
-  const { refusal, call, host } = await deafCloud({ AuthorizeSecurityGroupIngress: duplicate });
+  const { refusal, call, host } = await cloudWithFailingFirewall({
+    AuthorizeSecurityGroupIngress: duplicate,
+  });
   const again = () => refusal('AuthorizeSecurityGroupIngress', rules);
   expect(await again()).toBe('InternalError');
   await expect(call('AuthorizeSecurityGroupIngress', rules)).rejects.toThrow(

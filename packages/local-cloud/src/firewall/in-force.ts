@@ -8,7 +8,7 @@ type Keeping = Pick<Context, 'traffic'>;
  * Waits until the recorded rules are enforced. Throws `InternalError` if an instance could not be updated, because success would be untrue.
  * The records are not rolled back, which can also happen after such an error on EC2.
  */
-export async function requireInForce({ traffic }: Keeping): Promise<void> {
+export async function requireEnforced({ traffic }: Keeping): Promise<void> {
   const failure = await traffic.follow();
   if (failure === undefined) return;
   throw new ApiError(
@@ -26,6 +26,6 @@ export async function inForce<T>(context: Keeping, change: () => Promise<T>): Pr
   try {
     return await change();
   } finally {
-    await requireInForce(context);
+    await requireEnforced(context);
   }
 }

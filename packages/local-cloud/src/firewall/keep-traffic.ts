@@ -37,7 +37,7 @@ export function keepTraffic(parts: Parts): TrafficKeeper {
     const turn: Turn = {};
     work.queue(queue, 'put security groups in force', async () => {
       waiting = undefined;
-      await putInForce(parts).catch((cause: unknown) => {
+      await enforcePolicies(parts).catch((cause: unknown) => {
         turn.failure = cause instanceof Error ? cause : new Error(String(cause));
         throw cause;
       });
@@ -58,7 +58,7 @@ interface Turn {
   failure?: Error;
 }
 
-async function putInForce({ plane, host, store, cuts }: Parts): Promise<void> {
+async function enforcePolicies({ plane, host, store, cuts }: Parts): Promise<void> {
   if (!store.instances.all().some(holdsResources)) return;
   const groups = readGroups(await plane.ec2('DescribeSecurityGroups', {}));
   const prefixLists = await readPrefixLists(plane, groups);
@@ -71,7 +71,7 @@ async function putInForce({ plane, host, store, cuts }: Parts): Promise<void> {
       .catch((reason: unknown) => failed.push({ instanceId, reason })),
   );
   await Promise.all(told);
-  if (failed.length > 0) throw new NotInForce(failed);
+  if (failed.length > 0) throw new EnforcementFailed(failed);
 }
 
 interface Failed {
@@ -80,8 +80,8 @@ interface Failed {
 }
 
 /** The firewall update failed for some instances and succeeded for the others. */
-export class NotInForce extends AggregateError {
-  override readonly name = 'NotInForce';
+export class EnforcementFailed extends AggregateError {
+  override readonly name = 'EnforcementFailed';
   readonly instanceIds: readonly string[];
 
   constructor(failed: readonly Failed[]) {

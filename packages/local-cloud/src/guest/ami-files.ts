@@ -14,7 +14,7 @@ export const amiPackages: readonly string[] = [
 const cloudInitCommandPath = '/usr/lib/local-cloud/cloud-init';
 
 /** A drop-in that clears a unit's condition, which would otherwise skip in a container a service that runs on EC2. */
-const inContainersToo = (condition: string): string => `[Unit]\n${condition}=\n`;
+const clearCondition = (condition: string): string => `[Unit]\n${condition}=\n`;
 
 /**
  * Configures systemd-networkd with the instance's address, as DHCP does on EC2, so that it manages the interface and removes unknown
@@ -57,10 +57,10 @@ export function amiFiles(): GuestFile[] {
     { path: '/etc/systemd/system/local-cloud-network.service', content: networkUnit, mode: 0o644 },
     {
       path: dropIn('systemd-random-seed'),
-      content: inContainersToo('ConditionVirtualization'),
+      content: clearCondition('ConditionVirtualization'),
       mode: 0o644,
     },
-    { path: dropIn('chrony'), content: inContainersToo('ConditionCapability'), mode: 0o644 },
+    { path: dropIn('chrony'), content: clearCondition('ConditionCapability'), mode: 0o644 },
   ];
 }
 

@@ -1,8 +1,8 @@
 import { ensureBase } from '../base-image.js';
 import type { Context } from '../context.js';
 import { errorMessage } from '../error-message.js';
-import { NotInForce } from '../firewall/keep-traffic.js';
-import { perhapsDies } from '../machine-faults/dies.js';
+import { EnforcementFailed } from '../firewall/keep-traffic.js';
+import { applyInstanceDiesFault } from '../machine-faults/dies.js';
 import type { MachineSpec } from '../machines/port.js';
 import type { Instance } from '../model/instance.js';
 import { instanceTypes } from '../model/instance-types.js';
@@ -10,7 +10,7 @@ import { omit } from '../model/omit.js';
 import { volumesOf } from '../model/store.js';
 import type { Volume } from '../model/volume.js';
 import { ApiError } from '../protocol/error.js';
-import { leaveByItself } from '../lifecycle/exited.js';
+import { handleGuestExit } from '../lifecycle/exited.js';
 import { releaseInstance } from '../lifecycle/release.js';
 
 /** Boots a committed instance: `pending` until the machine runs and its devices are there, then `running`. */
@@ -30,7 +30,8 @@ export async function boot(context: Context, instance: Instance, hostImageId: st
       bootMachine(context, instance, hostImageId),
     ]);
     if (failure !== undefined && concerns(failure, instance.id)) throw failure;
-    for (const volume of volumesOf(context.store, instance.id)) await bringVolume(context, instance, volume);
+    for (const volume of volumesOf(context.store, instance.id))
+      await attachLaunchVolume(context, instance, volume);
     await context.pause(context.latency.boot);
     await arrive(context, instance.id);
   } catch (cause) {
@@ -41,7 +42,7 @@ export async function boot(context: Context, instance: Instance, hostImageId: st
 
 /** Whether a firewall failure affects this instance. Failures on other instances do not fail its launch. */
 function concerns(failure: Error, instanceId: string): boolean {
-  return !(failure instanceof NotInForce) || failure.instanceIds.includes(instanceId);
+  return !(failure instanceof EnforcementFailed) || failure.instanceIds.includes(instanceId);
 }
 
 async function bootMachine(context: Context, instance: Instance, hostImageId: string): Promise<void> {
@@ -53,7 +54,7 @@ async function bootMachine(context: Context, instance: Instance, hostImageId: st
 }
 
 /** How often to check whether an instance that is waiting for its base image has been terminated (ms). */
-const lookMs = 200;
+const pollIntervalMs = 200;
 
 /** Waits for the instance's base image, which may take minutes to build. Returns early if the instance is terminated. */
 async function baseFor(
@@ -61,23 +62,23 @@ async function baseFor(
   instanceId: string,
   hostImageId: string,
 ): Promise<'there' | 'not-wanted'> {
-  const made = ensureBase(context, hostImageId, (phase) => pendingBecause(context, instanceId, phase));
+  const made = ensureBase(context, hostImageId, (phase) => setPendingReason(context, instanceId, phase));
   let timer: NodeJS.Timeout | undefined;
   const terminated = new Promise<'not-wanted'>((resolve) => {
     timer = setInterval(() => {
       if (context.store.instances.get(instanceId)?.state === 'shutting-down') resolve('not-wanted');
-    }, lookMs);
+    }, pollIntervalMs);
   });
   try {
     return await Promise.race([made.then(() => 'there' as const), terminated]);
   } finally {
     clearInterval(timer);
-    pendingBecause(context, instanceId, undefined);
+    setPendingReason(context, instanceId, undefined);
   }
 }
 
 /** Shows the base image's build progress as the pending instance's state reason. */
-function pendingBecause({ store }: Context, instanceId: string, phase: string | undefined): void {
+function setPendingReason({ store }: Context, instanceId: string, phase: string | undefined): void {
   const current = store.instances.get(instanceId);
   if (current?.state !== 'pending' || current.stateReason?.message === phase) return;
   const plain = omit(current, 'stateReason');
@@ -104,7 +105,7 @@ export function machineSpec(instance: Instance, hostImageId: string): MachineSpe
   };
 }
 
-async function bringVolume(context: Context, instance: Instance, volume: Volume): Promise<void> {
+async function attachLaunchVolume(context: Context, instance: Instance, volume: Volume): Promise<void> {
   if (volume.kind === 'data') {
     await context.host.volumes.create(volume.id, {
       sizeGiB: volume.sizeGiB,
@@ -129,11 +130,11 @@ export async function arrive(context: Context, instanceId: string): Promise<void
   const instance = instances.get(instanceId);
   if (instance?.state !== 'pending') return;
   if (machine !== 'running') {
-    leaveByItself(context, instance);
+    handleGuestExit(context, instance);
     return;
   }
   instances.put(instanceId, { ...instance, state: 'running' });
-  perhapsDies(context, instanceId);
+  applyInstanceDiesFault(context, instanceId);
 }
 
 /** Terminates an instance whose launch failed, with the reason, as EC2 does. */

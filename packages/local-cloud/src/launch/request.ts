@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { flag, ids, integer, list, name, oneOf, parseParams, text } from '../protocol/params.js';
 import type { ParamNode } from '../protocol/query.js';
-import { whatIsAsked } from '../protocol/asked.js';
+import { normalizeParams } from '../protocol/asked.js';
 import { tagSpecifications } from '../model/tag-params.js';
 import { volumeTypes } from '../model/volume-settings.js';
 import type { Tags } from '../model/store.js';
@@ -152,7 +152,7 @@ export interface LaunchRequest {
 
 /** Parses the parameters of a launch, a template's merged in. */
 export function parseLaunch(given: ParamNode): LaunchRequest {
-  return parseParams(launchParams, whatIsAsked('RunInstances', given));
+  return parseParams(launchParams, normalizeParams('RunInstances', given));
 }
 
 /** The schema of the `LaunchTemplate.*` parameters. */

@@ -11,11 +11,11 @@ import { beginTerminate } from './terminate.js';
 export function machineExited(context: Context, instanceId: string): void {
   const instance = context.store.instances.get(instanceId);
   // A pending instance is handled by `arrive`. An instance that failed to boot did not shut down, so it stays running as on EC2.
-  if (instance?.state === 'running' && instance.systemDown !== true) leaveByItself(context, instance);
+  if (instance?.state === 'running' && instance.systemDown !== true) handleGuestExit(context, instance);
 }
 
 /** Stops or terminates an instance whose guest has shut down or crashed. */
-export function leaveByItself(context: Context, instance: Instance): void {
+export function handleGuestExit(context: Context, instance: Instance): void {
   const instanceId = instance.id;
   if (instance.shutdownBehavior === 'terminate') {
     beginTerminate(context, instanceId, instanceInitiated);

@@ -2,7 +2,7 @@ import type { Context } from '../context.js';
 import type { FreeInterface } from '../directory.js';
 
 /** Unassigns the addresses from any unattached interfaces in moto that have them. */
-export async function takeFromFree(
+export async function unassignFromUnattached(
   { plane }: Pick<Context, 'plane'>,
   interfaces: readonly FreeInterface[],
   addresses: readonly string[],
@@ -14,7 +14,7 @@ export async function takeFromFree(
 }
 
 /** Assigns addresses to an unattached interface in moto. */
-export async function giveToFree(
+export async function assignToUnattached(
   { plane }: Pick<Context, 'plane'>,
   id: string,
   addresses: readonly string[],

@@ -9,7 +9,7 @@ const internalError = {
 } as const;
 
 /** Kills and terminates a newly running instance if an `instance-dies` fault matches it. */
-export function perhapsDies(context: Context, instanceId: string): void {
+export function applyInstanceDiesFault(context: Context, instanceId: string): void {
   const { store, faults, work, clock, host } = context;
   const instance = store.instances.get(instanceId);
   if (instance?.state !== 'running') return;

@@ -2,7 +2,7 @@ import { rebootMark } from '../guest/guest-files.js';
 import { deviceScriptFile } from './device-script.js';
 import { environmentScript } from './environment.js';
 import { fstabScript } from './fstab.js';
-import { neighboursKept } from './neighbour-table.js';
+import { neighbourRestoreScript } from './neighbour-table.js';
 
 /** The read-only mount point of the host's boot folder inside a container. */
 export const bootDirectory = '/run/local-cloud-host';
@@ -31,7 +31,7 @@ sh ${bootDirectory}/${deviceScriptFile} boot
 ${fstabScript(bootDirectory)}# The engine's own resolver would answer the reverse of an address with the name of a container.
 [ ! -s ${bootDirectory}/${resolverFile} ] || cat ${bootDirectory}/${resolverFile} >/etc/resolv.conf
 [ ! -d ${bootDirectory}/${firstBootFolder} ] || cp -R ${bootDirectory}/${firstBootFolder}/. / || exit 1
-${neighboursKept(bootDirectory)}# Where a syslog is kept, what the init system does stands in it, as on EC2.
+${neighbourRestoreScript(bootDirectory)}# Where a syslog is kept, what the init system does stands in it, as on EC2.
 level=err
 [ ! -x /usr/sbin/rsyslogd ] || level=info
 exec /lib/systemd/systemd --show-status=true --log-level=$level

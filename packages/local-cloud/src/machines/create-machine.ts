@@ -4,7 +4,7 @@ import type Docker from 'dockerode';
 import { bootFolder } from './boot-folder.js';
 import { bootDirectory, noInitFile, resolverFile } from './boot-script.js';
 import { deviceList, deviceScript, deviceScriptFile } from './device-script.js';
-import { leaveForFirstBoot } from './first-boot.js';
+import { stageFirstBootFiles } from './first-boot.js';
 import { environmentFile, environmentLines } from './environment.js';
 import { deviceUnit, deviceUnitFile, fstabGenerator, fstabGeneratorFile } from './fstab.js';
 import { assignPublicAddress } from './public-assignment.js';
@@ -36,7 +36,7 @@ export async function createMachine(host: HostContext, spec: MachineSpec): Promi
   });
   try {
     await host.engine.createContainer(options);
-    await leaveForFirstBoot(bootDir, spec);
+    await stageFirstBootFiles(bootDir, spec);
     if (spec.failsToBoot === true) await writeFile(join(bootDir, noInitFile), '');
     else await rm(join(bootDir, noInitFile), { force: true });
   } catch (error) {

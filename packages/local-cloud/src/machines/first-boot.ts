@@ -8,7 +8,7 @@ import { hostAptFiles } from './host-apt.js';
 const blankId: GuestFile = { path: '/etc/machine-id', content: '', mode: 0o444 };
 
 /** Stages the files that a container's first boot copies into its root file system. Copying them through Docker would take 60 ms. */
-export async function leaveForFirstBoot(
+export async function stageFirstBootFiles(
   bootDir: string,
   { keepsMachineId = false }: { readonly keepsMachineId?: boolean },
 ): Promise<void> {

@@ -24,14 +24,14 @@ export function createImageStore(engine: Engine, cloudId: string): ImageStore {
     const { State } = await container.inspect();
     const tag = imageTag(cloudId, imageId);
     // Pause the container for a point-in-time copy, like a snapshot.
-    const stopsForIt = State.Running && !State.Paused;
-    if (stopsForIt) await container.pause();
+    const needsPause = State.Running && !State.Paused;
+    if (needsPause) await container.pause();
     try {
       await withOwnEnvironment(container, () =>
         flatten(engine, container, tag, { [label.cloud]: cloudId, [label.image]: imageId }),
       );
     } finally {
-      if (stopsForIt) await container.unpause();
+      if (needsPause) await container.unpause();
     }
     tags.set(imageId, tag);
   };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { takesShutdown } from './init-status.js';
+import { handlesShutdownSignal } from './init-status.js';
 
 const status = (name: string, blocked: string): string =>
   `Name:\t${name}\nState:\tS (sleeping)\nSigPnd:\t0000000000000000\nSigBlk:\t${blocked}\nSigIgn:\t0000000000001000\n`;
@@ -11,5 +11,5 @@ test.each([
   ['the script before it, between two of its processes', 'sh', 'fffffffffffbfeff', false],
   ['its end', 'systemd-shutdow', '7fe3c0fe28014a03', false],
 ])('%s', (_, name, blocked, takes) => {
-  expect(takesShutdown(status(name, blocked))).toBe(takes);
+  expect(handlesShutdownSignal(status(name, blocked))).toBe(takes);
 });

@@ -6,7 +6,7 @@ const shutdownRequest = 37n;
  * 1 does not handle, and systemd needs 1 to 60 ms (more on a busy host) to set that up. A stop in that window would end in a forced
  * power-off.
  */
-export function takesShutdown(status: string): boolean {
+export function handlesShutdownSignal(status: string): boolean {
   if (!/^Name:\s+systemd$/m.test(status)) return false;
   // systemd blocks the signal and reads it from a signalfd.
   const blocked = /^SigBlk:\s+([0-9a-f]+)$/m.exec(status)?.[1] ?? '0';

@@ -21,7 +21,7 @@ export async function keepNeighbours(folder: string, lines: string): Promise<voi
  * whenever it configures the interface. The service rewrites the table after each deletion, and once after a second for deletions that it
  * missed.
  */
-export function neighboursKept(folder: string): string {
+export function neighbourRestoreScript(folder: string): string {
   const units = '/run/systemd/system';
   const unit = 'local-cloud-neighbours.service';
   return `mkdir -p ${units}/systemd-networkd.service.wants

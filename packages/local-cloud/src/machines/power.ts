@@ -4,7 +4,7 @@ import { rebootMark } from '../guest/guest-files.js';
 import { bootFolder } from './boot-folder.js';
 import { readConsole } from './console.js';
 import { endFirstBoot } from './first-boot.js';
-import { takesShutdown } from './init-status.js';
+import { handlesShutdownSignal } from './init-status.js';
 import { hasStatus, ignoringAbsence } from './engine.js';
 import type { HostContext } from './host-context.js';
 import { containerName, label } from './names.js';
@@ -71,7 +71,7 @@ export function createPower(host: HostContext): Power {
       const facts = await ignoringAbsence(container(id).inspect());
       if (stoppedByUs.has(id) || facts === undefined || facts.State.Running) return 'nothing';
       await unplugged(host, container(id), id);
-      if (!(await leftRebootMark(container(id)))) return 'stopped-by-itself';
+      if (!(await hasRebootMarker(container(id)))) return 'stopped-by-itself';
       await on(id);
       return 'rebooted';
     },
@@ -101,11 +101,11 @@ async function initRuns(pid: number): Promise<true | undefined> {
     // The process has exited, so there is no point in waiting longer.
     throw new Error('its first process ended', { cause });
   });
-  return takesShutdown(status) ? true : undefined;
+  return handlesShutdownSignal(status) ? true : undefined;
 }
 
 /** Whether the guest wrote the reboot marker before it exited. The next boot removes the marker. */
-async function leftRebootMark(container: Docker.Container): Promise<boolean> {
+async function hasRebootMarker(container: Docker.Container): Promise<boolean> {
   const mark = await ignoringAbsence(container.getArchive({ path: rebootMark }));
   if (mark === undefined) return false;
   mark.resume();

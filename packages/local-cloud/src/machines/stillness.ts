@@ -9,7 +9,7 @@ import { containerName } from './names.js';
  * avoided because it would outlive a killed cloud and hold the device forever. The copy also includes unsynced writes, so it may contain
  * more than an EBS snapshot would, but never less.
  */
-export async function whileStill(
+export async function whilePaused(
   host: HostContext,
   at: { readonly instanceId: string; readonly minor: number },
   job: () => Promise<void>,
@@ -17,8 +17,8 @@ export async function whileStill(
   const container = host.engine.getContainer(containerName(host.cloudId, at.instanceId));
   const facts = await ignoringAbsence(container.inspect());
   if (!facts?.State.Running) return job();
-  const stopsForIt = !facts.State.Paused;
-  if (stopsForIt) await container.pause();
+  const needsPause = !facts.State.Paused;
+  if (needsPause) await container.pause();
   try {
     const mounts = mountsOf(await readFile(`/proc/${facts.State.Pid}/mountinfo`, 'utf8'), at.minor);
     // A guest's symbolic link could redirect this path, but syncing another file system is harmless.
@@ -27,7 +27,7 @@ export async function whileStill(
     }
     await job();
   } finally {
-    if (stopsForIt) await container.unpause();
+    if (needsPause) await container.unpause();
   }
 }
 

@@ -2,7 +2,7 @@ import type { Engine } from './engine.js';
 import { ignoringAbsence } from './engine.js';
 import { containerName, label } from './names.js';
 import type { VpcNetworks } from './network-host.js';
-import { enforceTraffic, hasGone } from './traffic.js';
+import { enforceTraffic, hasExited } from './traffic.js';
 import { createSerial, type Serial } from './serial.js';
 import { closedTraffic, type TrafficPolicy } from './traffic-policy.js';
 import type { Enforcement } from './traffic-self-test.js';
@@ -63,7 +63,7 @@ export function createTrafficControl(options: TrafficControlOptions): TrafficCon
     const { Pid: pid } = facts.State;
     const at = { instanceId, vpcId: facts.Config.Labels[label.vpc] ?? '', pid };
     await enforce(at).catch(async (error: unknown) => {
-      if (!(await hasGone(pid, error))) throw error;
+      if (!(await hasExited(pid, error))) throw error;
     });
   };
 

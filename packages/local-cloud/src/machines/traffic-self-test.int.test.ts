@@ -16,10 +16,10 @@ afterEach(async () => {
 });
 
 /** Runs the self-test without a cached result. */
-async function triedAnew() {
+async function freshSelfTest() {
   vi.resetModules();
-  const { enforcementHere } = await import('./traffic-self-test.js');
-  return enforcementHere();
+  const { probeEnforcement } = await import('./traffic-self-test.js');
+  return probeEnforcement();
 }
 
 /** Installs a stub in place of a host program. */
@@ -29,7 +29,7 @@ async function replaced(name: string, script: string): Promise<void> {
 }
 
 test('this host enforces traffic policies', async () => {
-  expect(await triedAnew()).toEqual({ kind: 'enforced' });
+  expect(await freshSelfTest()).toEqual({ kind: 'enforced' });
 });
 
 test('without network namespaces, groups are only recorded and the reason is reported', async () => {
@@ -40,7 +40,7 @@ test('without network namespaces, groups are only recorded and the reason is rep
     }
   }
   process.env['PATH'] = folder;
-  expect(await triedAnew()).toMatchObject({
+  expect(await freshSelfTest()).toMatchObject({
     kind: 'recorded-only',
     why: expect.stringContaining('unshare') as string,
   });
@@ -49,7 +49,7 @@ test('without network namespaces, groups are only recorded and the reason is rep
 test('rules that are accepted but have no effect are detected by a probe', async () => {
   await replaced('iptables-restore', 'cat >/dev/null');
   process.env['PATH'] = `${folder}:${path}`;
-  expect(await triedAnew()).toEqual({
+  expect(await freshSelfTest()).toEqual({
     kind: 'recorded-only',
     why: 'the firewall self-test expected "silence" but got "answered".',
   });
@@ -58,7 +58,7 @@ test('rules that are accepted but have no effect are detected by a probe', async
 test('a packet filter that refuses the rules is one that cannot enforce them', async () => {
   await replaced('iptables-restore', 'echo "no chain/target/match by that name" >&2; exit 2');
   process.env['PATH'] = `${folder}:${path}`;
-  expect(await triedAnew()).toMatchObject({
+  expect(await freshSelfTest()).toMatchObject({
     kind: 'recorded-only',
     why: expect.stringContaining('no chain/target/match') as string,
   });

@@ -29,7 +29,7 @@ let result: Promise<Enforcement> | undefined;
  * Tests the real instance firewall rules between two private network namespaces: an open policy must allow a connection and a closed one
  * must drop it. It runs once per process and does not change the host's network.
  */
-export function enforcementHere(): Promise<Enforcement> {
+export function probeEnforcement(): Promise<Enforcement> {
   result ??= selfTest();
   return result;
 }

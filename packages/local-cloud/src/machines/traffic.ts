@@ -23,7 +23,7 @@ async function hasHooks(pid: number): Promise<boolean> {
 }
 
 /** Whether an error from {@link enforceTraffic} was caused only by the container having stopped. */
-export async function hasGone(pid: number, error: unknown): Promise<boolean> {
+export async function hasExited(pid: number, error: unknown): Promise<boolean> {
   if (!(error instanceof HostCommandFailed)) return false;
   return inNamespace(pid, ['true']).then(
     () => false,

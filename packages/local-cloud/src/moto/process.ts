@@ -11,7 +11,7 @@ import {
   serveCommand,
   type MotoSource,
 } from './find.js';
-import { isTooOld, motoVersion, pythonBelow } from './version.js';
+import { isTooOld, motoVersion, findChildPython } from './version.js';
 
 /** A running moto server, which is stopped on disposal. */
 export interface MotoServer {
@@ -93,7 +93,7 @@ export async function serveMoto(
 /** Determines moto's version from the image tag or from its Python; undefined if that fails. */
 async function versionOf(source: MotoSource, child: ChildProcess): Promise<string | undefined> {
   if (source.kind === 'container') return source.image.split(':').at(-1);
-  const python = source.kind === 'module' ? source.python : await pythonBelow(child.pid ?? 0);
+  const python = source.kind === 'module' ? source.python : await findChildPython(child.pid ?? 0);
   return python === undefined ? undefined : motoVersion(python);
 }
 

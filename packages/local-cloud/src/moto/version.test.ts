@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { atLeast, pythonBelow } from './version.js';
+import { atLeast, findChildPython } from './version.js';
 
 test.each([
   ['5.1.0', true],
@@ -20,7 +20,7 @@ test('the Python behind a wrapper is found among the children of a shell', async
     stdio: ['pipe', 'ignore', 'ignore'],
   });
   try {
-    await expect.poll(() => pythonBelow(shell.pid ?? 0), { timeout: 20_000 }).toMatch(/python[0-9.]*$/);
+    await expect.poll(() => findChildPython(shell.pid ?? 0), { timeout: 20_000 }).toMatch(/python[0-9.]*$/);
   } finally {
     shell.stdin.end('\n');
   }

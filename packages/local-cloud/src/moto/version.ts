@@ -20,7 +20,7 @@ export async function motoVersion(python: string): Promise<string | undefined> {
  * Finds the Python interpreter that runs `moto_server`, which has no version flag and may be a wrapper. `parent` is the shell that started
  * it. Undefined if no child process is Python.
  */
-export async function pythonBelow(parent: number): Promise<string | undefined> {
+export async function findChildPython(parent: number): Promise<string | undefined> {
   const children = await readFile(`/proc/${parent}/task/${parent}/children`, 'utf8').catch(() => '');
   for (const pid of children.trim().split(' ')) {
     const [command = ''] = (await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '')).split('\0');

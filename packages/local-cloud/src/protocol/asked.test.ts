@@ -1,19 +1,19 @@
 import { expect, test } from 'vitest';
 import { paperCloud } from '../testing/paper-cloud.js';
 import { ApiError } from './error.js';
-import { whatIsAsked, withoutEmptyTexts } from './asked.js';
+import { normalizeParams, withoutEmptyStrings } from './asked.js';
 import { flatten, parseQuery } from './query.js';
 
-const asked = (action: string, query: string) => flatten(whatIsAsked(action, parseQuery(query)));
+const asked = (action: string, query: string) => flatten(normalizeParams(action, parseQuery(query)));
 
 test('an empty string counts as absent, and so does a structure with only empty strings', () => {
   const query = 'SubnetId=&IamInstanceProfile.Name=&Placement.AvailabilityZone=&ImageId=ami-01234567';
-  expect(flatten(withoutEmptyTexts(parseQuery(query)))).toEqual({ ImageId: 'ami-01234567' });
+  expect(flatten(withoutEmptyStrings(parseQuery(query)))).toEqual({ ImageId: 'ami-01234567' });
 });
 
 test('an empty tag, attribute or member of a list is data', () => {
   const query = { 'Tag.1.Key': 'k', 'Tag.1.Value': '', 'UserData.Value': '', 'InstanceId.1': '', DryRun: '' };
-  expect(flatten(withoutEmptyTexts(parseQuery(new URLSearchParams(query).toString())))).toEqual(query);
+  expect(flatten(withoutEmptyStrings(parseQuery(new URLSearchParams(query).toString())))).toEqual(query);
 });
 
 // These are the parameters that Debian's Packer 1.6.6 sends for a template without a subnet or instance profile.

@@ -9,7 +9,7 @@ import { emptyNode, type ParamNode, type ParamTree } from './query.js';
 const mayBeEmpty = /^(Value|DryRun|NoDevice|[0-9]+)$/;
 
 /** The default values of unsupported parameters, other than `0` and `false`. Terraform's AWS provider sends some of them with every launch. */
-const saidAnyway: Readonly<Record<string, string>> = {
+const defaultValues: Readonly<Record<string, string>> = {
   'MaintenanceOptions.AutoRecovery': 'default',
   'CapacityReservationSpecification.CapacityReservationPreference': 'open',
   'PrivateDnsNameOptions.HostnameType': 'ip-name',
@@ -23,7 +23,7 @@ const takesAway = new Set(['AssociatePublicIpAddress', 'EnaSupport.Value']);
  * Removes empty optional parameters. EC2 treats them as absent, and clients rely on that: Packer sends `SubnetId=` and
  * `IamInstanceProfile.Name=`.
  */
-export function withoutEmptyTexts(params: ParamNode): ParamNode {
+export function withoutEmptyStrings(params: ParamNode): ParamNode {
   return filled(params, (name, value) => value !== '' || mayBeEmpty.test(name));
 }
 
@@ -31,19 +31,19 @@ export function withoutEmptyTexts(params: ParamNode): ParamNode {
  * Normalizes a request for a local action by dropping empty strings and unsupported parameters that have their default value
  * (`Ipv6AddressCount=0`). Any other unsupported parameter is refused, so that none is silently ignored.
  */
-export function whatIsAsked(action: string, params: ParamNode): ParamNode {
+export function normalizeParams(action: string, params: ParamNode): ParamNode {
   const only = ec2OnlyParameters[action] ?? [];
-  return filled(withoutEmptyTexts(params), (_name, value, path) => {
+  return filled(withoutEmptyStrings(params), (_name, value, path) => {
     const known = path.replaceAll(/(?<=\.)[0-9]+(?=\.|$)/g, 'N');
     if (!only.includes(known)) return true;
-    if (asksForNothing(known, value.toLowerCase())) return false;
+    if (isDefaultValue(known, value.toLowerCase())) return false;
     throw unsupported(`the parameter ${path} of ${action}`);
   });
 }
 
-function asksForNothing(path: string, value: string): boolean {
+function isDefaultValue(path: string, value: string): boolean {
   if (value === 'false') return !takesAway.has(path);
-  return value === '' || value === '0' || saidAnyway[path] === value;
+  return value === '' || value === '0' || defaultValues[path] === value;
 }
 
 type Keep = (name: string, value: string, path: string) => boolean;

@@ -30,7 +30,7 @@ export async function killClouds(kills: number): Promise<ReadonlyMap<string, num
     for (let first = 0; first < kills; first += batch) {
       const cloudIds = all.slice(first, first + batch);
       for (const [offset, cloudId] of cloudIds.entries())
-        await liveAndDie(cloudId, first + offset, directory);
+        await startAndKill(cloudId, first + offset, directory);
       for (const [kind, found] of Object.entries(await leavings(cloudIds, directory))) {
         left.set(kind, (left.get(kind) ?? 0) + found.length);
       }
@@ -50,7 +50,7 @@ export async function killClouds(kills: number): Promise<ReadonlyMap<string, num
 }
 
 /** Starts one cloud and kills it. The golden ratio spreads the kill points evenly and deterministically. */
-async function liveAndDie(cloudId: string, index: number, directory: string): Promise<void> {
+async function startAndKill(cloudId: string, index: number, directory: string): Promise<void> {
   const step = Math.floor(((index * 0.618) % 1) * latestStep);
   const script = fileURLToPath(new URL('./cloud-to-kill.ts', import.meta.url));
   const args = ['--import', 'tsx', script, cloudId, String(120 + index), directory];

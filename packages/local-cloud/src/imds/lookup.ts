@@ -1,6 +1,6 @@
 import type { Directory, Node } from './tree.js';
 
-/** What the service supports as the first part of a path: `latest` and dated versions (2007-01-19 to today's). */
+/** The API versions that may start a metadata path: `latest` and dated versions (2007-01-19 to today's). */
 const version = /^(latest|1\.0|20\d{2}-\d{2}-\d{2})$/;
 
 /** The content of a path below the root, or undefined when there is nothing. A directory's content is its listing. */

@@ -7,7 +7,7 @@ import { keepNeighbours } from './neighbour-table.js';
 import { pinPort } from './ports.js';
 import { createSerial } from './serial.js';
 
-/** What identifies a VPC's bridge. */
+/** The name and addresses of a VPC's bridge. */
 export interface BridgeFacts {
   readonly vpcId: string;
   readonly cidr: string;

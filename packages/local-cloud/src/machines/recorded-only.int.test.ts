@@ -21,7 +21,7 @@ let cloud: LocalCloud;
 let ec2: EC2Client;
 const path = process.env['PATH'] ?? '';
 
-/** A host whose self-test fails; its packet filter does work, so that a rule that is put in force all the same shows. */
+/** Only the host's self-test is made to fail. iptables still works, so a wrongly enforced rule would be noticed. */
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'local-cloud-test-'));
   await writeFile(join(folder, 'unshare'), '#!/bin/sh\nexit 1\n');

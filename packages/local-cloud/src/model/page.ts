@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import { ApiError } from '../protocol/error.js';
 import { integer, text } from '../protocol/params.js';
 
-/** What a paged Describe call takes besides its filters. */
+/** The pagination parameters of a Describe call. */
 export interface PageParams {
   readonly MaxResults?: number | undefined;
   readonly NextToken?: string | undefined;

@@ -14,7 +14,7 @@ export interface VolumeModification {
   readonly endTime?: number;
 }
 
-/** What a request asks to change; sizes in GiB, throughput in MiB/s. */
+/** The requested changes to a volume; sizes in GiB, throughput in MiB/s. */
 export interface AskedChange {
   readonly sizeGiB?: number | undefined;
   readonly type?: string | undefined;

@@ -37,7 +37,7 @@ export interface Volume {
   readonly hostImageId?: string;
 }
 
-/** What a snapshot holds: a volume's bytes, or the root file system of an image. */
+/** The contents of a snapshot: a volume's bytes, or the root file system of an image. */
 type SnapshotContent = { readonly kind: 'volume' } | { readonly kind: 'root'; readonly hostImageId: string };
 
 /** The local cloud's record of an EBS snapshot. */

@@ -1,6 +1,6 @@
 import type { LocalCloud } from '../cloud.js';
 
-/** What a stateful cluster asks of Terraform: network over three zones, IAM, group, volumes, template, reservation, Auto Scaling group. */
+/** A Terraform configuration for a stateful cluster: three-zone network, IAM, volumes, launch template and Auto Scaling group. */
 export function configuration(cloud: LocalCloud): string {
   return [settings(cloud), network, access, nodes].join('\n');
 }

@@ -106,7 +106,7 @@ describe('partly met requirements', () => {
       found({ moto: { kind: 'serves', source: 'moto_server', version } }, 'moto');
     expect(of(undefined)).toMatchObject({
       verdict: 'works',
-      says: expect.stringContaining('told') as string,
+      says: expect.stringContaining('unknown version') as string,
     });
     expect(of('5.2.1')).toMatchObject({ verdict: 'works', says: 'moto_server, 5.2.1.' });
     expect(of('4.2.14')?.says).toBe('moto_server is version 4.2.14; 5.1.0 or newer is needed.');

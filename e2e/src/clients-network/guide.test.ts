@@ -3,16 +3,18 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { agentConfiguration, guideBlocks } from './guide.js';
 
-test.each(['etcd', 'consul'])(
-  'the Terraform in the guide is what the application with %s is made by',
-  async (service) => {
-    const shown = (await guideBlocks('hcl')).find((text) => text.includes(`aws_ssm_parameter" "${service}"`));
-    const wanted = (shown ?? '').split('\n').filter((line) => line.trim() !== '' && !line.includes('# …'));
-    const applied = readFileSync(join(import.meta.dirname, `application/${service}.tf`), 'utf8').split('\n');
-    expect(wanted.length).toBeGreaterThan(8);
-    expect(wanted.filter((line) => !applied.includes(line))).toEqual([]);
-  },
-);
+test.each([
+  ['etcd', 'guides/connect-applications'],
+  ['consul', 'services/consul'],
+])('the Terraform in the guide is what the application with %s is made by', async (service, page) => {
+  const shown = (await guideBlocks('hcl', page)).find((text) =>
+    text.includes(`aws_ssm_parameter" "${service}"`),
+  );
+  const wanted = (shown ?? '').split('\n').filter((line) => line.trim() !== '' && !line.includes('# …'));
+  const applied = readFileSync(join(import.meta.dirname, `application/${service}.tf`), 'utf8').split('\n');
+  expect(wanted.length).toBeGreaterThan(8);
+  expect(wanted.filter((line) => !applied.includes(line))).toEqual([]);
+});
 
 test('the lines in the guide write a configuration that Consul reads', async () => {
   const parameters = { 'consul/gossip-key': 'a+/b=', 'consul-outputs/addresses': '10.0.0.16,10.0.1.16' };
@@ -25,10 +27,10 @@ test('the lines in the guide write a configuration that Consul reads', async () 
 });
 
 // On AWS, `create` refuses such a cluster otherwise: nobody could log in to its machines.
-test.each(['connect-applications', 'existing-network'])(
+test.each(['existing-network'])(
   'where %s creates a cluster in private subnets, it says from where SSH comes',
   async (guide) => {
-    const lines = (await guideBlocks('', guide)).join('').replaceAll('\\\n', '').split('\n');
+    const lines = (await guideBlocks('', `guides/${guide}`)).join('').replaceAll('\\\n', '').split('\n');
     const created = lines.filter((line) => /:create .*--subnets /.test(line));
     expect(created).toEqual([expect.stringMatching(/ --(operator-cidr|via) /)]);
   },

@@ -3,12 +3,9 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { workspace } from '../cloud/workspace.js';
 
-/** Blocks of code in a guide, in its order; in that for applications unless another one is named. */
-export async function guideBlocks(
-  language: string,
-  guide = 'connect-applications',
-): Promise<readonly string[]> {
-  const text = await readFile(join(workspace, `docs/guides/${guide}.md`), 'utf8');
+/** The code blocks of one language in a page below `docs`, in order. */
+export async function guideBlocks(language: string, page: string): Promise<readonly string[]> {
+  const text = await readFile(join(workspace, `docs/${page}.md`), 'utf8');
   const blocks = [...text.matchAll(/^```(\w*)\n(.*?)^```$/gms)];
   return blocks.flatMap(([, name, lines]) => (name === language && lines !== undefined ? [lines] : []));
 }
@@ -18,7 +15,7 @@ export async function guideBlocks(
  * `/moult/ENVIRONMENT/`.
  */
 export async function agentConfiguration(parameters: Readonly<Record<string, string>>): Promise<string> {
-  const lines = (await guideBlocks('')).find((text) => text.includes('>agent.json'));
+  const lines = (await guideBlocks('', 'services/consul')).find((text) => text.includes('>agent.json'));
   if (lines === undefined) throw new Error('the guide writes no agent.json');
   const answers = Object.entries(parameters).map(([name], at) => `*/${name}\\ *) echo "$PARAMETER_${at}" ;;`);
   const env = Object.fromEntries(Object.values(parameters).map((value, at) => [`PARAMETER_${at}`, value]));

@@ -21,16 +21,16 @@ const data = '/var/lib/moult/data/postgres';
 
 let lab: Laboratory;
 let application: Application;
-/** Commands of the images' README, which are typed here as they are. */
+/** The lines and inline commands of the PostgreSQL page, which this test runs unchanged. */
 let manual: readonly string[];
 
 const nodes = async (): Promise<readonly string[]> => (await lab.describe()).nodes.map(({ name }) => name);
 const status = async (): Promise<string> => (await lab.type([v3, 'status'])).said;
 
-/** The command of the README that has these words. */
+/** The documented command that contains these words. */
 function told(words: string): string {
   const found = manual.find((line) => line.includes(words));
-  if (found === undefined) throw new Error(`the README has no command with ${words}`);
+  if (found === undefined) throw new Error(`the PostgreSQL page has no command with ${words}`);
   return found;
 }
 
@@ -92,8 +92,8 @@ async function newestBackup(node: string): Promise<string> {
 }
 
 beforeAll(async () => {
-  const readme = await readFile(join(import.meta.dirname, '../../../images/postgres/README.md'), 'utf8');
-  manual = readme.split('\n').flatMap((line) => {
+  const page = await readFile(join(import.meta.dirname, '../../../docs/services/postgresql.md'), 'utf8');
+  manual = page.split('\n').flatMap((line) => {
     const inline = [...line.matchAll(/`([^`]+)`/g)].map(([, command = '']) => command);
     return inline.length > 0 ? inline : [line];
   });
@@ -155,7 +155,7 @@ test('while the data volume of a standby is full, status says so, and no upgrade
     .toContain(`3 of 3 ${phrases.healthyVoters}`);
 }, 900_000);
 
-test('pgBackRest archives as soon as the commands of the README are typed', async () => {
+test('pgBackRest archives as soon as the documented commands are run', async () => {
   const leader = await leaderOfPostgres(lab);
   await atLength(leader, pgBackRest(15, 'stanza-create'));
   await lab.root(

@@ -45,7 +45,7 @@ export async function imagesWithPgBackRest(): Promise<{
   const folder = await mkdtemp(join(kept, 'own-images-'));
   for (const name of ['etcd', 'guest']) await symlink(join(images, name), join(folder, name));
   await mkdir(join(folder, 'postgres'));
-  const readme = await readFile(join(images, 'postgres/README.md'), 'utf8');
+  const readme = await readFile(join(images, '../docs/services/postgresql.md'), 'utf8');
   const install = [...readme.matchAll(/```sh\n([^`]+)```/g)].find(([, script]) =>
     script?.includes('apt-get'),
   )?.[1];

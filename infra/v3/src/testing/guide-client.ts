@@ -7,7 +7,7 @@ import type { Laboratory } from '@moult/laboratory';
 import Consul from 'consul';
 import type { Issued } from './application.js';
 
-const guide = join(import.meta.dirname, '../../../../docs/guides/connect-applications.md');
+const guide = join(import.meta.dirname, '../../../../docs/services/consul.md');
 
 /** The server that the guide's lines connect to. */
 const named = "host: '10.0.0.16', port: 8501";

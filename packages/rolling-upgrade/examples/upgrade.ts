@@ -1,10 +1,10 @@
-// In a project of yours: '@moult/rolling-upgrade' and '@moult/rolling-upgrade/simulator'.
+// In your own project, import from '@moult/rolling-upgrade' and '@moult/rolling-upgrade/simulator'.
 import { printPlan, run } from '../src/index.js';
 import { Scenario } from '../src/simulator/index.js';
 
-/** Upgrades a simulated cluster of three: plan, show, run, and say what happened. */
+/** Plans and runs the upgrade of a simulated three-node cluster, and prints its progress. */
 export async function upgrade(say: (line: string) => void): Promise<string> {
-  // With a real cluster these come from your adapters: an observation, a release, and ports that act.
+  // With a real cluster, your adapters supply the observation, the target image and the ports.
   const scenario = new Scenario({ seed: 1, nodes: 3 });
   const { ports } = scenario.hands();
   const planned = await scenario.plan('upgrade', scenario.release('2'));

@@ -17,7 +17,7 @@ export interface AccessContext {
 export interface AccessWanted {
   /** Lower-case letters, digits and dashes. */
   readonly name: string;
-  /** Prefix of the keys that it may read and write. Null keeps its prefix, or uses `NAME/` for a new application. */
+  /** Prefix of the keys that the application may read and write. Null keeps its current prefix, or uses `NAME/` for a new application. */
   readonly prefix: string | null;
   readonly days: number;
   /** Set if `days` was given explicitly. */
@@ -27,7 +27,7 @@ export interface AccessWanted {
 /** An application that may use the cluster. */
 export interface AccessGrant {
   readonly name: string;
-  /** Its permissions in words: `read and write keys that begin with billing/`. */
+  /** A description of the application's permissions: `read and write keys that begin with billing/`. */
   readonly may: string;
   /** Expiry (ISO 8601), or null if it does not expire. */
   readonly ends: string | null;
@@ -49,7 +49,7 @@ export interface AccessStep {
   readonly next?: AccessRefused['next'];
 }
 
-/** Access is revoked, except for what `but` and `steps` say. */
+/** The result of a revocation. `but` and `steps` describe any access that remains. */
 export interface AccessEnded {
   readonly kind: 'ended';
   /** Set if only part of the access is revoked. */
@@ -73,7 +73,7 @@ export interface ApplicationAccess {
   isAsked(context: AccessContext): Promise<boolean>;
   /** Issues new credentials. Earlier ones of the same name stay valid until they expire. */
   issue(context: AccessContext, wanted: AccessWanted): Promise<AccessIssued | AccessRefused>;
-  /** Queries no member. */
+  /** Lists the applications that have access, without querying a member. */
   list(operators: SecretStore): Promise<readonly AccessGrant[]>;
   /** Expiry of the members' own certificates (ISO 8601); queries no member. Omit if the driver reports it. */
   membersEnd?(operators: SecretStore): Promise<string | null>;

@@ -55,19 +55,19 @@ export interface CertificatePort {
 export interface UserDataHazard {
   /** Matches one line. */
   readonly pattern: RegExp;
-  /** Continues "user data …". */
+  /** Completes a message that begins with "user data". */
   readonly says: string;
 }
 
 /**
- * The capability to upgrade clusters that Moult did not create. Every connection has the part `adopted`. When a member denies access, reject
- * with an error whose property `heard` is `no-rights`.
+ * The capability to upgrade clusters that Moult did not create. Every connection has the property `adopted`. When a member denies access,
+ * reject with an error whose property `heard` is `no-rights`.
  */
 export interface AdoptionSupport {
   readonly server: ServerPattern;
   /** The API is searched on all ports of the server's unit: `usual` ones first, `others` never. */
   readonly ports: { readonly usual: readonly number[]; readonly others: readonly number[] };
-  /** Resolves if the API responds. It is called without a login. */
+  /** Resolves if the API responds. It is called without credentials. */
   ping(connection: ClusterConnection, node: string, limits: RequestLimits): Promise<unknown>;
   /** The member's own name, which becomes the name of its node. */
   memberName(connection: ClusterConnection, node: string): Promise<string>;

@@ -7,7 +7,7 @@ export type BackupStores = Pick<AccessContext, 'operators' | 'secrets'>;
 
 /** The cluster that is restored, and the content of the backup. */
 export interface RestoreContext extends AccessContext {
-  /** Empty for a volume snapshot. */
+  /** The content of the service's snapshot. Empty if the backup is a volume snapshot. */
   readonly snapshot: Uint8Array;
   /** The result of `BackupSupport.secrets` at the time of the backup. */
   readonly saved: ReadonlyMap<string, string>;
@@ -17,7 +17,7 @@ export interface RestoreContext extends AccessContext {
 export interface LoadInput {
   readonly cluster: ClusterLayout;
   readonly node: string;
-  /** Unique for each restore, and equal on all nodes. */
+  /** An id that is unique for each restore, and equal on all nodes. */
   readonly restore: string;
   /** The age of the backup (ms), equal on all nodes. */
   readonly ageMs: number;
@@ -29,7 +29,7 @@ export interface LoadInput {
   readonly origin?: string;
 }
 
-/** Every member is stopped, and loads its own copy. */
+/** A restore method in which every member is stopped and loads its own copy of the backup. */
 export interface OfflineLoader {
   readonly kind: 'offline';
   /** The service's directory on the data volume. It is deleted before the script runs. */
@@ -38,14 +38,14 @@ export interface OfflineLoader {
   script(input: LoadInput): string;
 }
 
-/** The running cluster loads the snapshot, and so needs a quorum. */
+/** A restore method in which the running cluster loads the snapshot. It needs a quorum. */
 interface OnlineLoader {
   readonly kind: 'online';
-  /** It is retried until it resolves, and must be idempotent. */
+  /** Loads the snapshot. It is retried until it resolves, and must be idempotent. */
   load(context: RestoreContext): Promise<void>;
 }
 
-/** The service's own snapshot holds all data. */
+/** A backup is the service's own snapshot, which holds all data. */
 interface SnapshotMethod {
   readonly method: 'snapshot';
   /** Takes a snapshot through the leader's node and verifies it. Rejects if it is damaged. */
@@ -73,7 +73,7 @@ export type BackupSupport = (SnapshotMethod | VolumeMethod) & {
   secrets(stores: BackupStores): Promise<ReadonlyMap<string, string>>;
   /** Operator-only secrets without which restored data is inaccessible. An upgrade's copy is not restored once one of them has changed. */
   readonly passwords?: readonly string[];
-  /** Operator-only secrets that a member on blank data would reject. They are deleted with the data, and a creation makes new ones. */
+  /** Operator-only secrets that a member on blank data would reject. They are deleted with the data, and `create` generates new ones. */
   readonly issuedSecrets?: readonly string[];
   /** A sentence that is printed after a restore: what the operator still has to do. */
   readonly afterRestore?: string;

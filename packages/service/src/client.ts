@@ -12,7 +12,10 @@ export interface ClientSettings {
 export interface ClientSupport {
   /** The client port on a member's loopback interface. */
   readonly port: number;
-  /** The addresses that clients take. `one`: it leads to any member that responds. `each`: every member's. `leader`: one that leads to the current leader, followed by every member's. */
+  /**
+   * The addresses that clients are given. `one`: a single address that reaches any responding member. `each`: every member's. `leader`: one
+   * that reaches the current leader, followed by every member's.
+   */
   readonly addresses: 'one' | 'leader' | 'each';
   /**
    * `addresses` are the local ends of the tunnels. `secrets` includes the operator-only ones if members require authentication. `folder` is

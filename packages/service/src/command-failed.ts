@@ -10,7 +10,7 @@ export class CommandFailed extends Error {
   override readonly name = 'CommandFailed';
   readonly exitCode: ExitCode;
   readonly next: string | undefined;
-  /** Each is printed on its own line. Quoted text may contain line breaks. */
+  /** The messages, each printed on its own line. Quoted text may contain line breaks. */
   readonly sentences: readonly string[];
   /** Stable codes for scripts and tests. Empty only if another program constructed the error without them. */
   readonly reasons: readonly Reason[];

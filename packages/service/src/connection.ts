@@ -19,7 +19,7 @@ export interface MemberEndpoint {
   readonly tls?: ClientTls;
 }
 
-/** The owner of an adopted cluster has chosen its ports and credentials. */
+/** The endpoints and credentials of an adopted cluster, which its owner has chosen. */
 export interface AdoptedConnection {
   endpoint(node: string): Promise<MemberEndpoint>;
   /** The private IP address of each node's instance. */

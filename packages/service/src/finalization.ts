@@ -5,7 +5,7 @@ import type { ClusterConnection } from './connection.js';
 export interface PendingFinalization {
   /** What the service is finalized to: `8.0`. It is recorded, and passed to `apply`. */
   readonly target: string;
-  /** Continues "Finalizing will …": `raise featureCompatibilityVersion from 7.0 to 8.0`. */
+  /** Completes the message "Finalizing will …": `raise featureCompatibilityVersion from 7.0 to 8.0`. */
   readonly change: string;
   /** A sentence about what is impossible afterwards. */
   readonly consequence: string;

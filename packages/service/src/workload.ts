@@ -56,7 +56,7 @@ export interface MemberIdentity {
   readonly version: string;
 }
 
-/** How long a node is watched after its replacement (ms). The canary is the first node. */
+/** Bake times: how long a node is monitored after its replacement (ms). The canary is the first node. */
 export interface Bakes {
   readonly bakeMs: number;
   readonly canaryBakeMs: number;
@@ -88,7 +88,7 @@ export interface Replicas {
 export interface Workload {
   /** The default limit on the time without an acknowledged write (ms). */
   readonly maxOutageMs: number;
-  /** Omit if the short bakes of a rehearsal suffice. */
+  /** Omit if a rehearsal's short default bake times are enough. */
   readonly bakes?: Bakes;
   /** The longest failover after the leader has died (ms). Default: 10 s. */
   readonly takeoverMs?: number;
@@ -99,7 +99,7 @@ export interface Workload {
    * replicas were up.
    */
   readonly replicas?: Replicas;
-  /** All keys begin with `rehearsal/`. */
+  /** Creates a client of one member. All its keys begin with `rehearsal/`. */
   readonly target: (node: string, connection: WorkloadConnection) => KvTarget;
   readonly quorumProbe: (node: string, connection: ClusterConnection) => QuorumProbe;
   /** Rejects if the member does not respond. */

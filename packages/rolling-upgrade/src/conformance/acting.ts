@@ -3,10 +3,10 @@ import type { Outcome } from '../perform/outcome.js';
 import { hasLeader } from '../plan/traits.js';
 import { callFor, type Row, type Subject } from './subject.js';
 
-/** Longer than a service that drops absent members takes to do so (Consul 1.8: 8 s). */
+/** Longer than a service takes to remove an absent member (Consul 1.8: 8 s). */
 const longAbsenceMs = 15_000;
 
-/** What a driver owes when it acts. */
+/** Conformance checks for the driver methods that change the cluster. */
 export const acting: readonly Row[] = [
   {
     name: 'leadership is handed over, or refused by a service that cannot',
@@ -22,7 +22,7 @@ export const acting: readonly Row[] = [
           : [`the service cannot hand over, and the answer is ${outcome.kind}`];
       }
       await subject.wait(subject.settleMs);
-      // The new leader may still have been starting to lead. The engine repeats an order that is answered so.
+      // The new leader may not have been ready yet. The engine also retries a call that returns `again`.
       if (outcome.kind === 'again') outcome = await handOver();
       const leader = await leaderOf(subject);
       return outcome.kind === 'done' && leader === to ? [] : [`${outcome.kind}; ${leader} leads, not ${to}`];
@@ -108,7 +108,7 @@ export const acting: readonly Row[] = [
   },
 ];
 
-/** Without a leader, only the node that is about to stop gets a sentinel. */
+/** Reports the members that cannot read the marker key. In a leaderless service, only the node that is about to stop gets one. */
 async function unreadSentinels(subject: Subject): Promise<readonly string[]> {
   const holders = hasLeader(subject.driver.rules.traits) ? subject.nodes : subject.nodes.slice(0, 1);
   const answers = await answersOf(subject);

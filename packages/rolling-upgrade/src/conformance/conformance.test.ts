@@ -26,7 +26,7 @@ function simulated(break_: Break = (driver) => driver, rules = simRules()): Subj
   };
 }
 
-/** The others write so much, and have it when the next look is taken. */
+/** Makes a member lag: the others apply this many entries before the next observation. */
 function holdBack({ service, time }: World, node: string, entries: number): void {
   if (entries === 0) service.heldBack.delete(node);
   else service.heldBack.add(node);
@@ -39,14 +39,14 @@ function soon(act: () => unknown): Promise<void> {
   return Promise.resolve();
 }
 
-/** What the suite finds wrong with a driver, as names of rows. */
+/** The names of the conformance checks that a driver fails. */
 async function failing(subject: () => Subject): Promise<readonly string[]> {
   const names: string[] = [];
   for (const row of driverConformance) if ((await row.check(subject())).length > 0) names.push(row.name);
   return names;
 }
 
-/** The driver with what it says of a member changed, in the knowledge of what it says of all; null is silence. */
+/** Wraps a driver so that it alters each member's answer, given the answers of all members. Null means unreachable. */
 function changing(
   driver: ServiceDriver,
   change: (all: ReadonlyMap<string, MemberAnswer | null>, node: string) => MemberAnswer | null,
@@ -71,8 +71,8 @@ describe('the simulated service conforms:', () => {
   }
 });
 
-describe('a driver is found out that', () => {
-  test('fills silent members in from what others say', async () => {
+describe('the suite detects a driver that', () => {
+  test('fills in unreachable members from the answers of others', async () => {
     const lying = (driver: ServiceDriver): ServiceDriver => ({
       ...driver,
       look: async (nodes) => {
@@ -87,7 +87,7 @@ describe('a driver is found out that', () => {
     expect(await failing(() => simulated(lying))).toHaveLength(6);
   });
 
-  test('waits for a frozen member longer than a call may take', async () => {
+  test('waits for a frozen member beyond the call timeout', async () => {
     const patient: Break = (driver, { time }) => ({
       ...driver,
       look: (nodes) => {
@@ -103,7 +103,7 @@ describe('a driver is found out that', () => {
     ]);
   });
 
-  test('takes whoever answers for the member it asked', async () => {
+  test('accepts an answer from the wrong member', async () => {
     const trusting: Break = (driver, { service }) =>
       changing(driver, (all, node) => all.get(service.wrongWays.get(node) ?? node) ?? null);
     expect(await failing(() => simulated(trusting))).toEqual([
@@ -111,7 +111,7 @@ describe('a driver is found out that', () => {
     ]);
   });
 
-  test('has the index of the furthest member for every one', async () => {
+  test('reports the highest index for every member', async () => {
     const flattering: Break = (driver) =>
       changing(driver, (all, node) => {
         const appliedIndex = Math.max(...[...all.values()].map((one) => one?.appliedIndex ?? 0));
@@ -139,7 +139,7 @@ describe('a driver is found out that', () => {
     );
   });
 
-  test('refuses for good what only waits for a quorum', async () => {
+  test('fails permanently when only the quorum is missing', async () => {
     const bold: Break = (driver) => ({
       ...driver,
       saveSnapshot: async (...asked) => {
@@ -152,7 +152,7 @@ describe('a driver is found out that', () => {
     ]);
   });
 
-  test('does not switch the guard on', async () => {
+  test('does not enable the guard', async () => {
     const idle = (driver: ServiceDriver): ServiceDriver => ({
       ...driver,
       setGuard: () => Promise.resolve({ kind: 'done', result: {} }),
@@ -163,7 +163,7 @@ describe('a driver is found out that', () => {
     ]);
   });
 
-  test('saves without inspecting', async () => {
+  test('saves a snapshot without verifying it', async () => {
     const hasty = (driver: ServiceDriver): ServiceDriver => ({
       ...driver,
       saveSnapshot: () => Promise.resolve({ kind: 'done', result: {} }),
@@ -188,11 +188,11 @@ describe('without a leader', () => {
     expect(await failing(() => simulated(undefined, ringRules()))).toEqual([]);
   });
 
-  test('a driver that invents a term is found', async () => {
+  test('a driver that invents a term is detected', async () => {
     expect(await failingWith({ term: 1 })).toEqual([expect.stringContaining('no member reports a term')]);
   });
 
-  test('a driver that sees every peer up is found', async () => {
+  test('a driver that reports every peer as up is detected', async () => {
     const sees = ['kv-1', 'kv-2', 'kv-3'];
     expect(await failingWith({ sees })).toEqual([expect.stringContaining('see a stopped peer down')]);
   });

@@ -3,13 +3,13 @@ import { hasLeader } from '../plan/traits.js';
 import { answersOf, followersOf } from './seeing.js';
 import { callFor, type Row, type Subject } from './subject.js';
 
-/** Entries that nobody takes for well: eight times what a run allows unless told otherwise. */
+/** A replication lag that is clearly unhealthy: eight times the default limit. */
 const farBehind = 8 * defaultSettings.maxLag;
 
-/** Looks until the last member has stepped down: an election timeout or a few, whatever the service calls it. */
+/** Maximum number of observations until the leader has stepped down, which takes a few election timeouts. */
 const stepDownLooks = 20;
 
-/** What a driver owes while members are in trouble. */
+/** Conformance checks for a driver while members are failing. */
 export const enduring: readonly Row[] = [
   {
     name: 'a frozen member is silent, and the look ends in the time of a call with the answers of the others',
@@ -49,7 +49,7 @@ export const enduring: readonly Row[] = [
       const own = answers.get(victim) ?? null;
       const others = [...answers].filter(([node]) => node !== victim);
       const furthest = Math.max(...others.map(([, answer]) => answer?.appliedIndex ?? 0));
-      // The others write meanwhile, and none is asked at the same instant as the next.
+      // Only half the lag is required: writes continue, and members are not queried at the same instant.
       const lag = furthest - (own?.appliedIndex ?? furthest);
       if (own !== null && lag < farBehind / 2)
         problems.push(`${victim} is ${String(lag)} entries behind, by the driver`);
@@ -67,7 +67,7 @@ export const enduring: readonly Row[] = [
       const call = callFor(subject, 'no-quorum');
       const outcome = await subject.driver.saveSnapshot('no-quorum', subject.nodes[0] ?? '', call);
       if (outcome.kind !== 'again') problems.push(`a change without a quorum is ${outcome.kind}, not again`);
-      // Side by side: none of them is well before most are there.
+      // Start them in parallel, because none becomes healthy until a majority is up.
       await Promise.all(gone.map((node) => subject.start(node)));
       await subject.wait(subject.settleMs);
       return [...problems, ...(await notWell(subject))];
@@ -75,7 +75,7 @@ export const enduring: readonly Row[] = [
   },
 ];
 
-/** Waits for the leader to step down, and says what is wrong with what is seen then. */
+/** Waits for the leader to step down, then returns the problems in the driver's observation. */
 async function leaderless(subject: Subject, gone: readonly string[]): Promise<string[]> {
   let problems = ['nothing was seen'];
   for (let look = 0; look < stepDownLooks && problems.length > 0; look += 1) {
@@ -92,7 +92,7 @@ async function leaderless(subject: Subject, gone: readonly string[]): Promise<st
 
 type Answers = Awaited<ReturnType<typeof answersOf>>;
 
-/** That these members are silent, and no others. */
+/** Checks that exactly these members are reported as unreachable. */
 function onlySilent(answers: Answers, silent: readonly string[]): string[] {
   return [...answers].flatMap(([node, answer]) => {
     if (silent.includes(node))
@@ -101,7 +101,7 @@ function onlySilent(answers: Answers, silent: readonly string[]): string[] {
   });
 }
 
-/** A row leaves the cluster as it found it. */
+/** Reports unhealthy members, because each check must leave the cluster healthy. */
 async function notWell(subject: Subject): Promise<readonly string[]> {
   const answers = await answersOf(subject);
   return [...answers]

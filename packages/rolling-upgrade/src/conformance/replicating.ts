@@ -39,7 +39,7 @@ const rows: readonly Row[] = [
   },
 ];
 
-/** What the driver of a service without a leader owes. Any other driver passes. */
+/** Conformance checks for the driver of a leaderless service. Any other driver passes them. */
 export const replicating: readonly Row[] = rows.map(({ name, check }) => ({
   name,
   check: (subject) => (hasLeader(subject.driver.rules.traits) ? Promise.resolve([]) : check(subject)),

@@ -52,7 +52,7 @@ test.each<[string, (roots: Roots) => Partial<Roots>, number]>([
     1,
   ],
   ['removes nothing', () => ({ remove: () => Promise.resolve({ kind: 'done', result: {} }) }), 1],
-])('a port is found out that %s', async (_, change, rows) => {
+])('the suite detects a port that %s', async (_, change, rows) => {
   const failing = [];
   for (const row of rootsConformance)
     if ((await row.check(simulated(change))).length > 0) failing.push(row.name);

@@ -3,25 +3,25 @@ import type { Roots } from '../perform/ports.js';
 import type { RootsSeen } from '../model/roots.js';
 import { callFor, type Row } from './subject.js';
 
-/** A running instance with the port for root volumes under test. Its root volume may be replaced as often as a row likes. */
+/** A running instance and the `Roots` implementation under test. Checks may replace its root volume any number of times. */
 export interface RootsSubject {
   readonly roots: Roots;
   readonly instance: string;
-  /** An image that the instance can run, and its root is not of. */
+  /** An image that the instance can run, other than its current one. */
   readonly image: string;
-  /** Leaves a file of this name on the root volume that the instance has now. */
+  /** Creates a file with this name on the current root volume. */
   write(name: string): Promise<void>;
-  /** Whether the root volume that the instance has now has that file. */
+  /** Whether the file exists on the current root volume. */
   has(name: string): Promise<boolean>;
-  /** Lets time pass, in milliseconds. */
+  /** Waits for this many milliseconds. */
   wait(ms: number): Promise<void>;
-  /** Milliseconds since the epoch, by the port's clock. */
+  /** Milliseconds since the epoch, on the clock of the implementation under test. */
   now(): number;
-  /** How long a snapshot, or a replacement with the boot after it, may take, in milliseconds. */
+  /** Time limit (ms) for a snapshot, or for a root volume replacement including the reboot. */
   readonly settleMs: number;
 }
 
-/** What a port for root volumes owes, one row each. Only who has such a port declares tests of them. */
+/** The conformance checks for an implementation of the optional `Roots` port. Declare one test per row. */
 export const rootsConformance: readonly Row<RootsSubject>[] = [
   {
     name: 'a root volume is replaced by an image under the same instance, and the old one is kept, free',

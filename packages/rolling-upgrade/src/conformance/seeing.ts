@@ -2,7 +2,7 @@ import type { MemberAnswer } from '../model/observation.js';
 import { hasLeader } from '../plan/traits.js';
 import type { Row, Subject } from './subject.js';
 
-/** What a driver owes when it looks. */
+/** Conformance checks for a driver's observations. */
 export const seeing: readonly Row[] = [
   {
     name: 'a healthy cluster is seen healthy: same leader, same voters, same digest, everywhere',
@@ -64,7 +64,7 @@ function reportsItsLog({ term, leader, appliedIndex, digest }: MemberAnswer): bo
   return [term, leader, appliedIndex, digest].every((field) => field !== undefined);
 }
 
-/** A member that came back has the id that it had, where its driver tells it. */
+/** Checks that a restarted member has kept its id, if the driver reports ids. */
 function sameMember(
   before: MemberAnswer | null | undefined,
   back: MemberAnswer | null | undefined,
@@ -73,19 +73,19 @@ function sameMember(
   return was === is ? [] : [`it was member ${was ?? ''}, and is ${is ?? ''}`];
 }
 
-/** What each member says of itself, null for silence. */
+/** Each member's own status, or null if it is unreachable. */
 export async function answersOf(subject: Subject): Promise<ReadonlyMap<string, MemberAnswer | null>> {
   const { members } = await subject.driver.look(subject.nodes);
   return new Map(members.map(({ node, answer }) => [node, answer.kind === 'silent' ? null : answer]));
 }
 
-/** The leader, as the first member that answers names it. */
+/** The leader according to the first member that reports one. */
 export async function leaderOf(subject: Subject): Promise<string> {
   for (const answer of (await answersOf(subject)).values()) if (answer?.leader != null) return answer.leader;
   return '';
 }
 
-/** Everybody but the leader. */
+/** All nodes except the leader. */
 export async function followersOf(subject: Subject): Promise<readonly string[]> {
   const leader = await leaderOf(subject);
   return subject.nodes.filter((node) => node !== leader);

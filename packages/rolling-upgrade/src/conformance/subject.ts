@@ -4,34 +4,31 @@ import type { ServiceDriver } from '../perform/service-driver.js';
 export interface Subject {
   readonly driver: ServiceDriver;
   readonly nodes: readonly string[];
-  /** Stops a member as a replaced machine would be: its process ends, its data stays. */
+  /** Stops a member's process and keeps its data, as replacing its instance would. */
   stop(node: string): Promise<void>;
   start(node: string): Promise<void>;
-  /** Freezes a member, as a machine that hangs: it takes connections and answers nothing. */
+  /** Makes a member hang: it accepts connections but never responds. */
   freeze(node: string): Promise<void>;
   thaw(node: string): Promise<void>;
-  /** Has the way to `node` lead to the member of `to`, as a tunnel to a wrong machine does; null takes that back. */
+  /** Routes connections for `node` to the member on `to`, like a tunnel to the wrong instance. Null restores the route. */
   misroute(node: string, to: string | null): Promise<void>;
-  /**
-   * Has a member be so many entries behind the others, or say so of itself where the service cannot be held back; 0 takes
-   * that back.
-   */
+  /** Makes a member lag by this many log entries, or report such a lag if the service cannot be delayed. 0 removes the lag. */
   holdBack(node: string, entries: number): Promise<void>;
-  /** Lets time pass, in milliseconds. */
+  /** Waits for this many milliseconds. */
   wait(ms: number): Promise<void>;
   /** Milliseconds since the epoch, by the driver's clock. */
   now(): number;
-  /** How long the service may take to settle after any of the above, in milliseconds. */
+  /** How long (ms) the service may take to stabilize after a fault is injected or removed. */
   readonly settleMs: number;
 }
 
-/** One thing a driver, or another port, owes. `check` answers with what is wrong; nothing means it conforms. */
+/** One conformance check for a driver or another port. `check` returns the problems found, and an empty list if there are none. */
 export interface Row<Tested = Subject> {
   readonly name: string;
   readonly check: (subject: Tested) => Promise<readonly string[]>;
 }
 
-/** A call as a run would make it, with time enough. */
+/** Builds the `Call` argument of a port method, with a ten-minute deadline. */
 export function callFor(
   subject: Pick<Subject, 'now'>,
   token: string,

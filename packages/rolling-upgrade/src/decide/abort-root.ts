@@ -21,25 +21,25 @@ const bootMs = 60_000;
 /** A member that serves gets this long (ms) to become healthy before an abort stops waiting for it. */
 const joinMs = 30_000;
 
-/** The key under which the watch counts consecutive observations without a response from the member. No node has this name. */
+/** The `Watch` key that counts consecutive observations in which the member was unreachable. It cannot collide with a node name. */
 const silenceKey = '(silence)';
 
-/** Resets the count of {@link abortToOldRoot}, for a decision that it did not make. */
+/** Resets the count of failed queries that {@link abortToOldRoot} keeps. Used when another function makes the decision. */
 export function withoutSilences(watch: Watch): Watch {
   if (watch[silenceKey] === undefined) return watch;
   return Object.fromEntries(Object.entries(watch).filter(([key]) => key !== silenceKey));
 }
 
 /**
- * During an abort, sends the node that is out back to its old root, without waiting for any deadline. Null if there is no such node,
- * if its member serves, or if the old version may not read what the new one has written.
+ * During an abort, rolls the node that is down back to its old root volume, without waiting for a deadline. Returns null if no node is
+ * down, if its member is serving, or if the old version may not read the data that the new one has written.
  */
 export function abortToOldRoot(situation: Situation, watch: Watch): Decided | null {
   const here = nodeOnItsWay(situation);
   if (here === null) return null;
   const { subject, progress } = here;
   const back: Decided = { decision: reopening(here), watch: {} };
-  // A task that may have been created has to end first: EC2 runs one at a time.
+  // A replacement task that may have been created must finish first, because EC2 runs one at a time.
   if (!hasPassed(progress, subject, 'replace-root')) return calledFor(here) === null ? back : null;
   if (emptyStartOf(here) !== null) return noEmptyStart(here).kind === 'reopen' ? back : null;
   if (memberServes(here) || downgradeRefusal(here) !== null) return null;
@@ -59,7 +59,7 @@ function backAfterSilence(here: NodeSite, watch: Watch): Decided | null {
   return { decision: { kind: 'wait', waits }, watch: { [silenceKey]: streak } };
 }
 
-/** Whether an abort ends without this node: it has served on its new root, and waiting will not prove it. A rollback plan takes over. */
+/** Whether an abort leaves this node to a rollback plan: it has served on its new root volume, and is still not healthy. */
 export function isLeftToRollback(here: NodeSite): boolean {
   const { progress, subject, observation, plan } = here;
   const { prove } = subjectOf(progress, subject).steps;
@@ -71,7 +71,7 @@ export function isLeftToRollback(here: NodeSite): boolean {
   );
 }
 
-/** The node that is out and has reached `replace-root`. One that was unhealthy before has no working root to return to. */
+/** The node that is down and has reached `replace-root`. A node that was unhealthy before has no working root volume to return to. */
 function nodeOnItsWay(situation: Situation): NodeSite | null {
   const { plan, progress } = situation;
   if (progress.phase.kind !== 'aborting' || plan.strategy !== 'replace-root-volume') return null;
@@ -89,7 +89,10 @@ function reopening(here: NodeSite): Decision {
   return { kind: 'reopen', subject, step: 'replace-root', attempt, because };
 }
 
-/** A failed query shows nothing if the runner can query no member, or if the machine reports the new version at work. */
+/**
+ * Whether a failed query indicates that the member is down. It does not if no member is reachable, or if the instance reports that the new
+ * version is running.
+ */
 function countsAsSilence(here: NodeSite): boolean {
   const { plan, move } = here;
   if (move.was?.version !== plan.serviceVersion && mayServeUnseen(here)) return false;
@@ -102,7 +105,7 @@ function isKnownDown(here: NodeSite): boolean {
   return guest.service === 'stopped' || guest.crash !== undefined || guest.volume.kind === 'unmounted';
 }
 
-/** Matters only if the version changes: otherwise returning to the old root downgrades nothing. */
+/** Whether the instance may still be booting into another version. With the same version, a rollback is no downgrade and need not wait. */
 function mayBeBooting(here: NodeSite): boolean {
   const { progress, subject, observation, plan, move } = here;
   const replacedAt = subjectOf(progress, subject).steps['replace-root']?.at ?? 0;

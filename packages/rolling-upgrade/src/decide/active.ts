@@ -29,15 +29,15 @@ import {
   strategies,
 } from './strategies.js';
 
-/** A subject that may move now, with one of its steps that may be taken; null when all have passed. */
+/** A node (or the cluster) that may make progress now, and a step that it may take. `step` is null once all its steps have passed. */
 export interface Active {
   readonly subject: Subject;
   readonly step: BoundStep | null;
-  /** `ahead`: boots early; its troubles are looked at when its turn comes. */
+  /** `ahead`: the replacement is launched before the node's turn, and its failures halt the run only once that turn comes. */
   readonly turn: 'now' | 'ahead';
 }
 
-/** A step with its site filled in. */
+/** A step bound to the node and situation that it applies to. */
 export interface BoundStep {
   readonly name: StepName;
   readonly seen: Step<Site>['seen'];
@@ -51,22 +51,22 @@ export interface BoundStep {
   readonly move: Move | null;
 }
 
-/** Whether the operator asked for an end at the next safe point. */
+/** Whether the operator has asked to stop at the next safe point. */
 export type StopWish = 'none' | 'safe-point';
 
-/** Who may move now. Several only where no quorum is at stake; nobody means the run ends here. */
+/** The nodes and steps that may make progress now. Several are returned only if the quorum is not at risk; none means that the run ends. */
 export function active(situation: Situation, wish: StopWish): readonly Active[] {
   const { plan, progress } = situation;
   const { phase } = progress;
-  // Members with unlike data are no cluster to leave behind, whatever was asked for.
+  // A half-converted cluster cannot work, so the conversion continues even after a stop, pause or abort.
   const half = halfConverted(situation);
   if (half !== null) return broughtBack(situation) ?? [clusterEnd(situation, half)];
   if (phase.kind === 'aborting') return whileAborting(situation);
   const settling = phase.kind === 'paused' || wish === 'safe-point';
   if (settling && isSafePoint(situation)) return [];
-  // Also for a node that is only brought back: a guard found off again comes first.
+  // A guard that was found disabled is enabled again before anything else, including the recovery of a node.
   if (!hasPassed(progress, opening, 'set-guard')) return [clusterEnd(situation, opening)];
-  // A node that is out is brought back first.
+  // Before stopping, finish the nodes that are down.
   const out = movesOf(situation).filter((move) => subjectOf(progress, move.node).stage === 'out');
   if (settling) return out.flatMap((move) => whole(situation, move));
   const left = unfinished(situation);
@@ -76,7 +76,7 @@ export function active(situation: Situation, wish: StopWish): readonly Active[] 
   return nextWave(situation, left);
 }
 
-/** A node whose machine is gone while members have unlike data, with its way to another one; null where all have theirs. */
+/** The recovery steps for a node that lost its instance during a data conversion. Null if every node has an instance. */
 function broughtBack(situation: Situation): readonly Active[] | null {
   const node = nodeWithoutMachine(situation)?.name;
   if (node === undefined) return null;
@@ -115,7 +115,7 @@ function nextWave(situation: Situation, left: readonly Move[]): readonly Active[
 }
 
 /**
- * The current node, else the first that does not lead: the leader is looked up again before every node. An unhealthy leader keeps its turn,
+ * The current node, or else the first follower. The leader is determined again before every node. An unhealthy leader keeps its turn,
  * because no other member may stop until it is repaired.
  */
 export function nextMove(situation: Situation, left: readonly Move[]): Move | undefined {
@@ -130,7 +130,7 @@ function whileAborting(situation: Situation): readonly Active[] {
   const { plan, progress } = situation;
   const { phase } = progress;
   const after = phase.kind === 'aborting' ? phase.after : null;
-  // An abort after a halt ends at once: what is stuck would only halt again. What is left out is reported.
+  // An abort after a halt skips the stuck step, which would only halt again. Nodes that stay down are reported.
   const stuckAt = after?.subject ?? null;
   const ending = abortingSteps.slice(
     stuckAt === closing ? abortingSteps.findIndex((step) => step.name === after?.step) + 1 : 0,
@@ -142,18 +142,18 @@ function whileAborting(situation: Situation): readonly Active[] {
     .filter((move) => !isLeftToRollback(nodeSite(situation, move)));
   if (begun.length > 0 && stuckAt === null) {
     if (!hasPassed(progress, opening, 'set-guard')) return [clusterEnd(situation, opening)];
-    // Those of a cluster that is being formed are healthy only together, and no other plan could add to half of one.
+    // A new cluster is finished completely: its members become healthy only together, and no plan could complete a partial one.
     return (plan.forms === 'yes' ? left : begun).flatMap((move) => whole(situation, move));
   }
-  // A launch whose outcome is unknown is settled first: otherwise nobody would know what to remove.
+  // Resolve launches with an unknown outcome first, or their instances could not be cleaned up.
   const unsettled = plan.moves.filter((move) => move.node !== stuckAt && isUnsettled(situation, move.node));
   if (unsettled.length > 0) return unsettled.flatMap((move) => until(situation, move, 'test-replacement'));
   return [clusterEnd(situation, closing, ending)];
 }
 
 /**
- * How many of the longest calls an abort gives a launch to say what came of it. One that was made before answers the first
- * with its instance; one that gets none for so long is refused for want of something, and has made nothing.
+ * How long an abort retries a launch with an unknown outcome, in multiples of the call timeout. An earlier launch that succeeded returns
+ * its instance on the first retry, so one that keeps failing for this long has created nothing.
  */
 const settlingCalls = 3;
 
@@ -166,7 +166,7 @@ function isUnsettled({ plan, progress, observation }: Situation, node: string): 
 function whole(situation: Situation, move: Move): readonly Active[] {
   const { strategy } = situation.plan;
   const isLaunched = subjectOf(situation.progress, move.node).steps.launch !== undefined;
-  // Only a node that was brought back gets another machine where root volumes are replaced, and it has the new root with that.
+  // Under `replace-root-volume`, a node has a launch step only if it lost its instance. Its new instance already runs the new image.
   const steps = strategies[strategy === 'replace-root-volume' && isLaunched ? 'swap' : strategy];
   return inTurn(situation, move, move.rebuild === true ? withRebuild(steps) : steps, 'now');
 }
@@ -210,14 +210,14 @@ function clusterEnd(
   };
 }
 
-/** The first step that has not passed, and those further on that need not wait for it. */
+/** The first step that has not passed, plus any later steps that may run in parallel with it. */
 function openSteps<Here extends Site>(here: Here, steps: readonly Step<Here>[]): readonly Step<Here>[] {
   const states = subjectOf(here.progress, here.subject).steps;
   const passed = (name: StepName): boolean => states[name]?.kind === 'passed';
   const [first, ...later] = steps.filter((step) => !passed(step.name));
   if (first === undefined) return [];
   const parallel = later.filter(({ begins }) => begins !== undefined && passed(begins));
-  // Early steps come last: a rejected call ends the turn, so an attach that is being retried would hold up the address.
+  // Early steps come last: a rejected call ends the node's turn, so retries of the attach would delay the address move.
   return [first, ...parallel, ...later.filter(({ beginsEarly }) => beginsEarly?.(here) === true)];
 }
 

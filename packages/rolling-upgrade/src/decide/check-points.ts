@@ -9,13 +9,13 @@ import { halfConverted } from './data-site.js';
 import type { Decision } from './decision.js';
 import { nodesOut, type Situation, unfinished, waveOf } from './site.js';
 
-/** A point that a run has reached. */
+/** A point in a run at which user-defined checks may be due. */
 export type Occasion = Omit<CheckId, 'name'>;
 
-/** The points whose checks must have a result before `decision` is carried out, in order. `bake` never blocks it. Pure. */
+/** The check points that need a result before `decision` is carried out, in order. Checks at `bake` never block it. Pure. */
 export function occasionsBefore(situation: Situation, decision: Decision): readonly Occasion[] {
   const { plan, progress } = situation;
-  // Safety rule: nothing blocks a run while a node is out, or while members have data of different versions.
+  // Safety rule: no check blocks a run while a node is down, or while members have data of different versions.
   if (nodesOut(situation).length > 0) return baking(situation);
   if (halfConverted(situation) !== null || !canWait(decision)) return [];
   const end: readonly Occasion[] = decision.kind === 'finish' ? [{ at: 'run-end' }] : [];
@@ -29,7 +29,7 @@ export function occasionsBefore(situation: Situation, decision: Decision): reado
   ];
 }
 
-/** Whether a check runs on an occasion. Pure. */
+/** Whether a check is configured to run at this point. Pure. */
 export function appliesTo(check: PlannedCheck, { at, node }: Occasion, situation: Situation): boolean {
   if (!check.at.includes(at)) return false;
   if (at !== 'after-node' || check.nodes === undefined) return true;
@@ -51,7 +51,7 @@ export function needsChecks(
 ): boolean {
   const { progress } = situation;
   if (lacking.length === 0 || progress.phase.kind !== 'running') return false;
-  // While part of a wave is out, the rest of it has no point of its own.
+  // Once part of a wave is down, its remaining nodes have no check point of their own.
   if (decision.kind === 'act' && decision.step === 'take-down')
     return subjectOf(progress, decision.subject).stage === 'before';
   const isOwed = (check: PlannedCheck, occasion: Occasion): boolean =>
@@ -64,13 +64,16 @@ export function needsChecks(
   );
 }
 
-/** Bookkeeping and real failures go ahead. An expired deadline waits, because a check may have used up the time. */
+/**
+ * Whether a decision can be deferred for checks. Bookkeeping and real failures cannot. An expired deadline can, because a check may have
+ * used up the time.
+ */
 function canWait(decision: Decision): boolean {
   if (decision.kind === 'halt') return haltCause(decision.halt) === 'deadline-exceeded';
   return decision.kind !== 'stop' && decision.kind !== 'pass' && decision.kind !== 'reopen';
 }
 
-/** A node that went back to its old root volume is healthy, but not replaced. */
+/** A node that was rolled back to its old root volume is healthy, but does not count as replaced. */
 function isReplaced({ progress }: Situation, { node }: Move): boolean {
   const { stage, root } = subjectOf(progress, node);
   return stage === 'proven' && (root?.course ?? 'forth') === 'forth';

@@ -5,7 +5,7 @@ import { closing, type DataStep, opening, type Subject } from '../model/step-nam
 import { hasPassed, subjectOf } from '../journal/progress.js';
 import type { Situation } from './site.js';
 
-/** The version that every member is to report at this moment: until the data is converted, that of before. */
+/** The version that members should report now. Until the data is converted, that is the old version. */
 export function versionNow({ plan, progress }: Pick<Situation, 'plan' | 'progress'>): string {
   const { conversion, serviceVersion } = plan;
   if (conversion === undefined) return serviceVersion;
@@ -17,8 +17,8 @@ export function versionNow({ plan, progress }: Pick<Situation, 'plan' | 'progres
 }
 
 /**
- * The end of the run at which some members may have other data than the rest; null where all have the same. No run is left like that: the
- * members do not make a cluster.
+ * The phase (opening or closing) in which a data conversion or its rollback is partly done; null if all members have the same data format.
+ * A run never stops in that state, because the members cannot form a cluster.
  */
 export function halfConverted(situation: Situation): Subject | null {
   const { plan, progress } = situation;
@@ -34,8 +34,8 @@ export function halfConverted(situation: Situation): Subject | null {
 }
 
 /**
- * The node whose machine is gone, or whose next one is not up yet, while members have unlike data. Its volume may have the only copy of the
- * newest writes, and no other plan could bring it back. Undefined: none, or the plan's image may not read its data.
+ * The node that lost its instance during a data conversion, or whose replacement is not up yet. Its volume may hold the only copy of the
+ * newest writes, and no other plan could recover it. Undefined if there is none, or if the plan's image may not read its data.
  */
 export function nodeWithoutMachine({ plan, progress, observation }: Situation): NodeSpec | undefined {
   if (plan.conversion?.way !== 'forth') return undefined;
@@ -47,7 +47,7 @@ export function nodeWithoutMachine({ plan, progress, observation }: Situation): 
       state === 'terminated' || state === 'shutting-down';
     const { instances, volumes } = observation.cloud;
     const attachment = byId(volumes).get(volume)?.attachment;
-    // A machine that is only not visible has its volume.
+    // An instance that is merely missing from a stale listing still holds its volume.
     const isLetGo =
       attachment?.kind === 'free' || instances.some((one) => one.id === attachment?.instance && ended(one));
     return isLetGo && instances.every((one) => one.node !== name || ended(one));
@@ -55,8 +55,8 @@ export function nodeWithoutMachine({ plan, progress, observation }: Situation): 
 }
 
 /**
- * A conversion that failed was undone by the machine itself, or by hand where that machine is lost: a member leads, and nobody has other data.
- * Only after a halt: a machine that has just been told to convert looks the same.
+ * Whether a failed conversion has been reverted, by the instance itself or manually: there is a leader, and every member reports the old
+ * version. This counts only after a halt, because a conversion that has just been requested looks the same.
  */
 function isUndone({ plan, progress, observation }: Situation, from: string): boolean {
   const { phase } = progress;

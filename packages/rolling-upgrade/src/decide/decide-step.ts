@@ -12,7 +12,7 @@ import { haltFor } from './halt-for.js';
 import { keyOf, nodeSite, ownerOf, type Situation } from './site.js';
 import { advanceStreak, isSteady } from './streak.js';
 
-/** The next thing for one subject: its first step that has not passed. */
+/** Decides the next action for one step of a node or of the cluster. */
 export function decideStep(situation: Situation, { subject, step }: Active, watch: Watch): Decided {
   const states = subjectOf(situation.progress, subject).steps;
   const none: Decided = { decision: { kind: 'wait', waits: [] }, watch };
@@ -21,7 +21,7 @@ export function decideStep(situation: Situation, { subject, step }: Active, watc
   if (lost?.kind === 'reopen')
     return { decision: goBack(situation, subject, lost), watch: without(watch, subject) };
   const state = states[step.name];
-  // The deadline runs from the start, so the start is a fact before anything is waited for.
+  // Record the start before waiting for anything, because the deadline is measured from it.
   if (state === undefined)
     return { decision: { kind: 'start', subject, step: step.name }, watch: without(watch, subject) };
   if (step.move !== null && situation.observation.shown?.includes(subject) === false)
@@ -31,10 +31,10 @@ export function decideStep(situation: Situation, { subject, step }: Active, watc
   return settle(situation, subject, { step, state, watch });
 }
 
-/** A look from before a call cannot say what came of it, even where it happens to look like success. */
+/** An observation taken before a call cannot confirm the call's result, even if it looks like success. */
 const tooEarly: Verdict = notYet('a-later-look', 'it was called just now');
 
-/** Where nobody looked for the instances of a node, seeing none does not mean that none can write. */
+/** If an observation did not cover a node's instances, their absence does not prove that none can write. */
 const notShown: Verdict = notYet('a-later-look', 'this look was not about it');
 
 interface Underway {
@@ -72,11 +72,11 @@ function actOrWait(
   if (wanted === null || done) return stay(situation, subject, { step, state, verdicts: after });
   const before = step.before();
   const open = before.every((verdict) => verdict.kind === 'holds');
-  // A result that says no (a bad snapshot) is no reason to act again.
+  // A permanent failure, such as a corrupt snapshot, is not retried.
   const denied = after.some((verdict) => verdict.kind === 'no');
   if (!open || denied)
     return stay(situation, subject, { step, state, verdicts: [...before, ...after.filter(isNo)] });
-  // A call that is refused a thousand times is not waiting, and has to end all the same.
+  // The deadline also applies to a call that keeps being rejected.
   if (isOverdue(situation, step.name, state))
     return stay(situation, subject, { step, state, verdicts: after });
   const attempt = attemptOf(subjectOf(situation.progress, subject), step.name);
@@ -92,7 +92,10 @@ function actOrWait(
   };
 }
 
-/** Not now: wait, go back to what has come undone, or halt when waiting is in vain or the deadline is over. */
+/**
+ * Handles a step that cannot proceed: waits, repeats an earlier step whose result was undone, or halts on a permanent failure or an expired
+ * deadline.
+ */
 function stay(
   situation: Situation,
   subject: string,
@@ -117,7 +120,7 @@ function stay(
   return { kind: 'halt', halt: haltFor(situation, { subject, step: step.name, because, evidence }) };
 }
 
-/** Takes an earlier step again, or halts when that was done often enough. */
+/** Repeats an earlier step, or halts once its attempts are exhausted. */
 export function goBack(
   situation: Situation,
   subject: string,

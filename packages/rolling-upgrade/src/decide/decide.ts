@@ -8,19 +8,19 @@ import { haltFor } from './halt-for.js';
 import { isSafePoint } from './safe-point.js';
 import { nodesOut, type Situation } from './site.js';
 
-/** What `decide` is given: the situation, the streaks watched so far, and whether the operator wants to stop. */
+/** The input of `decide`: the situation, the counts of consecutive passes, and the operator's stop request. */
 export interface DecideInput extends Situation {
   readonly watch: Watch;
   readonly wish: StopWish;
-  /** In a wave: the halts that are not recorded yet, because the wave's other nodes are brought back first. */
+  /** In a wave: halts that are not recorded yet, because the wave's other nodes are finished first. */
   readonly heldHalts?: readonly Halt[];
   /** In a wave: the nodes whose call has to be repeated, and that wait until the others have had their turn. */
   readonly yielded?: ReadonlySet<Subject>;
 }
 
 /**
- * What happens next. Pure, total and synchronous: the same input gives the same decision, and a run holds no other
- * knowledge. Everything it may answer is in `Decision`; everything it rests on is in its argument.
+ * Decides the next action of a run. Pure, total and synchronous: the same input always gives the same decision, and the runner uses no
+ * state besides this input.
  */
 export function decide(input: DecideInput): Decided {
   const { phase } = input.progress;
@@ -31,13 +31,13 @@ export function decide(input: DecideInput): Decided {
   if (held !== undefined) return beforeHalting(input, held);
   const subjects = active(input, input.wish);
   if (subjects.length === 0) return { decision: atTheEnd(input), watch: {} };
-  // An abort is in the journal: whoever stops it goes on with it later.
+  // The abort is recorded in the journal, so an interrupted abort can be continued later.
   if (phase.kind === 'aborting' && input.wish === 'safe-point' && isSafePoint(input))
     return { decision: { kind: 'stop', because: 'interrupted' }, watch: {} };
   return firstThatMoves(input, subjects);
 }
 
-/** Safety rule: no further node is taken down, and the run halts when no other node of the wave can get any further. */
+/** Safety rule: no further node is taken down, and the run halts once no other node of the wave can make progress. */
 function beforeHalting(input: DecideInput, first: Halt): Decided {
   const halted = (input.heldHalts ?? []).map(({ subject }) => subject);
   const others = begunBesides(input, halted);
@@ -45,7 +45,7 @@ function beforeHalting(input: DecideInput, first: Halt): Decided {
   return { decision: { kind: 'halt', halt: haltFor(input, first) }, watch: {} };
 }
 
-/** Subjects are asked in turn; the first that can do something does, and only if none can, all wait. */
+/** Returns the decision of the first node that can make progress, or a wait if none can. */
 function firstThatMoves(input: DecideInput, subjects: readonly Active[]): Decided {
   let watch: Watch = withoutSilences(input.watch);
   const waits: Wait[] = [];
@@ -56,7 +56,7 @@ function firstThatMoves(input: DecideInput, subjects: readonly Active[]): Decide
     watch = decided.watch;
     const { decision } = decided;
     if (decision.kind === 'wait') waits.push(...decision.waits);
-    // What boots ahead never stops the node in hand: its own turn will say what is wrong.
+    // A failure of a replacement that was launched ahead never halts the current node. It is reported when its own turn comes.
     else if (decision.kind === 'halt' && subject.turn === 'ahead' && isAnyoneInHand)
       waits.push(troubleAhead(decision));
     else return decided;

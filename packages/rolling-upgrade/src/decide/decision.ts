@@ -3,7 +3,7 @@ import type { Halt } from '../journal/halt.js';
 import type { Verdict } from '../journal/verdict.js';
 import type { StepName, Subject } from '../model/step-name.js';
 
-/** The next thing to happen, as a value. */
+/** The next action of a run, as plain data. */
 export type Decision =
   | { readonly kind: 'start'; readonly subject: Subject; readonly step: StepName }
   | {
@@ -12,9 +12,9 @@ export type Decision =
       readonly step: StepName;
       readonly attempt: number;
       readonly effect: Effect;
-      /** `again`: the journal holds this very intention without an outcome; it is not recorded twice. */
+      /** `again`: the journal already holds this intention without an outcome, so it is not recorded twice. */
       readonly intention: 'new' | 'again';
-      /** Whether a new intention is acted on at once, or only after one more look. */
+      /** Whether a new intention is carried out immediately, or only after one more observation. */
       readonly acts: 'on-this-look' | 'on-a-fresh-look';
     }
   | {
@@ -22,7 +22,7 @@ export type Decision =
       readonly subject: Subject;
       readonly step: StepName;
       readonly says: string;
-      /** To be journaled with it. */
+      /** Data to record in the journal with the passed step. */
       readonly result?: Result;
     }
   | {
@@ -39,27 +39,24 @@ export type Decision =
   | { readonly kind: 'finish'; readonly outcome: 'done' | 'aborted'; readonly left: readonly string[] }
   | { readonly kind: 'stop'; readonly because: 'finished' | 'halted' | 'paused' | 'interrupted' };
 
-/** What a step waits for. */
+/** The unmet conditions that a step is waiting for. */
 export interface Wait {
   readonly subject: Subject;
   readonly step: StepName;
   readonly for: readonly Verdict[];
 }
 
-/** Passes in a row of a step that must be seen steadily. */
+/** Consecutive successful observations of a step that must stay healthy for some time. */
 export interface Streak {
   readonly passes: number;
   readonly since: number;
   readonly last: number;
 }
 
-/**
- * The streaks running now, by subject. Not journaled: after a restart nobody has watched in between, so counting
- * begins anew.
- */
+/** The current streaks, by node. They are not journaled: nothing is observed while the runner is down, so counting restarts with it. */
 export type Watch = Readonly<Record<Subject, Streak>>;
 
-/** A decision, and what was seen on the way to it. */
+/** A decision, and the updated streaks to pass to the next call. */
 export interface Decided {
   readonly decision: Decision;
   readonly watch: Watch;

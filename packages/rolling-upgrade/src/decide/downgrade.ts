@@ -3,7 +3,10 @@ import { answerOf } from '../model/health.js';
 import { rootGuest } from './root-site.js';
 import type { NodeSite } from './site.js';
 
-/** Why the service's rules forbid this node's return to its old root; null if they allow it, or if no other version has used the data. */
+/**
+ * Why the service's rules forbid rolling this node back to its old root volume. Null if they allow it, or if no other version has used the
+ * data.
+ */
 export function downgradeRefusal(here: NodeSite): string | null {
   const { plan, observation, move, rules } = here;
   const to = move.was?.version;
@@ -29,7 +32,7 @@ function versionThatWrote(here: NodeSite): string | null {
   return answerOf(observation, subject, plan.settings.freshMs)?.version ?? plan.serviceVersion;
 }
 
-/** A machine that does not respond counts as one that never booted. */
+/** An unreachable instance is treated as one that never booted. */
 function mayHaveWritten(here: NodeSite): boolean {
   const guest = rootGuest(here);
   if (guest === null) return false;

@@ -7,7 +7,7 @@ import { halfConverted } from './data-site.js';
 import { nodesOut, type Situation } from './site.js';
 import { whatIsSafe } from './what-is-safe.js';
 
-/** Where a run has to stop, and why. */
+/** The step at which a run halts, and the cause. */
 interface Stuck {
   readonly subject: Subject;
   readonly step: StepName;
@@ -15,22 +15,22 @@ interface Stuck {
   readonly evidence: readonly Verdict[];
 }
 
-/** A halt with everything an operator needs: evidence, what is safe meanwhile, what to do next. */
+/** Builds a halt for the operator, with the evidence, the current state of the data, and the commands to run next. */
 export function haltFor(situation: Situation, stuck: Stuck): Halt {
   return { ...stuck, safe: whatIsSafe(situation, stuck.subject), next: whatIsNext(situation, stuck) };
 }
 
-/** Steps that tell whether the image is any good: the first node to halt in one of them has most likely met a bad one. */
+/** The steps that test the image. If the first node halts in one of them, the image is probably bad. */
 const trialSteps: ReadonlySet<StepName> = new Set<StepName>(['start-service', 'prove']);
 
-/** The command that helps most likely comes first. */
+/** The commands to suggest after a halt, most likely remedy first. */
 function whatIsNext(situation: Situation, { subject, step }: Stuck): readonly NextCommand[] {
   const { plan, progress } = situation;
   const resume: NextCommand = {
     command: 'resume',
     when: 'once the cause is fixed: the run resumes where it stopped',
   };
-  // One that fails to convert its data goes back to it by itself.
+  // A member whose conversion fails reverts its data by itself, so that step may be aborted.
   const half = halfConverted(situation);
   if (step !== 'convert-data' && half !== null)
     return subject === half ? [resume] : [resume, abortWithout(subject)];
@@ -44,16 +44,16 @@ function whatIsNext(situation: Situation, { subject, step }: Stuck): readonly Ne
     when: 'to end the run here and go back to the previous image by a new plan',
   };
   if (stage === 'before') return [resume, abort];
-  // There is nothing to go back from, and the node needs no other plan.
+  // The node is already on its old root volume, so it needs no rollback plan.
   if (stage === 'proven' && root?.course === 'back')
     return [{ ...resume, when: `once the cause is fixed: ${subject} gets the new root once more` }, abort];
   const isCanary = plan.moves.some((move) => move.canary && move.node === subject);
-  // Whoever resumes with a bad image waits for the same halt again. A rollback is left as it is, and a new cluster has no way back.
+  // Resuming with a bad image would halt again, so suggest a rollback first. That does not apply to a rollback or a new cluster.
   const isOnTrial = isCanary && trialSteps.has(step) && plan.forms === 'no' && plan.intent === 'upgrade';
   return isOnTrial ? [rollback, resume, abort] : [resume, abort, rollback];
 }
 
-/** Where a machine that is gone while members have unlike data cannot be replaced. */
+/** The suggestion for a node that lost its instance during a data conversion and cannot get a new one. */
 function abortWithout(node: string): NextCommand {
   const undo = 'sudo /usr/lib/moult/convert-data undo';
   return {
@@ -62,7 +62,7 @@ function abortWithout(node: string): NextCommand {
   };
 }
 
-/** What becomes of settings that the run has changed; nothing is said where it changed none. */
+/** A message suffix that says what an abort does to the guard. Empty if the run did not change it. */
 function guardAfterAbort(situation: Situation, step: StepName): string {
   if (guardFound(situation.progress) === null) return '';
   const out = nodesOut(situation);

@@ -1,19 +1,18 @@
 import { subjectOf } from '../journal/progress.js';
 import { nodesOut, type Situation } from './site.js';
 
-/** The first pause while a node is out, milliseconds; a look itself takes several times that. */
+/** The first polling interval while a node is down (ms). An observation itself takes several times as long. */
 const firstMs = 100;
 
 /**
- * A detach takes seconds, and nothing goes on until it is seen; what follows the attach, the machine does by itself. So this many pauses
- * are no longer than this, in milliseconds.
+ * Caps the first `pauses` polling intervals of a detach at `mostMs`. A detach takes seconds and blocks all progress, whereas the instance
+ * performs the steps after the attach by itself.
  */
 const detaching = { pauses: 30, mostMs: 200 };
 
 /**
- * How long to wait before the next look, after so many pauses in which nothing happened. While a node is out every
- * moment of it counts, and most of what is waited for has happened already and only has to be seen: then the first looks
- * follow each other closely. They soon come no more often than others, so that no API is flooded by what takes long.
+ * The delay (ms) before the next observation, after `pauses` observations without progress. While a node is down, polling starts fast,
+ * because the awaited change has usually happened already. It backs off to `pollMs` so that slow operations do not flood the API.
  */
 export function pauseMs(situation: Situation, pauses: number): number {
   const { pollMs } = situation.plan.settings;

@@ -5,23 +5,23 @@ import { answerOf } from '../model/health.js';
 import type { GuestSeen } from '../model/observation.js';
 import { guestOf, type NodeSite } from './site.js';
 
-/** The root volume of the node's instance, which it keeps; null when it has none, or none was seen. */
+/** The current root volume of the node's instance; null if it has none or none was observed. */
 export function rootVolume({ observation, move }: NodeSite): string | null {
   return observation.cloud.roots?.attached.find((one) => one.instance === move.from)?.volume ?? null;
 }
 
-/** Where the replacement of the node's root stands; undefined before it has begun. */
+/** The progress of the node's root volume replacement; undefined before it has begun. */
 export function rootProgress({ progress, subject }: NodeSite): RootProgress | undefined {
   return subjectOf(progress, subject).root;
 }
 
-/** Whether the node is on its way back to the root that it had. */
+/** Whether the node is being rolled back to its old root volume. */
 export function goesBack(here: NodeSite): boolean {
   const course = rootProgress(here)?.course ?? 'forth';
   return course !== 'forth';
 }
 
-/** What its machine says of itself, recently, and from the root volume that it has now; null when it is silent. */
+/** The status that the instance recently reported from its current root volume; null if it is unreachable. */
 export function rootGuest(here: NodeSite): Extract<GuestSeen['answer'], { kind: 'answered' }> | null {
   const guest = guestOf(here, here.move.from);
   const root = rootVolume(here);
@@ -33,11 +33,11 @@ export function emptyStartOf(here: NodeSite): string | null {
   const { root, stage } = subjectOf(here.progress, here.subject);
   // An old root may hold such files from long before this run.
   const isNewRoot = root?.course === 'forth' && root.now !== null;
-  // An earlier version of Moult may have proven the node regardless, and its member has served since.
+  // An earlier version of Moult may have accepted the node despite an empty start, and its member has served since.
   return isNewRoot && stage === 'out' ? (rootGuest(here)?.emptyStart ?? null) : null;
 }
 
-/** Whether the node's own member serves: not another one, that came up empty under its name. */
+/** Whether the node's original member is serving, as opposed to one that started empty under its name. */
 export function memberServes(here: NodeSite): boolean {
   const { observation, plan, move, node } = here;
   // An empty etcd member has the same id as the real one.
@@ -56,14 +56,14 @@ export function mayServeUnseen(here: NodeSite): boolean {
   return isSilent && guest.volume.kind === 'mounted' && guest.dataWritten !== 'no';
 }
 
-/** Whether another member responds. If none does, this node's silence may be a fault of the runner's own connection. */
+/** Whether another member responds. If none does, the fault may be in the runner's own connection. */
 export function reachesOthers({ plan, observation, subject }: NodeSite): boolean {
   const others = plan.nodes.filter(({ name }) => name !== subject);
   const responds = others.some(({ name }) => answerOf(observation, name, plan.settings.freshMs) !== null);
   return responds || others.length === 0;
 }
 
-/** The root volumes, snapshots and tasks of the nodes whose replacement is not finished: what a look has to ask for. */
+/** The root volumes, snapshots and tasks that an observation must cover: those of the nodes whose replacement is unfinished. */
 export function rootsInHand({ plan, subjects }: Progress): Omit<RootsAsked, 'instances'> {
   const inHand = Object.entries(subjects).filter(([, { steps }]) => steps['retire-old']?.kind !== 'passed');
   const open = inHand.map(([, subject]) => subject);
@@ -79,7 +79,7 @@ export function rootsInHand({ plan, subjects }: Progress): Omit<RootsAsked, 'ins
   };
 }
 
-/** The task that replaces a node's root, as the cloud's answer named it. */
+/** The id of the task that replaces a node's root volume, as recorded from the API response. */
 export function taskOf({ steps }: SubjectProgress): string | null {
   const state = steps['replace-root'];
   const task = state === undefined || state.kind === 'started' ? undefined : state.result['task'];

@@ -6,17 +6,17 @@ import { noEmptyStart } from './gates/root.js';
 import { movesOf, nodeSite, nodesOut, type Situation } from './site.js';
 
 /**
- * Whether a run may be left as it is by somebody who wants to stop. A node that is out is brought back first, as long as what
- * the run may still do can bring it back: a proof that waits for others would never come.
+ * Whether the run can stop now. A node that is down is finished first, unless it is only waiting for other members that this run cannot
+ * repair.
  */
 export function isSafePoint(situation: Situation): boolean {
-  // No quorum stands that a stop could leave short, and the nodes that were begun are healthy only together with the rest.
+  // A new cluster has no quorum to lose yet, and its nodes become healthy only together.
   if (situation.plan.forms === 'yes') return true;
   if (halfConverted(situation) !== null) return false;
   return nodesOut(situation).every((node) => waitsForOthers(situation, node));
 }
 
-/** A node that is a healthy voter again, and whose proof lacks another member, which this run may not touch meanwhile. */
+/** Whether a node is a healthy voter again, and its health check only waits for another member that the run may not touch. */
 function waitsForOthers(situation: Situation, node: string): boolean {
   const { plan, progress, observation } = situation;
   const move = movesOf(situation).find((one) => one.node === node);

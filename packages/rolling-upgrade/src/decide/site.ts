@@ -8,44 +8,44 @@ import type { Verdict } from '../journal/verdict.js';
 import type { Move, Plan } from '../plan/plan.js';
 import type { ServiceRules } from '../plan/service-rules.js';
 
-/** Everything a decision may rest on. */
+/** All the state that a decision may depend on. */
 export interface Situation {
   readonly plan: Plan;
   readonly progress: Progress;
   readonly observation: Observation;
-  /**
-   * Steps (see `keyOf`) whose effect was called since the observation was made: it is older than they are, and
-   * says nothing of what came of them.
-   */
+  /** The steps (see `keyOf`) whose call was made after this observation, which therefore cannot show their results. */
   readonly called?: ReadonlySet<string>;
-  /** The service's downgrade rules. Absent: no node returns to its old root after another version has written to its data. */
+  /**
+   * The service's downgrade rules. If omitted, a node is never rolled back to its old root volume after another version has written to its
+   * data.
+   */
   readonly rules?: Pick<ServiceRules, 'wayBack'>;
 }
 
-/** Names a step of a subject among all others. */
+/** A unique key for one step of one node, or of the cluster. */
 export function keyOf(subject: Subject, step: StepName): string {
   return `${subject} ${step}`;
 }
 
-/** A situation seen from one subject. */
+/** A situation, plus the node or cluster phase that is being decided. */
 export interface Site extends Situation {
   readonly subject: Subject;
 }
 
-/** A situation seen from one node. */
+/** A situation, plus the node that is being decided and its planned move. */
 export interface NodeSite extends Site {
   readonly move: Move;
   readonly node: NodeSpec;
-  /** The instance launched for this move in its current attempt; null before the launch is known to have happened. */
+  /** The instance launched in the current attempt; null until the launch is confirmed. */
   readonly replacement: string | null;
 }
 
-/** A gate watches; it never acts. */
+/** A condition on the observed state. It has no side effects. */
 export type Gate<Here> = (here: Here) => Verdict;
 
 /**
- * One step as data: what must hold before it acts, what it does, and what must be seen afterwards. A step whose
- * `after` holds already is not taken: that is how a run adopts what an earlier one did.
+ * The definition of a step: preconditions (`before`), an action, and postconditions (`after`). The action is skipped if the postconditions
+ * already hold, which lets a run reuse the work of an earlier one.
  */
 export interface Step<Here> {
   readonly name: StepName;
@@ -54,32 +54,25 @@ export interface Step<Here> {
   readonly act: (here: Here) => Effect | null;
   readonly after: readonly Gate<Here>[];
   /**
-   * `on-this-look`: the intention is recorded, then the call is made. `on-a-fresh-look`: everything is looked at once
-   * more in between, so that nothing but the lease check lies between the last look and the call. For what takes a
-   * voter away or cannot be undone.
+   * `on-this-look`: the intention is recorded, then the call is made. `on-a-fresh-look`: the cluster is observed again in between, so that
+   * only the lease check separates the last observation from the call. Used for calls that stop a voter or cannot be undone.
    */
   readonly acts: 'on-this-look' | 'on-a-fresh-look';
-  /**
-   * What tells that the effect has come about: a look that was begun after it was called, which is the rule, or already
-   * the call's own answer.
-   */
+  /** How success is confirmed: normally by an observation that began after the call, otherwise by the call's own response. */
   readonly shownBy: 'a-later-look' | 'its-answer';
-  /**
-   * The step after which this one may begin, beside those in between. Without it a step begins when all before it in the
-   * list have passed.
-   */
+  /** The step after which this one may begin, in parallel with those in between. By default a step waits for all earlier steps. */
   readonly begins?: StepName;
   /** Whether the step may run now although earlier steps have not passed. Its `before` gates still apply. */
   readonly beginsEarly?: (here: Here) => boolean;
-  /** What is journaled when the step passes, beside its sentence. */
+  /** Data to record in the journal when the step passes, in addition to its message. */
   readonly finds?: (here: Here) => Result;
-  /** What follows when the deadline is over: a step to go back to. Without it, or with any other verdict, the run halts. */
+  /** Called when the deadline expires. A `reopen` verdict repeats an earlier step; otherwise the run halts. */
   readonly late?: Gate<Here>;
-  /** `once`: one look is enough. `steadily`: several passes in a row over the bake time. */
+  /** `once`: one successful observation is enough. `steadily`: consecutive successes are required throughout the bake time. */
   readonly seen: 'once' | 'steadily';
 }
 
-/** The site of a node's move. */
+/** Builds the context in which a node's gates and steps are evaluated. */
 export function nodeSite(situation: Situation, move: Move): NodeSite {
   const node = situation.plan.nodes.find((one) => one.name === move.node);
   if (node === undefined) throw new Error(`The plan moves ${move.node}, which it does not describe.`);
@@ -92,7 +85,7 @@ export function nodeSite(situation: Situation, move: Move): NodeSite {
   };
 }
 
-/** The plan's moves, and those of nodes that lost their machine since, while the data was converted: no plan could know of them. */
+/** The plan's moves, plus an unplanned one for each node that lost its instance during the data conversion. */
 export function movesOf({ plan, progress }: Pick<Situation, 'plan' | 'progress'>): readonly Move[] {
   const planned = new Set(plan.moves.map(({ node }) => node));
   const lost = plan.nodes.filter(
@@ -101,7 +94,7 @@ export function movesOf({ plan, progress }: Pick<Situation, 'plan' | 'progress'>
   return [...plan.moves, ...lost.map(({ name }) => moveOf(plan, name))];
 }
 
-/** The move of a node; of one that the plan leaves alone, that it comes back as it is. */
+/** A node's planned move. For a node outside the plan, a move that restores it unchanged. */
 export function moveOf(plan: Plan, node: string): Move {
   const back: Move = { node, place: 'follower', because: '', from: null, change: 'return', canary: false };
   return plan.moves.find((move) => move.node === node) ?? back;
@@ -119,19 +112,19 @@ export function nodesOut(situation: Pick<Situation, 'plan' | 'progress'>): reado
     .filter((node) => subjectOf(situation.progress, node).stage === 'out');
 }
 
-/** The nodes whose replacement has begun and is not finished: their instances are asked, and no others are bothered. */
+/** The nodes whose replacement is in progress. Only their instances are queried. */
 export function nodesInHand({ subjects }: Progress): ReadonlySet<string> {
   const begun = Object.entries(subjects).filter(([, { steps }]) => steps['retire-old']?.kind !== 'passed');
   return new Set(begun.map(([subject]) => subject));
 }
 
-/** So many nodes are shown before they are in hand: the next in turn, and the one after it, since a leader lets others go first. */
+/** How many waiting nodes are observed before their turn: the next one, and the one after it in case the next is the leader. */
 const shownAhead = 2;
 
 /**
- * The nodes whose instances and volumes a look shows: those in hand, and whose turn may come on this look. So a look costs the same in a
- * large cluster as in a small one. Undefined: all, because a step may be about any of them, or because none is left: an observer may take an
- * empty list for everything.
+ * The nodes whose instances and volumes an observation must cover: those in progress and those that may start next. This keeps the cost of
+ * an observation independent of the cluster size. Undefined means all nodes: either a step may concern any of them, or none is left (an
+ * observer may treat an empty list as no filter).
  */
 export function nodesToShow(progress: Progress): readonly string[] | undefined {
   const { plan, subjects } = progress;
@@ -143,7 +136,7 @@ export function nodesToShow(progress: Progress): readonly string[] | undefined {
   return shown.length === 0 ? undefined : shown;
 }
 
-/** The instance a node's launch gave back. */
+/** The id of the instance that was launched for a node, or null. */
 export function replacementOf(progress: Progress, node: string): string | null {
   const launch = subjectOf(progress, node).steps.launch;
   if (launch === undefined || launch.kind === 'started') return null;
@@ -151,13 +144,13 @@ export function replacementOf(progress: Progress, node: string): string | null {
   return typeof instance === 'string' ? instance : null;
 }
 
-/** The node's instances other than its replacement that are not gone. One that is shutting down still runs. */
+/** The node's instances that are not terminated, except its replacement. One that is shutting down may still be running. */
 export function lingering({ observation, node, replacement }: NodeSite): readonly InstanceSeen[] {
   const all = groupByNode(observation.cloud.instances).get(node.name) ?? [];
   return all.filter((one) => one.id !== replacement && one.state !== 'terminated');
 }
 
-/** The same without those whose end is under way: nothing more needs to be done about them. */
+/** The node's old instances that still have to be terminated. */
 export function othersOf(here: NodeSite): readonly InstanceSeen[] {
   return lingering(here).filter((one) => one.state !== 'shutting-down');
 }
@@ -167,7 +160,7 @@ export function unfinished(situation: Situation): readonly Move[] {
   return movesOf(situation).filter((move) => !hasPassed(situation.progress, move.node, 'retire-old'));
 }
 
-/** Members the cluster should have now: nodes that join count from the moment they are put in. */
+/** The members that the cluster should have now. A joining node counts once its service is being started. */
 export function expectedMembers({ plan, progress }: Situation): readonly string[] {
   if (plan.forms === 'yes') return plan.nodes.map((node) => node.name);
   const pending = new Set(
@@ -178,7 +171,10 @@ export function expectedMembers({ plan, progress }: Situation): readonly string[
   return plan.nodes.map((node) => node.name).filter((name) => !pending.has(name));
 }
 
-/** Members whose health no gate waits for: those that were unhealthy when the plan was made, until their turn, and those that a wave has out. */
+/**
+ * The members that are exempt from health gates: those that were unhealthy at planning time, until they are replaced, and those that the
+ * current wave has taken down.
+ */
 export function excused({ plan, progress }: Situation): ReadonlySet<string> {
   const waiting = plan.moves.filter(
     (move) => move.place === 'unhealthy' && subjectOf(progress, move.node).stage !== 'proven',
@@ -189,12 +185,12 @@ export function excused({ plan, progress }: Situation): ReadonlySet<string> {
   return new Set([...[...waiting, ...inWave].map((move) => move.node), ...(plan.excused ?? [])]);
 }
 
-/** The subject a step belongs to when a gate at `here` sends the run back to it. */
+/** The subject under which a repeated step is recorded: the opening phase for `set-guard`, otherwise the current one. */
 export function ownerOf(step: StepName, here: Subject): Subject {
   return step === 'set-guard' ? opening : here;
 }
 
-/** What an instance, the replacement unless another is named, says of itself, recently; null when it is silent. */
+/** The status that an instance (by default the replacement) recently reported; null if it is unreachable. */
 export function guestOf(
   { observation, plan, replacement }: NodeSite,
   instance: string | null = replacement,

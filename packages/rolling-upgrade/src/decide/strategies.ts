@@ -29,8 +29,8 @@ import {
 } from './steps/root.js';
 
 /**
- * How one node is replaced, as data. A node that does not exist yet takes the same steps: those that find nothing to
- * take down, detach or end pass at once.
+ * The steps that replace one node, by strategy. A new node takes the same steps; those with nothing to stop, detach or terminate pass
+ * immediately.
  */
 export const strategies: Readonly<Record<StrategyName, readonly Step<NodeSite>[]>> = {
   swap: [
@@ -50,45 +50,40 @@ export const strategies: Readonly<Record<StrategyName, readonly Step<NodeSite>[]
   ],
 };
 
-/**
- * The address goes its own way beside the volume: neither needs the other before the service starts, and each takes
- * seconds to arrive.
- */
+/** Lets a step run in parallel from `after` on. The address and the volume move independently, and each takes seconds. */
 function beginning(after: StepName, step: Step<NodeSite>): Step<NodeSite> {
   return { ...step, begins: after };
 }
 
-/**
- * How a node gets another machine on its volume whose machine is gone. It is out already: there is nothing to stop, to save or to hand over.
- */
+/** The steps that give a node a new instance after it lost its own. The node is already down, so there is nothing to stop, save or transfer. */
 export const returningSteps: readonly Step<NodeSite>[] = [
   { ...takeDownService, before: [], act: () => null },
   ...[launch, testReplacement, saveSnapshot, handOver, detachVolume, snapshotVolume, attachVolume],
   ...[mountVolume, beginning('take-down', moveAddress), startService],
 ];
 
-/** Sends a node whose machine is gone back to `step`: what was done since counts no more. */
+/** A step that restarts the recovery of a node from `step`, because the node has lost its instance. */
 export function backTo(step: StepName): Step<NodeSite> {
   const gone: Gate<NodeSite> = ({ node }) =>
     reopen('machine-lives', step, `the machine of ${node.name} is gone`);
   return { ...startService, before: [], act: () => null, after: [gone] };
 }
 
-/** The step of a swap that may not be taken ahead of the node's turn, nor any after it. */
+/** The first step of `swap` that may not run before the node's turn. */
 export const aheadUntil = 'save-snapshot';
 
-/** What is done to the cluster as a whole before the first node. */
+/** The cluster-wide steps before the first node. */
 export function openingSteps({ conversion }: Plan): readonly Step<Site>[] {
-  // The guard comes last: where it is set once more, everything recorded after it is done again.
+  // The guard comes last, because repeating a step also repeats all steps recorded after it.
   return conversion?.way === 'back' ? [restoreData, snapshotLeft, setGuard] : [setGuard];
 }
 
-/** What is done to the cluster as a whole after the last node. */
+/** The cluster-wide steps after the last node. */
 export function closingSteps({ conversion }: Plan): readonly Step<Site>[] {
   return conversion?.way === 'forth'
     ? [checkData, convertData, copyData, snapshotLeft, restoreGuard]
     : [restoreGuard];
 }
 
-/** The same after an abort. */
+/** The cluster-wide steps that end an aborted run. */
 export const abortingSteps: readonly Step<Site>[] = [removeUnused, restoreGuard];

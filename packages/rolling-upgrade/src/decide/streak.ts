@@ -3,9 +3,8 @@ import type { Move, Plan } from '../plan/plan.js';
 import type { Streak } from './decision.js';
 
 /**
- * Counts a look: a pass lengthens the streak, anything else ends it. The same look is never counted twice. After a gap
- * counting begins anew: a runner that slept does not know what it slept through. Two looks may fail to come in time,
- * no more.
+ * Updates a count of consecutive successful observations. A failure resets it, and no observation is counted twice. A gap of more than two
+ * observations also resets it, because a suspended runner cannot know what happened meanwhile.
  */
 export function advanceStreak(
   streak: Streak | undefined,
@@ -19,8 +18,8 @@ export function advanceStreak(
 }
 
 /**
- * Long enough and often enough: K passes in a row, over the whole bake time, longer for the canary. A cluster that is just
- * formed has nothing to lose and no image to go back to: there the passes alone count.
+ * Whether a node has passed enough consecutive observations over its whole bake time, which is longer for the canary. A new cluster has no
+ * data to lose and no image to roll back to, so it needs no bake time.
  */
 export function isSteady({ settings, forms }: Plan, move: Move | null, streak: Streak | null): boolean {
   if (streak === null) return false;

@@ -8,7 +8,7 @@ import { strategies } from './strategies.js';
 import { unfenced } from './gates/fenced.js';
 import { whatIsSafe } from './what-is-safe.js';
 
-/** What a halt at each step of the first node says is safe, one line a step. */
+/** The safety notes of a halt at each step of the first node, one line per step. */
 async function saidAt(strategy: StrategyName): Promise<string> {
   const lines: string[] = [];
   for (const { name } of strategies[strategy])
@@ -16,7 +16,7 @@ async function saidAt(strategy: StrategyName): Promise<string> {
   return `${lines.join('\n')}\n`;
 }
 
-/** The sentences, each compared with what was seen of the node's instances. */
+/** The safety notes of a halt at `step`, checked against the observed state of the node's instances. */
 async function said(strategy: StrategyName, step: StepName): Promise<readonly string[]> {
   const at = await atStep(step, { strategy });
   const situation = { plan: at.plan, progress: at.progress, observation: at.observation };
@@ -33,14 +33,14 @@ async function said(strategy: StrategyName, step: StepName): Promise<readonly st
 }
 
 test.each(strategyNames)(
-  'a halt at any step of a %s says what is true of the node',
+  'a halt at any step of a %s describes the node correctly',
   { timeout: 60_000 },
   async (strategy) => {
     await expect(await saidAt(strategy)).toMatchFileSnapshot(`__golden__/safe-at-a-halt-${strategy}.txt`);
   },
 );
 
-test('a node that was replaced, and whose old instance cannot be ended, is not called untouched', async () => {
+test('a replaced node whose old instance cannot be terminated is not reported as untouched', async () => {
   const at = await atStep('retire-old');
   const [sentence] = whatIsSafe(at, 'kv-1');
   expect(sentence).toBe('kv-1 was replaced and is a healthy voter again.');
@@ -49,7 +49,7 @@ test('a node that was replaced, and whose old instance cannot be ended, is not c
   expect(whatIsSafe({ ...at, observation: seen }, 'kv-1')[0]).toContain('is not one now');
 });
 
-test('a halt at the end of a run does not say that no node is out while one is', async () => {
+test('a halt at the end of a run reports a node that is still down', async () => {
   const at = await atStep('prove');
   expect(whatIsSafe(at, 'cluster.closing')).toEqual(['kv-1 is in hand and a healthy voter.']);
   const seen = structuredClone(at.observation) as Writable<Observation>;
@@ -59,7 +59,7 @@ test('a halt at the end of a run does not say that no node is out while one is',
   ]);
 });
 
-test('how long a node may be out is said only while one is', async () => {
+test("the limit on a node's absence is mentioned only while a node is down", async () => {
   const longAbsence = 'A member that is out for 72 hours loses its vote.';
   const at = await atStep('attach-volume');
   const plan = { ...at.plan, service: { ...at.plan.service, longAbsence } };

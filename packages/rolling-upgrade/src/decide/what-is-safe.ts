@@ -8,12 +8,12 @@ import { halfConverted } from './data-site.js';
 import { unfenced } from './gates/fenced.js';
 import { lingering, movesOf, nodeSite, nodesOut, replacementOf, type Situation } from './site.js';
 
-/** What an operator may rely on while a run is halted, by what was seen and by how far the node's replacement has come. */
+/** The safety notes of a halt: where the node's data is and which instances exist, based on the last observation and the journal. */
 export function whatIsSafe(situation: Situation, subject: Subject): readonly string[] {
   return [...ofNodes(situation, subject), ...ofData(situation), ...limitOfAbsence(situation)];
 }
 
-/** Where some members have other data than the rest. */
+/** The safety note for a partly done data conversion. */
 function ofData(situation: Situation): readonly string[] {
   const half = halfConverted(situation);
   if (half === null) return [];
@@ -26,7 +26,7 @@ function ofData(situation: Situation): readonly string[] {
   ];
 }
 
-/** How long the service puts up with a node that is out. */
+/** The service's warning about how long a node may stay down, if one is down. */
 function limitOfAbsence(situation: Situation): readonly string[] {
   const { plan, observation } = situation;
   const { longAbsence } = plan.service;
@@ -83,7 +83,10 @@ function ofNode(situation: Situation, node: NodeSpec, move: Move): readonly stri
   }
 }
 
-/** The instances of a node: the old ones, and whether they can write, and its replacement. Of one that keeps its instance, its roots. */
+/**
+ * Describes a node's replacement, and its old instances and whether they can write. Under `replace-root-volume`, describes its root
+ * volumes.
+ */
 function instancesOf(situation: Situation, move: Move): readonly string[] {
   if (situation.plan.strategy === 'replace-root-volume') return oldRootOf(situation, move);
   const here = nodeSite(situation, move);
@@ -104,7 +107,7 @@ function cameBack({ progress }: Situation, node: string): string {
   return root === undefined || root.course === 'forth' ? 'was replaced and' : 'went back to its old root and';
 }
 
-/** The root volume that the node had, and what holds it. */
+/** Describes the node's old root volume and its snapshot. */
 function oldRootOf({ progress, observation }: Situation, { node, from }: Move): readonly string[] {
   const { root } = subjectOf(progress, node);
   if (root?.old == null) return [];

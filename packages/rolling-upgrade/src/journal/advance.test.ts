@@ -28,7 +28,7 @@ describe('a journal', () => {
     expect(() => replay(nothingYet, [{ ...first, fact }])).toThrow('its hash');
   });
 
-  test('folds up to the same progress however it is cut', async () => {
+  test('replays to the same progress however it is split', async () => {
     const entries = await journal();
     const whole = replay(nothingYet, entries);
     expect(whole.phase).toEqual({ kind: 'finished', outcome: 'done', left: [] });
@@ -40,7 +40,7 @@ describe('a journal', () => {
     );
   });
 
-  test('is refused with any one entry left out, doubled or swapped', async () => {
+  test('is refused if any entry is missing, duplicated or reordered', async () => {
     const entries = await journal();
     for (let at = 0; at < entries.length - 1; at += 1) {
       const [here, there] = [entries[at], entries[at + 1]];
@@ -53,7 +53,7 @@ describe('a journal', () => {
     }
   });
 
-  test('takes step facts from the attached runner only', async () => {
+  test('accepts step facts only from the attached runner', async () => {
     const progress = await underway(2);
     const fact: Fact = { kind: 'step-started', subject: 'cluster.opening', step: 'set-guard' };
     expect(() => advance(progress, next(progress, fact, 'runner-0'))).toThrow(
@@ -62,7 +62,7 @@ describe('a journal', () => {
     expect(advance(progress, next(progress, fact)).next).toBe(3);
   });
 
-  test('takes no runner whose lease is older than the attached one’s', async () => {
+  test('rejects a runner whose lease is older than the attached runner’s', async () => {
     const progress = await underway(2);
     expect(() =>
       advance(progress, next(progress, { kind: 'runner-attached', epoch: 1 }, 'runner-0')),
@@ -72,7 +72,7 @@ describe('a journal', () => {
     ).toBe('runner-2');
   });
 
-  test('takes no outcome without an intention, and none of another attempt', async () => {
+  test('rejects an outcome without an intention, or of another attempt', async () => {
     const progress = await underway(3);
     const at = { subject: 'cluster.opening', step: 'set-guard' } as const;
     expect(() =>
@@ -83,7 +83,7 @@ describe('a journal', () => {
     expect(() => advance(progress, next(progress, intended))).toThrow('is in attempt 1');
   });
 
-  test('goes on only after a halt was resumed, and ends only once', async () => {
+  test('continues after a halt only once resumed, and finishes only once', async () => {
     const progress = await underway(3);
     const halt = { subject: 'kv-1', step: 'launch', because: 'x', evidence: [], safe: [], next: [] } as const;
     const halted = advance(progress, next(progress, { kind: 'halted', halt }));
@@ -98,7 +98,7 @@ describe('a journal', () => {
     );
   });
 
-  test('survives the way through its text, and names the field that is wrong', async () => {
+  test('round-trips through its text form, and names an invalid field', async () => {
     for (const entry of await journal()) expect(parseEntry(JSON.stringify(entry))).toEqual(entry);
     expect(() => parseEntry('{"seq":-1}')).toThrow('seq');
     expect(() => parseEntry('nonsense')).toThrow('A journal entry is not JSON');

@@ -12,15 +12,15 @@ type Transition<Kind extends Fact['kind']> = (
   entry: Entry,
 ) => Progress;
 
-/** What each fact does, and when it is legal. */
+/** How each kind of fact changes the progress, and when it is valid. */
 const transitions: { readonly [Kind in Fact['kind']]: Transition<Kind> } = {
   'plan-accepted': (progress, { plan }, entry) => {
-    // What is run is what was approved, to the letter: also when a journal was edited by hand.
+    // Only the exact plan that was approved may run, even if the journal was edited manually.
     if (!isSealed(plan)) throw new IllegalFact(entry, 'the plan is not the one its hash was made of');
     return { ...progress, plan, acceptedAt: entry.at };
   },
   'runner-attached': (progress, { epoch }, entry) => {
-    // Epochs grow with every new holder of the lease: an older one writing now has been overtaken.
+    // Each new lease holder has a higher epoch, so a lower one belongs to a runner that has lost the lease.
     if (epoch <= (progress.runner?.epoch ?? 0))
       throw new IllegalFact(entry, 'a later runner attached already');
     return { ...progress, runner: { by: entry.by, epoch }, attachedAt: entry.at };
@@ -38,7 +38,7 @@ const transitions: { readonly [Kind in Fact['kind']]: Transition<Kind> } = {
   finished: nextPhase,
 };
 
-/** Facts that only the attached runner may record; the others are an operator's, or attach a runner. */
+/** Facts that only the attached runner may record. The others come from an operator, or attach a runner. */
 const byRunner: ReadonlySet<Fact['kind']> = new Set<Fact['kind']>([
   'step-started',
   'effect-intended',
@@ -51,8 +51,8 @@ const byRunner: ReadonlySet<Fact['kind']> = new Set<Fact['kind']>([
 ]);
 
 /**
- * The legal transitions, written once: used before a fact is recorded and again when it is replayed.
- * @throws {IllegalFact} when the fact cannot follow what came before.
+ * Applies one journal entry to the progress. The same function validates a fact before it is recorded and when it is replayed.
+ * @throws {IllegalFact} if the fact is not valid after the preceding entries.
  */
 export function advance(progress: Progress, entry: Entry): Progress {
   const { fact } = entry;
@@ -73,7 +73,7 @@ export function advance(progress: Progress, entry: Entry): Progress {
   return checksAfter(transition({ ...progress, next: progress.next + 1 }, fact, entry), entry);
 }
 
-/** Folds a journal up. The only way to resume, so it is the way every run begins. */
+/** Replays journal entries into a run's progress. Every run starts this way, so resuming needs no separate code path. */
 export function replay(from: Progress, entries: readonly Entry[]): Progress {
   return entries.reduce(advance, from);
 }

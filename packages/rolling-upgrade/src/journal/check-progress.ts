@@ -19,9 +19,9 @@ export function checked(
   return hasBlocked ? { ...next, resumedAt: entry.at } : next;
 }
 
-/** Applies the effect of any other entry on the checks. */
+/** Updates the state of the checks for an entry that is not a check result. */
 export function checksAfter(progress: Progress, { fact, by, at }: Entry): Progress {
-  // A result from before a node was begun may be hours old when another runner continues.
+  // Discard results for nodes that have not started, because they may be hours old when another runner continues.
   if (fact.kind === 'runner-attached') {
     const stops =
       progress.phase.kind === 'halted' || progress.phase.kind === 'paused' ? [] : (['run-halt'] as const);

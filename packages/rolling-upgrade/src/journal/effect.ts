@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** What a new root volume is made of. */
+/** The source from which a new root volume is created. */
 export type RootSource =
   | { readonly kind: 'image'; readonly image: string }
   | { readonly kind: 'snapshot'; readonly snapshot: string }
@@ -8,8 +8,8 @@ export type RootSource =
   | { readonly kind: 'volume'; readonly volume: string };
 
 /**
- * A change to the world, as data. Every one is idempotent: doing it again, or finding it done, is the same. `root` names the root
- * volume that the instance runs from, only where a strategy replaces root volumes: host keys are pinned per root then.
+ * A change to the infrastructure or the service, as plain data. Every effect is idempotent. `root` names the instance's current root
+ * volume, and is set only under `replace-root-volume`, where SSH host keys are pinned per root volume.
  */
 export type Effect =
   | {
@@ -19,7 +19,7 @@ export type Effect =
       readonly image: string;
       readonly template: string;
       readonly templateVersion: number;
-      /** Asked for by name; absent: the template's, or what the node's machine before it was changed to. */
+      /** Set if requested explicitly. Defaults to the template's type, or to the type that the node's previous instance was resized to. */
       readonly instanceType?: string;
     }
   | {
@@ -37,7 +37,7 @@ export type Effect =
       readonly kind: 'snapshot-volume';
       readonly volume: string;
       readonly plan: string;
-      /** Asks for a new snapshot, although the volume may have one of this plan from before. */
+      /** Requests a new snapshot even if the volume already has one for this plan. */
       readonly per?: 'attempt';
     }
   | { readonly kind: 'attach-volume'; readonly volume: string; readonly instance: string }
@@ -66,7 +66,7 @@ export type Effect =
   | {
       readonly kind: 'replace-root';
       readonly instance: string;
-      /** The root volume that goes, and is kept. Absent: the instance has none. */
+      /** The root volume to replace, which is kept. Omitted if the instance has none. */
       readonly volume?: string;
       readonly by: RootSource;
     }
@@ -77,9 +77,9 @@ export type Effect =
       readonly act: 'check' | 'convert' | 'copy' | 'restore';
       readonly instance: string;
       readonly node: string;
-      /** The version that the data is to be of afterwards. */
+      /** The version that the data should have afterwards. */
       readonly version: string;
-      /** The nodes whose turn comes after this one. */
+      /** The nodes to process after this one. */
       readonly then: readonly string[];
     }
   | { readonly kind: 'rebuild-member'; readonly instance: string; readonly node: string }
@@ -88,14 +88,14 @@ export type Effect =
   | { readonly kind: 'set-guard'; readonly found: Readonly<Record<string, string>> }
   | { readonly kind: 'restore-guard'; readonly settings: Readonly<Record<string, string>> };
 
-/** What an effect gave back, to be journaled: an instance id, a snapshot's index. Small, and never a secret. */
+/** The journaled result of an effect, such as an instance id or a snapshot's index. It must be small, and contain no secret. */
 export type Result = Readonly<Record<string, string | number>>;
 
 const id = z.string().min(1);
 const root = id.exactOptional();
 const settings = z.record(z.string(), z.string());
 
-/** Reads an effect from a journal. */
+/** Validates an {@link Effect} from a journal. */
 export const effectSchema: z.ZodType<Effect> = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('launch'),
@@ -167,5 +167,5 @@ export const effectSchema: z.ZodType<Effect> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('restore-guard'), settings }),
 ]);
 
-/** Reads a result from a journal. */
+/** Validates a {@link Result} from a journal. */
 export const resultSchema: z.ZodType<Result> = z.record(z.string(), z.union([z.string(), z.number()]));

@@ -10,16 +10,16 @@ interface At {
   readonly step: StepName;
 }
 
-/** Something that happened, in the past tense. Facts are only ever appended. */
+/** An event in a run's journal. Facts are only appended, never changed. */
 export type Fact =
   | { readonly kind: 'plan-accepted'; readonly plan: Plan }
   | { readonly kind: 'runner-attached'; readonly epoch: number }
   | ({ readonly kind: 'step-started' } & At)
   | ({ readonly kind: 'effect-intended'; readonly attempt: number; readonly effect: Effect } & At)
   | ({ readonly kind: 'effect-done'; readonly attempt: number; readonly result: Result } & At)
-  /** `result`: what was seen on passing that later steps and later runs need. */
+  /** `result`: data observed when the step passed, which later steps and runs need. */
   | ({ readonly kind: 'step-passed'; readonly says: string; readonly result?: Result } & At)
-  /** `retry`: `replace-root` is taken again with the plan's snapshot, and the node does not turn back. */
+  /** `retry`: `replace-root` is repeated with the plan's snapshot, instead of rolling the node back. */
   | ({
       readonly kind: 'step-reopened';
       readonly attempt: number;
@@ -40,7 +40,7 @@ export type Fact =
   | { readonly kind: 'aborted'; readonly because: string }
   | { readonly kind: 'finished'; readonly outcome: 'done' | 'aborted'; readonly left: readonly string[] };
 
-/** One line of the journal. `seq` starts at 0 and has no gaps; `id` tells an author its own line from another's. */
+/** One journal entry. `seq` starts at 0 and has no gaps; `id` lets a writer recognize its own entries. */
 export interface Entry {
   readonly seq: number;
   readonly id: string;
@@ -89,7 +89,7 @@ const factSchema: z.ZodType<Fact> = z.discriminatedUnion('kind', [
   }),
 ]);
 
-/** Reads one journal entry from outside. */
+/** Validates an {@link Entry}. */
 export const entrySchema: z.ZodType<Entry> = z.strictObject({
   seq: z.int().nonnegative(),
   id: z.string().min(1),

@@ -1,26 +1,25 @@
 import { closing, opening } from '../model/step-name.js';
 import { hasPassed, type Progress, subjectOf } from './progress.js';
 
-/** Settings of a service by name, as text. */
+/** A service's settings by name. */
 type Settings = Readonly<Record<string, string>>;
 
 /**
- * What a run has to put back in the end: the service's settings as it found them before it switched the guard on; where it
- * found the guard on because an aborted run had left it so, what that run had found. Null when nothing was changed.
+ * The service's settings from before the guard was enabled, which the run must restore at its end. If an aborted run left the guard on,
+ * these are the settings that run found. Null if nothing was changed.
  */
 export function guardFound(progress: Progress): Settings | null {
   const { steps, first } = subjectOf(progress, opening);
   const state = steps['set-guard'];
   const effect = state === undefined || state.kind === 'started' ? null : state.effect;
-  // Set again, or seen to be on after all: what counts is what was found the first time.
+  // If the step was repeated, only its first attempt saw the original settings.
   const earliest = first['set-guard'] ?? effect;
   return earliest?.kind === 'set-guard' ? earliest.found : (progress.plan?.guardLeft ?? null);
 }
 
 /**
- * What an aborted run leaves for the next one to put back, for its plan. The guard stays on while a node is out: without it the
- * service would drop that node from its members before anybody could bring it back. It stays on too where it could not be put
- * back. Null: nothing was left so. Pure.
+ * The settings that an aborted run leaves for the next plan to restore; null if there are none. The guard stays on while a node is down,
+ * because the service would otherwise remove that member. It also stays on if restoring the settings failed. Pure.
  */
 export function guardLeft(progress: Progress): Settings | null {
   const { phase } = progress;

@@ -3,13 +3,13 @@ import { type StepName, stepNames, type Subject } from '../model/step-name.js';
 import { type Verdict, verdictSchema } from './verdict.js';
 import { gateNames } from '../model/gate-name.js';
 
-/** What an operator may do next, as data; a CLI renders it in its own syntax. */
+/** A command that the operator may run next. A CLI renders it in its own syntax. */
 export interface NextCommand {
   readonly command: 'resume' | 'abort' | 'rollback';
   readonly when: string;
 }
 
-/** A stop that needs an operator: where, on what evidence, what is safe meanwhile, and what to do next. */
+/** A stop that needs an operator: the step, the cause and its evidence, notes on what is safe meanwhile, and the commands to run next. */
 export interface Halt {
   readonly subject: Subject;
   readonly step: StepName;
@@ -30,7 +30,7 @@ export function haltCause({ evidence }: Halt): HaltCause {
   return gateNames.some((gate) => gate === denial.on) ? 'check-failed' : 'call-refused';
 }
 
-/** Reads a halt from a journal. */
+/** Validates a {@link Halt} from a journal. */
 export const haltSchema: z.ZodType<Halt> = z.strictObject({
   subject: z.string(),
   step: z.enum(stepNames),

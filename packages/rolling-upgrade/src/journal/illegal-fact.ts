@@ -1,6 +1,6 @@
 import type { Entry } from './fact.js';
 
-/** Thrown when a journal says something that cannot have happened: it was damaged, or written by something else. */
+/** Thrown if a journal has an impossible sequence of entries, because it is corrupt or was written by another program. */
 export class IllegalFact extends Error {
   override readonly name = 'IllegalFact';
   readonly entry: Entry;

@@ -25,7 +25,7 @@ function entry(seq: number, by: string): Entry {
 
 for (const [where, make] of makers) {
   describe(`a journal ${where}`, () => {
-    test('gives a place to exactly one of many writers', async () => {
+    test('accepts exactly one of many concurrent appends', async () => {
       const journal = make('race');
       await journal.read(0);
       const writers = Array.from({ length: 20 }, (_, at) => `writer-${String(at)}`);
@@ -35,7 +35,7 @@ for (const [where, make] of makers) {
       expect((await journal.read(0)).map((one) => one.by)).toEqual([winner]);
     });
 
-    test('carries a run from its plan to its end', async () => {
+    test('stores a run from its plan to its end', async () => {
       const scenario = new Scenario({ seed: 2, nodes: 3 });
       const plan = await scenario.mustPlan('upgrade', '2');
       const hands = scenario.hands();
@@ -48,7 +48,7 @@ for (const [where, make] of makers) {
   });
 }
 
-test('an append whose answer is lost is recorded once', async () => {
+test('an append whose response is lost is recorded once', async () => {
   const scenario = new Scenario({ seed: 2, nodes: 3 });
   const plan = await scenario.mustPlan('upgrade', '2');
   const hands = scenario.hands();

@@ -3,20 +3,20 @@ import { errorMessage } from '../model/error-message.js';
 import { UnreadableDocument } from '../plan/json.js';
 import { type Entry, entrySchema } from './fact.js';
 
-/** Where facts become durable. One journal holds one run. */
+/** Durable, append-only storage for the facts of one run. */
 export interface Journal {
-  /** Every entry from `from` on, in order. */
+  /** Reads the entries whose `seq` is at least `from`, in order. */
   read(from: number): Promise<readonly Entry[]>;
   /**
-   * Appends on condition that no entry with this `seq` exists. `taken` means one does: perhaps this very entry, when
-   * an earlier answer was lost. Rejects when the outcome is unknown.
+   * Appends an entry unless one with its `seq` exists. `taken` means that one does, possibly this same entry if an earlier response was
+   * lost. Rejects if the outcome is unknown.
    */
   append(entry: Entry): Promise<'appended' | 'taken'>;
 }
 
 /**
- * Reads one entry from its stored text.
- * @throws {UnreadableDocument} naming the field that is wrong.
+ * Parses a stored journal entry.
+ * @throws {UnreadableDocument} naming the invalid field.
  */
 export function parseEntry(text: string): Entry {
   let raw: unknown;

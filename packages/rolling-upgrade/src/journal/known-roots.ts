@@ -3,13 +3,13 @@ import type { KnownRoot } from '../model/roots.js';
 import type { Move, Plan } from '../plan/plan.js';
 import { hasPassed, type Progress, subjectOf } from './progress.js';
 
-/** So many roots of a node that is done are remembered: the one that it has, and the one that it can go back to. */
+/** How many root volumes are remembered for a finished node: the current one, and the one to roll back to. */
 const remembered = 2;
 
 /**
- * The root volumes that the nodes have and had, by the journal of this run and by what its plan knew already: for the next plan,
- * also after an abort. What a node runs is told by this record and by the member's own version, never by the image that the cloud
- * shows. The newest of a node comes first. Pure.
+ * The current and previous root volumes of each node, newest first, according to this run's journal and plan. Pass them to the next plan,
+ * also after an abort. A node's image is determined from this record and the member's version, never from the image id that the cloud
+ * reports. Pure.
  */
 export function knownRoots(progress: Progress): readonly KnownRoot[] {
   const { plan } = progress;
@@ -17,7 +17,7 @@ export function knownRoots(progress: Progress): readonly KnownRoot[] {
   const all = [...plan.moves.flatMap((move) => rootsOf(progress, plan, move)), ...(plan.roots ?? [])];
   return [...groupBy(all, ({ node }) => node)].flatMap(([node, roots]) => {
     const distinct = roots.filter(({ volume }, at) => roots.findIndex((one) => one.volume === volume) === at);
-    // A node that was left half-way may have volumes to remove still.
+    // A partly replaced node may still have volumes to delete.
     const isDone = hasPassed(progress, node, 'retire-old');
     return isDone ? distinct.slice(0, remembered) : distinct;
   });

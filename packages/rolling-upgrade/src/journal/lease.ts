@@ -1,23 +1,23 @@
-/** A lease in hand. `epoch` grows with every new holder, so that an old one can be told from a new one. */
+/** A held lease. `epoch` increases with every new holder, and serves as a fencing token. */
 export interface Held {
   readonly holder: string;
   readonly epoch: number;
   readonly until: number;
 }
 
-/** Held, or who holds it instead. */
+/** The result of a lease operation: the lease, or its other holder. */
 export type LeaseAnswer =
   | { readonly kind: 'held'; readonly held: Held }
   | { readonly kind: 'taken'; readonly by: string; readonly until: number };
 
-/** Names the one runner that may act. Times are milliseconds of the store's clock or a clock close to it. */
+/** A lease that allows only one runner to act at a time. Times are in milliseconds, on the store's clock or one close to it. */
 export interface Lease {
-  /** Takes the lease when it is free or has run out; the epoch grows. A holder's name must be unique to one process. */
+  /** Acquires the lease if it is free or expired, and increments the epoch. A holder's name must be unique to one process. */
   acquire(holder: string, ms: number): Promise<LeaseAnswer>;
-  /** Extends it, if it is still this one. */
+  /** Extends the lease, if the caller still holds it. */
   renew(held: Held, ms: number): Promise<LeaseAnswer>;
-  /** Asks the store whether this very lease still stands. Called right before each mutating effect. */
+  /** Checks with the store that the caller still holds the lease. Called right before every effect. */
   check(held: Held): Promise<LeaseAnswer>;
-  /** Gives it back; a lease that is no longer ours is left alone. */
+  /** Releases the lease. Does nothing if another runner holds it. */
   release(held: Held): Promise<void>;
 }

@@ -4,7 +4,7 @@ import type { Phase, Progress, SubjectProgress } from './progress.js';
 
 type PhaseFact = Extract<Fact, { readonly kind: 'halted' | 'paused' | 'resumed' | 'aborted' | 'finished' }>;
 
-/** From which phases each of these facts may come. */
+/** The phases in which each of these facts is valid. */
 const legal: Readonly<Record<PhaseFact['kind'], readonly Phase['kind'][]>> = {
   halted: ['running', 'paused', 'aborting'],
   paused: ['running', 'paused'],
@@ -22,7 +22,7 @@ export function nextPhase(progress: Progress, fact: PhaseFact, entry: Entry): Pr
   return { ...progress, ...restarted, phase: phaseAfter(from, fact, entry), attachedAt: entry.at };
 }
 
-/** Whoever says to go on has mended the cause: what failed before it counts no more. */
+/** Resets the attempt limits, because an operator who resumes has fixed the cause. */
 function forgiven(subjects: Progress['subjects']): Progress['subjects'] {
   return Object.fromEntries(
     Object.entries(subjects).map(([name, subject]) => [
@@ -32,7 +32,7 @@ function forgiven(subjects: Progress['subjects']): Progress['subjects'] {
   );
 }
 
-/** A node that went back to its old root, and is well there, is to have the new one after all. */
+/** After a resume, a node that was rolled back and is healthy gets the new root volume again. */
 function triedAnew({ root, stage }: SubjectProgress): Pick<SubjectProgress, 'root'> {
   return root?.course === 'back' && stage === 'proven' ? { root: { ...root, course: 'anew' } } : {};
 }

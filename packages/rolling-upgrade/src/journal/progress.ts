@@ -5,37 +5,37 @@ import type { Effect, Result } from './effect.js';
 import type { Halt } from './halt.js';
 import type { RootProgress } from './root-progress.js';
 
-/** Where one step stands. Times are the journal's. */
+/** The state of one step. Times come from journal entries. */
 export type StepState =
   | { readonly kind: 'started'; readonly at: number }
   | {
       readonly kind: 'intended' | 'acted';
       readonly at: number;
-      /** When the step's last call was answered. Absent: none was. */
+      /** When the step's last call returned. Omitted if none has. */
       readonly answeredAt?: number;
       readonly effect: Effect;
       readonly result: Result;
     }
   | { readonly kind: 'passed'; readonly at: number; readonly effect: Effect | null; readonly result: Result };
 
-/** Whether a node is in the quorum as far as our own acts go: taken down (or never there), and proved since. */
+/** A node's stage in the run: not yet touched, down (stopped by the run, or still being created), or verified healthy again. */
 export type Stage = 'before' | 'out' | 'proven';
 
-/** Where one subject (a node, or an end of the run) stands. */
+/** The progress of one subject: a node, or the run's opening or closing phase. */
 export interface SubjectProgress {
   readonly stage: Stage;
   readonly steps: Readonly<Partial<Record<StepName, StepState>>>;
-  /** How often each step was taken; 1 unless it was reopened. A new attempt means new idempotency tokens. */
+  /** The attempt number of each step; 1 unless it was reopened. Each attempt has its own idempotency tokens. */
   readonly attempts: Readonly<Partial<Record<StepName, number>>>;
-  /** How many of them were made before an operator last said to go on: those do not count against the limit. */
+  /** The attempts made before the last resume, which do not count against the limit. */
   readonly forgiven: Readonly<Partial<Record<StepName, number>>>;
-  /** The first effect of each step that was reopened: what was found before the run changed it is written there. */
+  /** The first effect of each reopened step. It records the settings from before the run changed them. */
   readonly first: Readonly<Partial<Record<StepName, Effect>>>;
-  /** Only where the root volume of the node is replaced. */
+  /** Present only while or after the node's root volume is replaced. */
   readonly root?: RootProgress;
 }
 
-/** Whether the run goes on, and if not, why. */
+/** The state of the run as a whole. */
 export type Phase =
   | { readonly kind: 'running' }
   | { readonly kind: 'paused'; readonly because: string; readonly check?: PausingCheck }
@@ -52,20 +52,20 @@ export interface CheckState {
   readonly at: number;
 }
 
-/** The journal folded up: everything a runner needs to go on. */
+/** The state of a run, computed by replaying its journal. A runner needs nothing else to resume. */
 export interface Progress {
   readonly next: number;
   readonly plan: Plan | null;
-  /** When the plan was accepted: tells this run from another of the very same plan. */
+  /** When the plan was accepted. It distinguishes two runs of an identical plan. */
   readonly acceptedAt: number;
   readonly phase: Phase;
-  /** Who attached last; only that runner may go on. */
+  /** The runner that attached last. No other runner may continue. */
   readonly runner: { readonly by: string; readonly epoch: number } | null;
   /** When a runner last attached, or the phase last changed. */
   readonly attachedAt: number;
-  /** When an operator or a check last let the run continue, which restarts the deadlines. Absent: never. */
+  /** When an operator or a check last let the run continue, which restarts the deadlines. Omitted if that never happened. */
   readonly resumedAt?: number;
-  /** By `checkKey`. Absent until a check has a result. */
+  /** The state of each check, by `checkKey`. Omitted until a check has a result. */
   readonly checks?: Readonly<Record<string, CheckState>>;
   readonly subjects: Readonly<Record<Subject, SubjectProgress>>;
 }
@@ -83,12 +83,12 @@ export const nothingYet: Progress = {
 
 const untouched: SubjectProgress = { stage: 'before', steps: {}, attempts: {}, forgiven: {}, first: {} };
 
-/** Where a subject stands, also when nothing was done for it yet. */
+/** A subject's progress; the initial state if the journal does not mention it yet. */
 export function subjectOf(progress: Progress, subject: Subject): SubjectProgress {
   return progress.subjects[subject] ?? untouched;
 }
 
-/** The attempt a step is in. */
+/** The current attempt number of a step, starting at 1. */
 export function attemptOf(subject: SubjectProgress, step: StepName): number {
   return subject.attempts[step] ?? 1;
 }

@@ -1,19 +1,22 @@
 import type { Effect, Result } from './effect.js';
 import type { Fact } from './fact.js';
 
-/** Where the replacement of a node's root volume stands, folded from the journal. */
+/** The progress of a node's root volume replacement, computed from the journal. */
 export interface RootProgress {
-  /** `forth`: to what was planned. `back`: to the root that the node had. `anew`: it went back, and somebody said to go on. */
+  /**
+   * `forth`: moving to the planned root volume. `back`: rolling back to the old one. `anew`: rolled back, and an operator has resumed the
+   * run.
+   */
   readonly course: 'forth' | 'back' | 'anew';
-  /** Why it goes back. Absent while it does not. */
+  /** The reason for the rollback, if there is one. */
   readonly because?: string;
-  /** The root volume that the node had; null: it had none. */
+  /** The node's root volume before the run; null if it had none. */
   readonly old: string | null;
-  /** The newest snapshot of that volume; null: none is known to have been taken. */
+  /** The newest known snapshot of the old root volume, or null. */
   readonly snapshot: string | null;
-  /** The root volume since the last replacement passed; null before. */
+  /** The root volume after the last completed replacement; null until then. */
   readonly now: string | null;
-  /** The last root volume from which nothing answered. Absent: none. */
+  /** The last root volume that the node was rolled back from, which is treated as unbootable. */
   readonly mute?: string;
   /** Present once reattaching the old volume was tried. Later attempts use its snapshot. */
   readonly triedVolume?: true;
@@ -23,13 +26,13 @@ export interface RootProgress {
   readonly replaced: readonly string[];
 }
 
-/** A step's effect so far, and what is known of its result. */
+/** A step's latest effect, and its result so far. */
 interface Acted {
   readonly effect: Effect | null;
   readonly result: Result;
 }
 
-/** What a fact of a step makes of it. Strategies that replace no root volume never have any. Pure. */
+/** Applies a step's fact to the root volume progress. Always undefined for strategies that replace instances. Pure. */
 export function rootAfter(
   root: RootProgress | undefined,
   fact: Fact,
@@ -53,7 +56,7 @@ function reopened(
   return fact.step === 'save-snapshot' && root.course === 'anew' ? undefined : root;
 }
 
-/** A node that is on its way back already keeps the reason why it went. */
+/** Starts a rollback. If one is already in progress, its original reason is kept. */
 function backwards({ now, ...root }: RootProgress, because: string): RootProgress {
   return {
     ...root,

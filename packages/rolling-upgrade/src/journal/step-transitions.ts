@@ -14,13 +14,13 @@ import { rootAfter } from './root-progress.js';
 type FactOf<Kind extends Fact['kind']> = Extract<Fact, { readonly kind: Kind }>;
 type StepFact = Extract<Fact, { readonly step: StepName }>;
 
-/** A step begins; its deadline runs from here. */
+/** Records the start of a step, from which its deadline is measured. */
 export function stepStarted(progress: Progress, fact: FactOf<'step-started'>, entry: Entry): Progress {
   if (stateOf(progress, fact) !== undefined) throw illegal(entry, fact, 'has started already');
   return put(progress, fact, { kind: 'started', at: entry.at });
 }
 
-/** An effect is about to be called, and may have been from now on. A different effect may follow an undecided one. */
+/** Records that a call is about to be made, so from now on it may have happened. It may supersede an effect whose outcome is unknown. */
 export function effectIntended(progress: Progress, fact: FactOf<'effect-intended'>, entry: Entry): Progress {
   const before = stateOf(progress, fact);
   if (before === undefined || before.kind === 'passed') throw illegal(entry, fact, 'is not under way');
@@ -28,7 +28,7 @@ export function effectIntended(progress: Progress, fact: FactOf<'effect-intended
   return put(progress, fact, { ...before, kind: 'intended', effect: fact.effect, result: {} });
 }
 
-/** The effect's answer is known. */
+/** Records the result of a call. */
 export function effectDone(progress: Progress, fact: FactOf<'effect-done'>, entry: Entry): Progress {
   const before = stateOf(progress, fact);
   if (before?.kind !== 'intended') throw illegal(entry, fact, 'had no effect under way');
@@ -36,7 +36,7 @@ export function effectDone(progress: Progress, fact: FactOf<'effect-done'>, entr
   return put(progress, fact, { ...before, kind: 'acted', answeredAt: entry.at, result: fact.result });
 }
 
-/** Everything the step was for has been seen. */
+/** Records that all postconditions of a step were observed. */
 export function stepPassed(progress: Progress, fact: FactOf<'step-passed'>, entry: Entry): Progress {
   const before = stateOf(progress, fact);
   if (before === undefined || before.kind === 'passed') throw illegal(entry, fact, 'is not under way');
@@ -49,7 +49,7 @@ export function stepPassed(progress: Progress, fact: FactOf<'step-passed'>, entr
   });
 }
 
-/** Forgets a step and every step recorded after it; what they did is found again by looking, or done again. */
+/** Resets a step and every step recorded after it. Their results are then either observed again or redone. */
 export function stepReopened(progress: Progress, fact: FactOf<'step-reopened'>, entry: Entry): Progress {
   const subject = subjectOf(progress, fact.subject);
   const undone = subject.steps[fact.step];
@@ -78,8 +78,8 @@ function phaseAfterReopening({ phase }: Progress, step: StepName): Progress['pha
 }
 
 /**
- * What was proved was proved of something that has come undone since; not where only a step after the proof is taken again. A node
- * that went back to its old root is well as it was.
+ * Repeating a step before `prove` invalidates the health check; repeating a later one does not. A node that was rolled back to its old root
+ * volume is healthy, and starts over.
  */
 function stageAfterReopening({ stage, root, steps }: SubjectProgress, step: StepName): Stage {
   const names = Object.keys(steps);
@@ -88,8 +88,8 @@ function stageAfterReopening({ stage, root, steps }: SubjectProgress, step: Step
 }
 
 /**
- * A node that went back and is tried once more gets new snapshots and another task: under the tokens of before, the cloud would
- * hand out the old ones.
+ * When a rolled-back node is tried again, every step gets a new attempt number. With the old idempotency tokens, the cloud would return the
+ * old snapshots and task.
  */
 function attemptsAnew(subject: SubjectProgress, step: StepName): SubjectProgress['attempts'] {
   if (step !== 'save-snapshot' || subject.root?.course !== 'anew') return {};
@@ -117,7 +117,7 @@ function withSubject(progress: Progress, name: string, subject: SubjectProgress)
   return { ...progress, subjects: { ...progress.subjects, [name]: subject } };
 }
 
-/** A node counts as out from the moment its take-down was intended: the call may have been made. */
+/** A node counts as down as soon as its stop is recorded as intended, because the call may have been made. */
 function stageAfter(stage: Stage, fact: StepFact): Stage {
   if (fact.step === 'take-down' && (fact.kind === 'effect-intended' || fact.kind === 'step-passed'))
     return 'out';

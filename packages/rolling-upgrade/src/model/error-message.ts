@@ -1,4 +1,4 @@
-/** What went wrong, to be put in a sentence: anything may be thrown. Pure. */
+/** The message of any thrown value. Pure. */
 export function errorMessage(error: unknown): string {
   if (error instanceof Error) return error.message;
   return String(error);

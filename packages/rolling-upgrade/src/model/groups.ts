@@ -2,7 +2,7 @@ import { answerOf, isHealthyVoter } from './health.js';
 import { asSet } from './index-of.js';
 import type { Observation, ReplicaGroup } from './observation.js';
 
-/** The state of a replica group if some nodes do not count. */
+/** How many members of a replica group remain if some nodes are unavailable. */
 export interface GroupTally {
   readonly group: string;
   readonly left: number;
@@ -26,12 +26,12 @@ export function weakestGroup(
   return weakest;
 }
 
-/** Whether too few members are left. */
+/** Whether a replica group has fewer members left than it needs. */
 export function isShort(tally: GroupTally | null): tally is GroupTally {
   return tally !== null && tally.left < tally.needs;
 }
 
-/** `keyspace orders: 1 of 3 replicas left, 2 needed` */
+/** Formats a tally: `keyspace orders: 1 of 3 replicas left, 2 needed`. */
 export function describeTally({ group, left, of, needs }: GroupTally): string {
   return `${group}: ${String(left)} of ${String(of)} replicas left, ${String(needs)} needed`;
 }

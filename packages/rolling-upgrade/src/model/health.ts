@@ -2,20 +2,20 @@ import { asSet, byNode } from './index-of.js';
 import type { MemberAnswer, Observation } from './observation.js';
 import { quorumOf } from './quorum.js';
 
-/** What a member said of itself recently, or null: silence and old news are the same, and neither is health. */
+/** A member's own status, or null if it is unreachable or the status is older than `freshMs`. */
 export function answerOf(observation: Observation, node: string, freshMs: number): MemberAnswer | null {
   const seen = byNode(observation.service.members).get(node);
   if (seen === undefined || seen.answer.kind === 'silent') return null;
   return observation.at - seen.at > freshMs ? null : seen.answer;
 }
 
-/** A member counts only if it answered recently, calls itself healthy, and knows itself to be a voter. */
+/** Whether a member recently reported that it is healthy and a voter. */
 export function isHealthyVoter(observation: Observation, node: string, freshMs: number): boolean {
   const answer = answerOf(observation, node, freshMs);
   return answer !== null && answer.healthy && asSet(answer.voters).has(node);
 }
 
-/** The leader the healthy members name; null when they do not agree or nobody answers. */
+/** The leader according to the healthy members; null if they disagree or none responds. */
 export function leaderOf(observation: Observation, freshMs: number): string | null {
   let leader: string | null = null;
   for (const { answer, at } of observation.service.members) {
@@ -27,10 +27,10 @@ export function leaderOf(observation: Observation, freshMs: number): string | nu
   return leader;
 }
 
-/** What a gate reports instead of a count of healthy members while {@link isElecting} holds. */
+/** The message that a gate reports instead of a count of healthy members while {@link isElecting} holds. */
 export const electing = 'the cluster is electing a leader';
 
-/** Whether enough members respond to elect a leader, and none of them has one. With fewer, the quorum is lost: that is no election. */
+/** Whether an election is in progress: a quorum of members responds, and none has a leader. With fewer members, the quorum is lost instead. */
 export function isElecting(observation: Observation, freshMs: number): boolean {
   const { members } = observation.service;
   const answers = members

@@ -4,8 +4,8 @@ const indexes = new WeakMap<readonly object[], Map<string, unknown>>();
 const groups = new WeakMap<readonly object[], Map<string, unknown>>();
 
 /**
- * The rows of an observation by node, built once per array. Every gate looks nodes up, and a linear search in each
- * would make deciding quadratic in the size of the cluster.
+ * Indexes an observation's rows by node, cached per array. Every gate looks nodes up, and a linear search would make a decision quadratic
+ * in the cluster size.
  */
 export function byNode<Row extends { readonly node: string }>(
   rows: readonly Row[],
@@ -13,19 +13,19 @@ export function byNode<Row extends { readonly node: string }>(
   return index(rows, (row) => row.node);
 }
 
-/** The same by id. */
+/** Indexes rows by id, cached per array. */
 export function byId<Row extends { readonly id: string }>(rows: readonly Row[]): ReadonlyMap<string, Row> {
   return index(rows, (row) => row.id);
 }
 
-/** The same by instance. */
+/** Indexes rows by instance, cached per array. */
 export function byInstance<Row extends { readonly instance: string }>(
   rows: readonly Row[],
 ): ReadonlyMap<string, Row> {
   return index(rows, (row) => row.instance);
 }
 
-/** Rows of one node when there may be several. */
+/** Groups rows by node, cached per array. */
 export function groupByNode<Row extends { readonly node: string }>(
   rows: readonly Row[],
 ): ReadonlyMap<string, readonly Row[]> {

@@ -3,24 +3,27 @@ import type { RootsSeen } from './roots.js';
 /** Milliseconds since the epoch by the runner's clock. */
 export type Instant = number;
 
-/** What was seen of cloud, guests and service at one instant. Cloud reads may lag behind writes; guests and members answer for themselves. */
+/**
+ * The state of the cloud, the instances and the service at one time. Cloud reads are eventually consistent; instances and members are
+ * queried directly.
+ */
 export interface Observation {
   readonly at: Instant;
   readonly cloud: CloudSeen;
   readonly guests: readonly GuestSeen[];
   readonly service: ServiceSeen;
-  /** The nodes whose instances, volumes and snapshots were asked about. Absent: all. */
+  /** The nodes whose instances, volumes and snapshots were queried. Omitted if all were. */
   readonly shown?: readonly string[];
 }
 
-/** What the cloud's own API says. */
+/** The state that the cloud's API reports. */
 export interface CloudSeen {
   readonly instances: readonly InstanceSeen[];
   readonly volumes: readonly VolumeSeen[];
   readonly snapshots: readonly VolumeSnapshotSeen[];
-  /** When the credentials in use end; `never` for those that do not. */
+  /** When the credentials in use expire, or `never`. */
   readonly credentialsEnd: Instant | 'never';
-  /** What the port `Roots` saw. Absent: nobody asked, as the strategy replaces no root volumes. */
+  /** The observation of the `Roots` port. Present only under `replace-root-volume`. */
   readonly roots?: RootsSeen;
 }
 
@@ -32,24 +35,24 @@ export interface InstanceSeen {
   readonly templateVersion: number;
   readonly zone: string;
   readonly state: 'pending' | 'running' | 'stopping' | 'stopped' | 'shutting-down' | 'terminated';
-  /** Why it is in this state, in the cloud's words; absent where it gives none. */
+  /** The cloud's reason for the state, if it gives one. */
   readonly because?: string;
-  /** Volumes the cloud would delete together with the instance, or `unread`: not knowing is not safe. */
+  /** The volumes with DeleteOnTermination set, or `unread` if that is unknown, which is treated as unsafe. */
   readonly deletesOnTermination: readonly string[] | 'unread';
-  /** Whether the cloud refuses to end it; absent where nobody asked or nobody may. */
+  /** Termination protection. Omitted if it was not queried, or access was denied. */
   readonly protection?: 'on' | 'off';
-  /** Whether the cloud refuses to stop it, and with that to end it; absent likewise. */
+  /** Stop protection, which also prevents termination. Omitted if it was not queried, or access was denied. */
   readonly stopProtection?: 'on' | 'off';
-  /** What somebody set on it and the node's next instance will not have. Absent: nothing, or nobody asked. */
+  /** Manual changes to this instance that its replacement will not have. Omitted if there are none, or they were not queried. */
   readonly losses?: readonly Loss[];
 }
 
-/** Something that somebody set on an instance and that cannot be given to the one after it. */
+/** A manual change to an instance that cannot be carried over to its replacement. */
 export interface Loss {
   readonly what: string;
   readonly before: string;
   readonly after: string;
-  /** What to do about it. */
+  /** Advice for the operator. */
   readonly next: string;
 }
 
@@ -60,9 +63,9 @@ export interface VolumeSeen {
   readonly attachment:
     | { readonly kind: 'free' }
     | { readonly kind: 'attached' | 'attaching' | 'detaching'; readonly instance: string };
-  /** Its tag: a volume that was ever initialised is never formatted again. */
+  /** From the volume's tag. A volume that was ever initialised is never formatted again. */
   readonly history: 'blank' | 'initialised';
-  /** Present while it belongs to a first creation that has not finished. */
+  /** Present while the volume belongs to a cluster whose first creation has not finished. */
   readonly founding?: true;
   /** Present if it was made from a snapshot, and no run has used it since. */
   readonly restored?: true;
@@ -78,7 +81,7 @@ export interface VolumeSnapshotSeen {
   readonly state: 'pending' | 'completed' | 'error';
 }
 
-/** What an instance says of itself over its own channel. */
+/** The status that an instance reports when it is queried directly, for example over SSH. */
 export interface GuestSeen {
   readonly instance: string;
   readonly at: Instant;
@@ -94,23 +97,23 @@ export interface GuestSeen {
               readonly kind: 'mounted';
               readonly cluster: string;
               readonly node: string;
-              /** The service's user has another number here than where the data was written. Absent: the data is its own. */
+              /** Present if the data is owned by a different user id than the service's user has on this instance. */
               readonly data?: 'of-another-user';
               /** Present if the service is not running and its data directory has no file. */
               readonly empty?: true;
             };
-        /** What its metadata service shows on its interface: an address has moved when the new holder sees it. */
+        /** The IP addresses in the instance's metadata. A moved address counts as arrived once it is listed here. */
         readonly addresses: readonly string[];
-        /** Absent, whole or in part, where the machine does not tell: that is unknown, and no fault. */
+        /** Disk usage. Values that the instance does not report are omitted, which is not an error. */
         readonly disks?: DisksSeen;
         /**
-         * The root volume that it runs from: the one whose host key it answered with. Only for `replace-root-volume`, which takes no
-         * answer of the system before for one of the system after.
+         * The root volume that the instance booted from, identified by its SSH host key. Only for `replace-root-volume`, where a response
+         * from the old system must not be mistaken for one from the new.
          */
         readonly root?: string;
         /**
-         * The volume on which the folder of the service's data lies at this moment; the root volume where no other is mounted there.
-         * Only for `replace-root-volume`: a mount that is missing gives an empty member under an old name.
+         * The volume that currently holds the service's data directory; the root volume if nothing is mounted there. Only for
+         * `replace-root-volume`, where a missing mount would start an empty member under the old name.
          */
         readonly dataOn?: string;
         /**
@@ -118,7 +121,10 @@ export interface GuestSeen {
          * since. The text names the cause and the fix. Only for `replace-root-volume`.
          */
         readonly emptyStart?: string;
-        /** Whether a file on the data volume was modified since this root volume was attached. Absent: unknown. Only for `replace-root-volume`. */
+        /**
+         * Whether a file on the data volume was modified since this root volume was attached. Omitted if unknown. Only for
+         * `replace-root-volume`.
+         */
         readonly dataWritten?: 'yes' | 'no';
         /** Present if a reboot could start the service before its data volume is mounted. Only for `replace-root-volume`. */
         readonly mountDependency?: 'missing';
@@ -137,20 +143,20 @@ export interface ServiceCrash {
   readonly log: string;
 }
 
-/** The file systems of a machine that a member cannot do without. */
+/** The usage of the file systems that a member depends on. */
 export interface DisksSeen {
   readonly root?: DiskSeen;
-  /** Its data volume, while it is mounted. */
+  /** The data volume, while it is mounted. */
   readonly data?: DiskSeen;
 }
 
-/** One file system: its size, and what the service may still write to it. */
+/** The size of a file system, and the space that is available to the service. */
 export interface DiskSeen {
   readonly bytes: number;
   readonly freeBytes: number;
 }
 
-/** What the members of the service say, each asked itself. */
+/** The state of the service, from querying each member directly. */
 export interface ServiceSeen {
   readonly members: readonly MemberSeen[];
   readonly guard: GuardSeen;
@@ -159,11 +165,11 @@ export interface ServiceSeen {
   readonly groups?: readonly ReplicaGroup[];
   /** Cluster-wide activity that must end before a node is taken down or counts as back, a phrase each: `a repair runs on kv-2`. */
   readonly waitsFor?: readonly string[];
-  /** Settings that a roll is safe under and an operator should know of before one, a sentence each. Absent: none. */
+  /** Warnings about settings that do not block a rolling upgrade, one sentence each. */
   readonly cautions?: readonly string[];
-  /** What the service's own version rules depend on, by names that only its driver knows. Absent: nothing. */
+  /** Service-specific values that its version rules depend on. The driver defines the names. */
   readonly facts?: Readonly<Record<string, string>>;
-  /** The longest election timeout (ms) that a member is set to; absent where no member tells. */
+  /** The longest election timeout (ms) configured on any member; omitted if no member reports one. */
   readonly electionTimeoutMs?: number;
   /**
    * How long a member may be out and still catch up from the others' logs, by the member with the shortest log. `remedy` is a sentence
@@ -194,8 +200,8 @@ export interface MemberSeen {
 }
 
 /**
- * A member that says nothing of itself. `heard` is what it does say, where it answers: `no-rights`, that it does not let us ask;
- * `learner`, that it has no vote yet. Absent: it was not heard.
+ * A member whose status is unavailable. `heard` is set if it did respond: `no-rights` if it denied access, `learner` if it is not a voter
+ * yet.
  */
 export interface MemberSilence {
   readonly kind: 'silent';
@@ -203,7 +209,7 @@ export interface MemberSilence {
   readonly heard?: 'no-rights' | 'learner';
 }
 
-/** What a member that answers says. */
+/** The status of a member that responded. */
 export interface MemberAnswer {
   readonly kind: 'answered';
   readonly healthy: boolean;
@@ -218,33 +224,33 @@ export interface MemberAnswer {
   /** Why this member has not caught up yet, a phrase each: `kv-2 holds hints for it`. Required without a leader. */
   readonly waitsFor?: readonly string[];
   readonly appliedIndex?: number;
-  /** The sentinel written before the roll, read on this member itself. */
+  /** Whether this member's own copy has the marker key that was written before the replacement. */
   readonly sentinel: 'readable' | 'missing' | 'unread';
-  /** The hash of the plan that wrote this member's sentinel, if the driver cannot tell by itself whether it is the latest. */
+  /** The hash of the plan that wrote this member's marker key, if the driver cannot tell by itself whether the key is the latest. */
   readonly sentinelOf?: string;
-  /** A digest of replicated data at a revision common to all members; equal everywhere means the same answer. */
+  /** A digest of the replicated data at a revision that all members have. Equal digests mean equal data. */
   readonly digest?: string;
-  /** Whether the service would let it lead. Absent: as every healthy voter. */
+  /** Whether the member is eligible to become leader. Default: true for a healthy voter. */
   readonly mayLead?: boolean;
   /**
-   * The id that the member keeps with its data (Consul: node id, etcd: member id). An empty member under an old name has another.
-   * Absent where the driver does not tell: `replace-root-volume` is refused then, unless it is `unproved`.
+   * The id that the member stores with its data (Consul: node id, etcd: member id). A member that starts empty under an old name has a
+   * different one. If the driver omits it, `replace-root-volume` is refused unless the id is declared `unproved`.
    */
   readonly member?: string;
 }
 
-/** The switch that keeps the service from dropping an absent member, and the settings to put back afterwards. */
+/** The state of the guard, the setting that stops a service from removing absent members, and the values to restore after the run. */
 export type GuardSeen =
   | { readonly kind: 'not-needed' }
   | { readonly kind: 'unread' }
   | { readonly kind: 'on' | 'off'; readonly settings: Readonly<Record<string, string>> };
 
-/** A setting of the service under which a roll is not safe. */
+/** A setting of the service that makes a rolling upgrade unsafe. */
 export interface UnsafeSetting {
   readonly node: string;
   readonly setting: string;
   readonly value: string;
   readonly because: string;
-  /** It comes with the image that the node runs: a rollback, which takes that away, is not held up by it. Absent: it does not. */
+  /** Present if the setting comes from the node's image. It then does not block a rollback, which removes it. */
   readonly by?: 'image';
 }

@@ -1,4 +1,4 @@
-/** Members that must agree: the smallest majority of `voters`. */
+/** The quorum size: the smallest majority of `voters`. */
 export function quorumOf(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }

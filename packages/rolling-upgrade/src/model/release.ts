@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { type Settings, settingsSchema } from './settings.js';
 
-/** A node: the durable identity (zone, data volume, service address) that one instance after another embodies. */
+/** A node: a durable identity (zone, data volume, service address) that outlives its instances. */
 export interface NodeSpec {
   readonly name: string;
   readonly zone: string;
@@ -9,7 +9,7 @@ export interface NodeSpec {
   readonly address: string;
 }
 
-/** An image and how far it has been promoted; only `tested` and `released` images may be rolled out. */
+/** An image and its status. Only `tested` and `released` images may be rolled out. */
 export interface Image {
   readonly id: string;
   readonly name: string;
@@ -21,41 +21,41 @@ export interface Image {
 export const strategyNames = ['swap', 'replace', 'replace-root-volume'] as const;
 
 /**
- * How one node is replaced: `swap` boots the replacement first, `replace` needs no second running instance, `replace-root-volume`
- * keeps the instance and gives it another root volume.
+ * How a node is replaced. `swap` boots the replacement first, `replace` stops the old instance first, and `replace-root-volume` keeps the
+ * instance and replaces its root volume.
  */
 export type StrategyName = (typeof strategyNames)[number];
 
-/** What should be: the nodes of one cluster and the image, template version and service version each must run. */
+/** The desired state of a cluster: its nodes, and the image, template version and service version that each must run. */
 export interface Release {
   readonly cluster: string;
   readonly release: string;
   readonly image: Image;
   /**
-   * A launch template is pinned by version: "latest" may change between two launches of one plan. `replace-root-volume` launches
-   * nothing, and does not read it.
+   * The launch template, pinned by version because "latest" may change between two launches of one plan. Ignored by `replace-root-volume`,
+   * which launches nothing.
    */
   readonly template: { readonly id: string; readonly version: number };
-  /** The version every member itself must report afterwards. */
+  /** The version that every member must report afterwards. */
   readonly serviceVersion: string;
   /**
-   * The version that members report on this image as long as their data has not been converted for {@link serviceVersion}. Absent: the
-   * image has one version only.
+   * The version that members report on this image until their data is converted for {@link serviceVersion}. Omit if the image contains only
+   * one version.
    */
   readonly convertsFrom?: string;
   readonly strategy: StrategyName;
-  /** Given where somebody asked for it by name: it counts more than what a machine was changed to. */
+  /** An explicitly requested instance type. It overrides a type that an instance was manually resized to. */
   readonly instanceType?: string;
   readonly nodes: readonly NodeSpec[];
   readonly settings: Settings;
 }
 
-/** The name of a node is that of its member, which may be a host's. */
+/** A node is named after its member, whose name may be a host name. */
 const name = z
   .string()
   .regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,252}$/, 'must be letters, digits, dots, dashes and underscores');
 
-/** Reads a node from outside. */
+/** Validates a {@link NodeSpec}. */
 export const nodeSchema: z.ZodType<NodeSpec> = z.strictObject({
   name,
   zone: z.string().min(1),
@@ -63,7 +63,7 @@ export const nodeSchema: z.ZodType<NodeSpec> = z.strictObject({
   address: z.union([z.ipv4(), z.ipv6()]),
 });
 
-/** Reads an image from outside. */
+/** Validates an {@link Image}. */
 export const imageSchema: z.ZodType<Image> = z.strictObject({
   id: z.string().min(1),
   name: z.string().min(1),
@@ -71,13 +71,13 @@ export const imageSchema: z.ZodType<Image> = z.strictObject({
   status: z.enum(['candidate', 'tested', 'released', 'revoked']),
 });
 
-/** Reads a launch template reference from outside. */
+/** Validates a reference to a launch template version. */
 export const templateSchema: z.ZodType<Release['template']> = z.strictObject({
   id: z.string().min(1),
   version: z.int().positive(),
 });
 
-/** Reads a release from outside; settings left out take their defaults. */
+/** Validates a {@link Release}, and fills in the defaults of omitted settings. */
 export const releaseSchema: z.ZodType<Release> = z.strictObject({
   cluster: z.string().min(1),
   release: z.string().min(1),

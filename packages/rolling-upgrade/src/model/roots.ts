@@ -1,26 +1,26 @@
 import type { VolumeSeen, VolumeSnapshotSeen } from './observation.js';
 
-/** What the cloud says of root volumes and of the tasks that replace them. Like its other reads it may lag behind writes. */
+/** The state of root volumes and of the tasks that replace them. Like all cloud reads, it is eventually consistent. */
 export interface RootsSeen {
-  /** One for each instance that was asked for and is visible. */
+  /** One entry for each queried instance that is visible. */
   readonly attached: readonly AttachedRoot[];
-  /** Those that still exist, of the volumes that were asked for: roots that were replaced. */
+  /** The replaced root volumes that were queried and still exist. */
   readonly volumes: readonly Pick<VolumeSeen, 'id' | 'attachment'>[];
   readonly snapshots: readonly VolumeSnapshotSeen[];
   readonly tasks: readonly RootTaskSeen[];
 }
 
-/** The root volume of an instance; null when it has none, which a replacement that failed half-way leaves. */
+/** The root volume of an instance; null if a failed replacement has left it without one. */
 export interface AttachedRoot {
   readonly instance: string;
   readonly volume: string | null;
 }
 
 /**
- * A task that replaces a root volume. `succeeded` says that the new volume is attached, not that a machine answers; `failed`, that
- * the old one still is; `failed-detached`, that the instance has no root at all. EC2's `failing` and `failing-detached` are
- * `in-progress`: how they end is not known yet.
- * Source: https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_ReplaceRootVolumeTask.html
+ * A root volume replacement task. `succeeded`: the new volume is attached, though the instance may not have booted. `failed`: the old
+ * volume is still attached. `failed-detached`: the instance has no root volume. EC2's `failing` and `failing-detached` map to
+ * `in-progress`, because their outcome is not final. Source:
+ * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_ReplaceRootVolumeTask.html
  */
 export interface RootTaskSeen {
   readonly id: string;
@@ -28,7 +28,7 @@ export interface RootTaskSeen {
   readonly state: 'pending' | 'in-progress' | 'succeeded' | 'failed' | 'failed-detached';
 }
 
-/** What a look at root volumes is asked for, by ids: nothing of an owner's need be tagged. */
+/** The resources to observe, by id, so that an adopted cluster's resources need no tags. */
 export interface RootsAsked {
   readonly instances: readonly string[];
   readonly volumes: readonly string[];
@@ -37,16 +37,16 @@ export interface RootsAsked {
 }
 
 /**
- * A root volume by Moult's own record. The image that the cloud shows for an instance says nothing of it: after a replacement by a
- * snapshot it is still the one before.
+ * Moult's own record of a root volume. The image id that EC2 reports for an instance is unreliable, because it does not change when the
+ * root volume is restored from a snapshot.
  */
 export interface KnownRoot {
   readonly node: string;
   readonly volume: string;
-  /** The image that it was made of, by way of a snapshot or not; null where nobody knows. */
+  /** The image that the volume derives from, directly or through a snapshot; null if unknown. */
   readonly image: string | null;
-  /** A snapshot of it, with what only this node's root had: what going back uses. Absent: none was taken. */
+  /** A snapshot of the volume, including the node's own files, which a rollback restores. Omitted if none was taken. */
   readonly snapshot?: string;
-  /** The id of the node's member, by which an empty one under its name is told from it. Absent: it was never seen. */
+  /** The id of the node's member, used to detect a member that started empty under its name. Omitted if it was never observed. */
   readonly member?: string;
 }

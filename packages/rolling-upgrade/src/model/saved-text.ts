@@ -1,24 +1,24 @@
-/** Every runtime has it; the types of this package name no runtime. */
+/** Declared here because this package loads no runtime's types. Every JavaScript runtime provides it. */
 declare const TextDecoder: new (encoding: string) => { decode(bytes: Uint8Array): string };
 
 /**
- * The text of a file as its author meant it, whatever editor or shell saved it: in UTF-8, or in UTF-16 as Windows PowerShell writes
- * it; without the byte-order mark, which a reader would take for the first letter; and with the line ends of Unix.
+ * Decodes a text file that is in UTF-8, or in UTF-16 as Windows PowerShell writes it. Removes the byte-order mark, and converts line
+ * endings to LF.
  */
 export function savedText(bytes: Uint8Array): string {
   return new TextDecoder(encodingOf(bytes)).decode(bytes).replaceAll('\r\n', '\n');
 }
 
-/** UTF-16 is told by its mark, which is no beginning of any text in UTF-8. */
+/** UTF-16 is recognized by its byte-order mark, which is never valid UTF-8. */
 function encodingOf([first, second]: Uint8Array): string {
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
 /**
- * The value of a variable or a flag as it was meant. A file of variables that was saved on Windows leaves a carriage return behind each,
- * one that no shell reads leaves quotes around it, and copied text has spaces there. Only of a path are those kept: `isPath` tells one,
- * and is asked where it matters. Pure.
+ * Cleans up the value of an environment variable or flag. Removes a trailing carriage return (from env files saved on Windows), enclosing
+ * quotes (from env files that no shell parses) and surrounding spaces (from pasted text). Spaces are kept if `isPath` accepts the value; it
+ * is called only when there are any. Pure.
  */
 export function savedValue(text: string, isPath: (text: string) => boolean = () => false): string {
   const line = text.replace(/^\uFEFF/, '').replace(/[\r\n]+$/, '');

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { type LaterStep, type StepName, stepNames } from './step-name.js';
 
-/** Everything an operator may tune. Durations are milliseconds. */
+/** The engine's tunable settings. Durations are in milliseconds. */
 export interface Settings {
   readonly maxUnavailable: number;
   readonly passes: number;
@@ -14,7 +14,7 @@ export interface Settings {
   readonly launchAhead: 'next' | 'none';
   readonly leaseMs: number;
   readonly callMs: number;
-  /** Those of steps that came later are there only where somebody set them; see {@link deadlinesOf}. */
+  /** Deadlines by step. Those of a `LaterStep` are present only if set explicitly; see {@link deadlinesOf}. */
   readonly deadlinesMs: Readonly<Record<Exclude<StepName, LaterStep>, number>> &
     Readonly<Partial<Record<LaterStep, number>>>;
 }
@@ -22,19 +22,19 @@ export interface Settings {
 const minute = 60_000;
 
 /**
- * How long a step may stay unfinished before the run halts. Each is several times what the step takes when all is
- * well, so that a deadline means "look", and short enough that nobody waits an hour to learn it.
+ * How long a step may take before the run halts. Each deadline is several times the step's normal duration, yet short enough to report a
+ * problem promptly.
  */
 const deadlinesMs: Settings['deadlinesMs'] = {
   'set-guard': minute,
-  // EC2 boots in about 20 s. Missing capacity often returns within minutes, and no node is out yet.
+  // EC2 boots in about 20 s. Missing capacity often returns within minutes, and no node is down yet.
   launch: 10 * minute,
   'test-replacement': 5 * minute,
   'save-snapshot': 5 * minute,
   'hand-over': 2 * minute,
-  // The wait for the other members is part of it; the node is not out yet.
+  // Includes waiting for the other members to be healthy, during which the node is still up.
   'take-down': 10 * minute,
-  // The EBS CSI driver calls an attachment stuck after 90 s; three times that.
+  // About three times the 90 s after which the EBS CSI driver considers an attachment stuck.
   'detach-volume': 5 * minute,
   'move-address': 2 * minute,
   'snapshot-volume': 2 * minute,
@@ -49,17 +49,17 @@ const deadlinesMs: Settings['deadlinesMs'] = {
 };
 
 /**
- * The same for steps that came later. They are no part of the settings' defaults: a plan is hashed with its settings, and a default
- * that is added on reading would make every plan that was stored before unreadable.
+ * The default deadlines of steps that were added later. They are kept out of the default settings because a plan's hash covers its
+ * settings: adding a default while parsing would invalidate every stored plan.
  */
 const laterDeadlinesMs: Readonly<Record<LaterStep, number>> = {
   'snapshot-root': 2 * minute,
-  // The new volume is made, attached and booted from; AWS's own example takes 20 s.
+  // Covers creating, attaching and booting the new volume. AWS's own example takes 20 s.
   'replace-root': 10 * minute,
-  // The first snapshot of a large volume copies all of it. The node is back meanwhile.
+  // The first snapshot of a large volume copies all of it. The node is already serving again meanwhile.
   'complete-snapshot': 60 * minute,
   'check-data': 10 * minute,
-  // Nothing is written meanwhile, but to stop it half-way would cost more than to wait.
+  // Writes are unavailable meanwhile, but interrupting the conversion would cost more than waiting.
   'convert-data': 60 * minute,
   // All the data goes over the network, once for each of the other members.
   'copy-data': 12 * 60 * minute,
@@ -68,36 +68,36 @@ const laterDeadlinesMs: Readonly<Record<LaterStep, number>> = {
   'rebuild-member': 10 * minute,
 };
 
-/** How long each step may stay unfinished before the run halts, in milliseconds: those that were set, and the defaults of the others. */
+/** The deadline (ms) of every step: the configured value, or else its default. */
 export function deadlinesOf({
   deadlinesMs,
 }: Pick<Settings, 'deadlinesMs'>): Readonly<Record<StepName, number>> {
   return { ...laterDeadlinesMs, ...deadlinesMs };
 }
 
-/** The defaults, each with its reason. */
+/** The engine's default settings. */
 export const defaultSettings: Settings = {
-  // More is refused for a service with a leader. For one without, it is the largest size of a wave.
+  // A higher value is refused for a service with a leader. For a leaderless one, it is the maximum size of a wave.
   maxUnavailable: 1,
-  // A sick member may look healthy for a moment: kOps rolled on until it asked for several passes in a row (kops#8078).
+  // A failing member may look healthy for a moment, which is why kOps also requires consecutive passes (kops#8078).
   passes: 3,
   // Longer than two election timeouts, so that a lost election shows up within this time.
   bakeMs: 10_000,
-  // The first node shows whether the image works, so it is watched three times as long.
+  // The first node shows whether the image works, so it is monitored three times as long.
   canaryBakeMs: 30_000,
-  // Often enough to add less than 5 % to the shortest step, and no load on the API.
+  // Frequent enough to add less than 5 % to the shortest step, without loading the API.
   pollMs: 1_000,
-  // What a member said longer ago says nothing about its present state.
+  // An older status says little about a member's current state.
   freshMs: 5_000,
   // A healthy follower is only a few entries behind, even under load.
   maxLag: 250,
-  // What fails three times has a cause that a fourth attempt does not remove.
+  // A failure that occurs three times has a cause that a fourth attempt will not fix.
   maxAttempts: 3,
-  // A machine that boots ahead has no data, no address and no vote, and saves its boot time.
+  // Launching ahead saves the boot time, and is safe because the instance has no data, address or vote yet.
   launchAhead: 'next',
   // Three times the longest call, so that a slow call does not cost a live run its lease.
   leaseMs: 60_000,
-  // Every call to AWS, a machine or a member has a shorter limit of its own.
+  // Every call to AWS, an instance or a member has its own shorter timeout.
   callMs: 20_000,
   deadlinesMs,
 };
@@ -108,7 +108,7 @@ const ms = z
   .max(24 * 60 * minute);
 const d = defaultSettings;
 
-/** Reads settings from outside; what is left out takes its default. */
+/** Validates {@link Settings}, and fills in the defaults of omitted ones. */
 export const settingsSchema: z.ZodType<Settings> = z
   .strictObject({
     maxUnavailable: z.int().positive().default(d.maxUnavailable),

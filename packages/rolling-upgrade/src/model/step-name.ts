@@ -1,4 +1,4 @@
-/** The steps a node's replacement is made of, in the order `swap` takes them. */
+/** The steps of a node's replacement, in the order of the strategy `swap`. */
 const nodeSteps = [
   'launch',
   'test-replacement',
@@ -15,25 +15,25 @@ const nodeSteps = [
   'retire-old',
 ] as const;
 
-/** Steps that only `replace-root-volume` takes, beside those it shares. */
+/** The additional steps of `replace-root-volume`. */
 const rootSteps = ['snapshot-root', 'replace-root', 'complete-snapshot'] as const;
 
 /** A step that only `replace-root-volume` takes. */
 export type RootStep = (typeof rootSteps)[number];
 
-/** Steps that only a run takes whose data has to be converted for another version. They belong to the cluster. */
+/** The cluster-wide steps that convert the data for another version. */
 const dataSteps = ['check-data', 'convert-data', 'copy-data', 'restore-data'] as const;
 
-/** A step that only a run takes whose data has to be converted. */
+/** A step of a data conversion. */
 export type DataStep = (typeof dataSteps)[number];
 
-/** A step that plans of the first release know nothing of. */
+/** A step that was added after the plan format was first published, so stored plans may lack its deadline. */
 export type LaterStep = RootStep | DataStep | 'rebuild-member';
 
-/** Steps of the run as a whole: they belong to the cluster, not to a node. */
+/** The steps that apply to the whole cluster. */
 const clusterSteps = ['set-guard', 'remove-unused', 'restore-guard'] as const;
 
-/** The smallest journaled unit. */
+/** The name of a step, the smallest unit of work that the journal records. */
 export type StepName = (typeof nodeSteps)[number] | (typeof clusterSteps)[number] | LaterStep;
 
 /** Every step name, for schemas. */
@@ -45,11 +45,11 @@ export const stepNames: readonly StepName[] = [
   'rebuild-member',
 ];
 
-/** Who a step belongs to: a node's name, or one of the two ends of the run, which no node may be called. */
+/** The owner of a step: a node's name, or the reserved name of the run's opening or closing phase. */
 export type Subject = string;
 
-/** The steps before the first node. The dot keeps it apart from every legal node name. */
+/** The subject of the steps before the first node. The name is reserved, so no node may have it. */
 export const opening: Subject = 'cluster.opening';
 
-/** The steps after the last node. */
+/** The subject of the steps after the last node. */
 export const closing: Subject = 'cluster.closing';

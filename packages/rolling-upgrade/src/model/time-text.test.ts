@@ -16,11 +16,11 @@ test.each([
   expect(spanText(ms)).toBe(text);
 });
 
-test('what was measured has a tenth of a second, also where that is 0', () => {
+test('a measured duration always has one decimal', () => {
   expect([0, 940, 12_000, 90_060].map(secondsText)).toEqual(['0.0 s', '0.9 s', '12.0 s', '90.1 s']);
 });
 
-test('an instant is told in UTC', () => {
+test('a timestamp is formatted in UTC', () => {
   const at = Date.parse('2026-01-02T13:04:05.678+01:00');
   expect([dateText(at), clockText(at), dateTimeText(at)]).toEqual([
     '2026-01-02',

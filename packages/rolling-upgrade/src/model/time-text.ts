@@ -1,4 +1,4 @@
-/** A span of milliseconds as a person reads it: `0.3 s`, `40 s`, `1 min 30 s`, `3 h`. Pure. */
+/** Formats a duration in milliseconds: `0.3 s`, `40 s`, `1 min 30 s`, `3 h`. Pure. */
 export function spanText(ms: number): string {
   const tenths = Math.round(ms / 100);
   if (tenths < 600) return `${String(tenths / 10)} s`;
@@ -11,22 +11,22 @@ function twoUnits(big: string, small: number, unit: string): string {
   return small === 0 ? big : `${big} ${String(small)} ${unit}`;
 }
 
-/** Milliseconds that were measured, to a tenth of a second: `12.0 s`. Pure. */
+/** Formats milliseconds as seconds with one decimal: `12.0 s`. Pure. */
 export function secondsText(ms: number): string {
   return `${(ms / 1_000).toFixed(1)} s`;
 }
 
-/** The day of an instant, which is in milliseconds since 1970: `2026-01-02`. In UTC, as all of them. Pure. */
+/** Formats the UTC date of a timestamp (ms since the epoch): `2026-01-02`. Pure. */
 export function dateText(at: number): string {
   return new Date(at).toISOString().slice(0, 10);
 }
 
-/** The time of day of an instant: `12:30:00 UTC`. Pure. */
+/** Formats the UTC time of a timestamp (ms since the epoch): `12:30:00 UTC`. Pure. */
 export function clockText(at: number): string {
   return `${new Date(at).toISOString().slice(11, 19)} UTC`;
 }
 
-/** Both: `2026-01-02 12:30:00 UTC`. Pure. */
+/** Formats the UTC date and time of a timestamp (ms since the epoch): `2026-01-02 12:30:00 UTC`. Pure. */
 export function dateTimeText(at: number): string {
   return `${dateText(at)} ${clockText(at)}`;
 }

@@ -16,19 +16,19 @@ import { tokenOf } from './token.js';
 type AfterRefusal = Extract<Decision, { kind: 'halt' | 'reopen' }>;
 type ActDecision = Extract<Decision, { kind: 'act' }>;
 
-/** What came of an effect, or that this runner may no longer act. */
+/** The outcome of an effect, or the reason why this runner did not attempt it. */
 export type Acted =
   | {
       readonly kind: 'acted';
       readonly outcome: Outcome;
-      /** What follows when the cloud will not do it like this. */
+      /** Computes the decision that follows if the call was permanently refused. */
       readonly refused: (progress: Progress, observation: Observation) => AfterRefusal;
     }
   | { readonly kind: 'not-holder'; readonly by: string }
-  /** The operator wanted to stop at once, before the call was made. */
+  /** The operator requested an immediate stop before the call was made. */
   | { readonly kind: 'stopped' };
 
-/** The decision to act on, and the operator's wish, asked last. */
+/** The decision to carry out. The stop signal is checked last, right before the call. */
 interface What {
   readonly plan: Plan;
   readonly acceptedAt: number;
@@ -37,8 +37,8 @@ interface What {
 }
 
 /**
- * Asks the store once more whether this runner is the holder, then makes the call. The journal alone cannot fence the
- * cloud: a runner paused after its append would otherwise act on what another has changed since.
+ * Checks that this runner still holds the lease, then makes the call. The journal alone cannot fence the cloud: a runner that was suspended
+ * after its append would otherwise act on state that another runner has changed.
  */
 export async function act(ports: Ports, held: Held, what: What): Promise<Acted> {
   const { plan, decision } = what;
@@ -60,8 +60,8 @@ export async function act(ports: Ports, held: Held, what: What): Promise<Acted> 
   const because = outcome.kind === 'refused' ? outcome.because : '';
   const refused = (progress: Progress, observation: Observation): AfterRefusal => {
     const situation = { plan, progress, observation };
-    // The node is out, and its old root is still there: it does not stay out for want of a new one.
-    // If the old volume itself is rejected, the next attempt uses its snapshot.
+    // The node is down, so a refused replacement rolls it back instead of halting. If the old volume itself is rejected, the next attempt
+    // uses its snapshot.
     const { effect } = decision;
     const isByVolume = effect.kind === 'replace-root' && effect.by.kind === 'volume';
     const isForth = subjectOf(progress, subject).root?.course === 'forth';

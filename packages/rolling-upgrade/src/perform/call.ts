@@ -1,6 +1,6 @@
 /**
- * What goes with every call: `token` is derived from plan, node, step and attempt, equal for every repetition;
- * `notAfter` (milliseconds, runner's clock) is when the lease ends: an adapter that has not sent by then must not.
+ * The metadata of every call to a port. `token` is an idempotency token, derived from plan, node, step and attempt. `notAfter` is when the
+ * lease expires (ms, on the runner's clock); an adapter must not send the request after that.
  */
 export interface Call {
   readonly token: string;

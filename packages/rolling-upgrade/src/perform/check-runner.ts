@@ -26,11 +26,11 @@ interface Execution {
   readonly key: string;
   readonly running: RunningCheck;
   readonly startedAt: number;
-  /** Kept until the journal has it. */
+  /** Kept until it is recorded in the journal. */
   result: CheckResult | null;
 }
 
-/** A journal entry stays small, whatever a check prints. */
+/** The maximum length of a check's message, which keeps journal entries small. */
 const maxText = 1_000;
 
 /** The limit (ms) of a notification that precedes an automatic rollback: enough for a webhook, and no real delay. */
@@ -98,7 +98,7 @@ export class CheckRunner {
     this.cancel();
   }
 
-  /** Stops the current execution. */
+  /** Cancels the check that is running. */
   cancel(): void {
     this.#execution?.running.cancel();
     this.#execution = null;

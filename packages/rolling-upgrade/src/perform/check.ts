@@ -18,10 +18,10 @@ export interface CheckEvent {
   readonly resumed?: { readonly by: string; readonly because: string };
 }
 
-/** `wait` repeats the check later. `pause` stops the run at its next safe point. */
+/** The result of a check. `wait` repeats the check later; `pause` stops the run at its next safe point. */
 export interface CheckResult {
   readonly kind: 'continue' | 'wait' | 'pause';
-  /** For the journal. Truncated to 1,000 characters. */
+  /** The message to journal. Truncated to 1,000 characters. */
   readonly says: string;
   /** With `pause`: requests a rollback, which the caller of the run performs. */
   readonly rollback?: true;
@@ -37,13 +37,13 @@ export interface RunningCheck {
 
 /** A condition outside the cluster, or a notification. It may run more than once for the same event. Times are milliseconds. */
 export interface Check extends PlannedCheck {
-  /** The limit of one execution. */
+  /** The timeout of one execution. */
   readonly deadlineMs: number;
   /** The interval between executions after `wait`. */
   readonly retryMs: number;
   /** The run pauses if the check has answered `wait` for this long. */
   readonly waitMs: number;
-  /** A pass expires after this time until the node is taken down, and during its bake. Default: it does not expire. */
+  /** A pass expires after this time until the node is taken down, and during its bake time. Default: it does not expire. */
   readonly freshMs?: number;
   start(event: CheckEvent): RunningCheck;
 }

@@ -7,9 +7,9 @@ import type { ServiceSeen } from '../model/observation.js';
 import type { Subject } from '../model/step-name.js';
 import type { Outcome } from './outcome.js';
 
-/** What a run tells while it goes on; a caller renders it, or not. */
+/** A progress event of a run, which the caller may display or ignore. */
 export type RunEvent =
-  /** What every member said when it was last asked: who leads, in which term, who may vote. */
+  /** The latest observation of the members, including the leader, term and voters. */
   | { readonly kind: 'looked'; readonly at: number; readonly service: ServiceSeen }
   | { readonly kind: 'recorded'; readonly entry: Entry }
   | { readonly kind: 'waiting'; readonly at: number; readonly waits: readonly Wait[] }
@@ -27,18 +27,18 @@ export type RunEnd =
   | { readonly kind: 'finished'; readonly outcome: 'done' | 'aborted'; readonly left: readonly string[] }
   | { readonly kind: 'halted'; readonly halt: Halt }
   | { readonly kind: 'paused'; readonly because: string; readonly check?: PausingCheck }
-  /** The operator wanted to stop; the same command again goes on. `safe-point`: with no node out; `now`: as it was. */
+  /** The operator stopped the run, and running it again resumes it. `safe-point`: no node is down. `now`: it stopped immediately. */
   | { readonly kind: 'interrupted'; readonly at: 'safe-point' | 'now' }
-  /** Somebody else holds the lease. */
+  /** Another runner holds the lease. */
   | { readonly kind: 'busy'; readonly by: string; readonly until: number }
-  /** Somebody else took over; this runner has done nothing since. */
+  /** Another runner took over, and this one has changed nothing since. */
   | { readonly kind: 'overtaken'; readonly by: string }
   /** The journal holds another plan's run. */
   | { readonly kind: 'other-plan'; readonly hash: string }
-  /** The world could not be looked at, or the journal not written, for longer than the limit. */
+  /** The cluster could not be observed, or the journal could not be written, for longer than the limit. */
   | { readonly kind: 'blind'; readonly because: string };
 
-/** A wish to stop, asked before every touch of the world: `safe-point` after the first Ctrl-C, `now` after the second. */
+/** The operator's stop request, checked before every call: `safe-point` after the first Ctrl-C, `now` after the second. */
 export interface StopSignal {
   wish(): 'none' | 'safe-point' | 'now';
 }

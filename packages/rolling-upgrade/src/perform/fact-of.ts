@@ -1,7 +1,7 @@
 import type { Decision } from '../decide/decision.js';
 import type { Fact } from '../journal/fact.js';
 
-/** The journal's record of a decision. */
+/** Converts a decision to the fact that records it in the journal. */
 export function factOf(decision: Exclude<Decision, { kind: 'wait' | 'act' | 'stop' }>): Fact {
   switch (decision.kind) {
     case 'start':

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Scenario } from '../simulator/index.js';
 import { gather } from './gather.js';
 
-test('equal lists of voters are kept as one, and another stays what it is', async () => {
+test('equal voter lists are shared, and a different one is preserved', async () => {
   const scenario = new Scenario({ seed: 2, nodes: 5 });
   const { ports } = scenario.hands();
   const look = ports.driver.look.bind(ports.driver);

@@ -4,25 +4,24 @@ import type { ServiceDriver } from './service-driver.js';
 import type { RootsAsked } from '../model/roots.js';
 import type { Ports, Roots } from './ports.js';
 
-/** What a look needs of the world: nothing that could change it. */
+/** The read-only ports that an observation needs. */
 export interface LookPorts extends Pick<Ports, 'clock' | 'eyes'> {
   readonly driver: Pick<ServiceDriver, 'look'>;
   readonly roots?: Pick<Roots, 'look'>;
 }
 
-/** Whose cluster is looked at, and by which strategy it is changed, where that matters for what is asked. */
+/** The cluster to observe. The strategy determines whether root volumes are queried. */
 type Looked = Pick<Plan, 'cluster' | 'nodes'> & Partial<Pick<Plan, 'strategy'>>;
 
-/** What a run has to know of the root volumes that it replaced; the roots that instances have are seen too. */
+/** The cloud resources to query, including replaced root volumes. The instances' current root volumes need not be listed. */
 interface AskedOfCloud extends Omit<RootsAsked, 'instances'> {
-  /** The nodes whose instances, volumes and snapshots matter; absent: all. */
+  /** The nodes whose instances, volumes and snapshots are queried. Default: all. */
   readonly nodes?: readonly string[] | undefined;
 }
 
 /**
- * Looks at everything once. Of machines those of the nodes in `inHand` are asked, or all where nobody says. The time is
- * taken before the first question, so that nothing in an observation is older than it claims. Throws nothing away and
- * judges nothing.
+ * Observes the cloud, the instances and the service once. Only the instances of the nodes in `inHand` are queried directly (default: all).
+ * The timestamp is taken before the first query, so no data is older than it says. Nothing is filtered or evaluated.
  */
 export async function gather(
   ports: LookPorts,
@@ -39,10 +38,7 @@ export async function gather(
   return { at, cloud, guests, service, ...(asked.nodes === undefined ? {} : { shown: asked.nodes }) };
 }
 
-/**
- * Keeps equal lists of members as one: most members have the same, and rules that compare all lists would otherwise take the square of the
- * cluster's size.
- */
+/** Deduplicates equal member lists. Most members report the same one, and comparing them all would be quadratic in the cluster size. */
 function shareLists(service: ServiceSeen): ServiceSeen {
   const lists: (readonly string[])[] = [];
   const shared = (list: readonly string[]): readonly string[] => {

@@ -2,7 +2,7 @@ import type { Decision } from '../decide/decision.js';
 import type { Verdict } from '../journal/verdict.js';
 import type { Outcome } from './outcome.js';
 
-/** What the cloud said when a call was last not done: the reason an operator wants to read when the run halts there. */
+/** The error of the last unsuccessful call, which is shown if the run halts at that step. */
 export interface LastAnswer {
   readonly subject: string;
   readonly step: string;
@@ -19,7 +19,7 @@ export function repeatsRejectedAttach(
   return last?.subject === call.subject && last.step === call.step && last.verdict.says === outcome.because;
 }
 
-/** Adds the last answer to the evidence of a halt at the same step. */
+/** Adds the last call's error to the evidence of a halt at the same step. */
 export function withAnswer<Kind extends Decision>(decision: Kind, last: LastAnswer | null): Kind {
   if (decision.kind !== 'halt' || last === null) return decision;
   const { halt } = decision;

@@ -1,8 +1,8 @@
 import type { Result } from '../journal/effect.js';
 
 /**
- * What came of a call. `again`: it was not done, and may be later (no capacity, throttled). `unknown`: it may or may
- * not have been done (the answer was lost); the same call again finds out. `refused`: it will not be done like this.
+ * The outcome of a call. `again`: a transient failure without effect (no capacity, throttling). `unknown`: the response was lost, and
+ * repeating the call will find out. `refused`: a permanent failure.
  */
 export type Outcome =
   | { readonly kind: 'done'; readonly result: Result }
@@ -10,7 +10,7 @@ export type Outcome =
   | { readonly kind: 'unknown'; readonly because: string }
   | { readonly kind: 'refused'; readonly because: string };
 
-/** Done, with what it gave back. */
+/** A successful outcome with its result. */
 export function done(result: Result = {}): Outcome {
   return { kind: 'done', result };
 }

@@ -24,7 +24,7 @@ const noRebuild: Promise<Outcome> = Promise.resolve({
   because: 'this program cannot rebuild a member',
 });
 
-/** Which port does which effect. */
+/** The port method that performs each kind of effect. */
 const senders: { readonly [Kind in Effect['kind']]: Send<Kind> } = {
   launch: ({ machines }, effect, call) => machines.launch(effect, call),
   'stop-instance': ({ machines }, effect, call) => machines.stop(effect, call),
@@ -47,7 +47,7 @@ const senders: { readonly [Kind in Effect['kind']]: Send<Kind> } = {
   'restore-guard': ({ driver }, { settings }, call) => driver.restoreGuard(settings, call),
 };
 
-/** Sends an effect to the port that can do it. Holds no policy. */
+/** Dispatches an effect to its port, without any policy of its own. */
 export function perform(ports: Ports, effect: Effect, call: Call): Promise<Outcome> {
   const send = senders[effect.kind] as Send<Effect['kind']>;
   return send(ports, effect, call);

@@ -8,34 +8,37 @@ import type { Check } from './check.js';
 import type { Call } from './call.js';
 import type { Outcome } from './outcome.js';
 
-/** One effect of one kind. */
+/** The effect type for one `kind`. */
 export type EffectOf<Kind extends Effect['kind']> = Extract<Effect, { readonly kind: Kind }>;
 
-/** Instances. They belong to the engine and are found by tags. */
+/** The port for instances, which the engine owns and finds by tags. */
 export interface Machines {
-  /** Launches, or finds the instance this token launched before; the result's `instance` is its id. */
+  /** Launches an instance, or returns the one already launched with this token. The result's `instance` is its id. */
   launch(effect: EffectOf<'launch'>, call: Call): Promise<Outcome>;
-  /** A clean stop: the guest shuts down. Done when it is stopping. */
+  /** Stops an instance with a clean shutdown. Done once it is stopping. */
   stop(effect: EffectOf<'stop-instance'>, call: Call): Promise<Outcome>;
-  /** Refused when it would delete a data volume. Done when it is gone. */
+  /** Terminates an instance. Refused if that would delete a data volume; done if it is already gone. */
   terminate(effect: EffectOf<'terminate'>, call: Call): Promise<Outcome>;
 }
 
-/** Data volumes and service addresses. They belong to Terraform; the engine only moves them. */
+/** The port for data volumes and service addresses. Terraform owns them; the engine only moves them. */
 export interface Attachments {
   /** Detaches from the named instance only, and never by force. */
   detach(effect: EffectOf<'detach-volume'>, call: Call): Promise<Outcome>;
   /** Returns `again` while another instance has the volume, also during its detach: a volume never has two attachments. */
   attach(effect: EffectOf<'attach-volume'>, call: Call): Promise<Outcome>;
-  /** Takes a snapshot tagged with plan and token, or finds the one of this plan; `per: 'attempt'`: the one of this token. */
+  /**
+   * Takes a snapshot tagged with the plan and token, or returns the plan's existing one. With `per: 'attempt'`, only one with this token is
+   * reused.
+   */
   snapshot(effect: EffectOf<'snapshot-volume'>, call: Call): Promise<Outcome>;
-  /** Assigns the address to the instance, taking it from whoever has it. */
+  /** Assigns the address to the instance, reassigning it if another instance has it. */
   moveAddress(effect: EffectOf<'move-address'>, call: Call): Promise<Outcome>;
 }
 
 /**
- * What is done inside an instance. An effect with `root` is for an instance whose image knows nothing of this package: its service may
- * have come up by itself, and on an empty folder where its data was not mounted.
+ * The port for operations inside an instance. An effect with `root` targets an image that was not built for this package: its service may
+ * have started by itself, on an empty directory if the data volume was not mounted.
  */
 export interface Guests {
   /**
@@ -43,61 +46,61 @@ export interface Guests {
    * is flushed; the snapshot and the attach then start while the volume is still being detached.
    */
   stopService(effect: EffectOf<'stop-service'>, call: Call): Promise<Outcome>;
-  /** Mounts the volume found by its id. Formats only when allowed, blank, and its tag says it never was initialised; then writes the identity file.
-   * With `root`: stops a service that runs beside its data first, mounts so that a reboot does it too, and writes nothing. */
+  /**
+   * Mounts a volume by its id. Formats it only if that is allowed, it is blank, and its tag shows that it was never initialised; then
+   * writes the identity file. With `root`: first stops a service that is running without its data, makes the mount persist across reboots,
+   * and writes nothing to the volume.
+   */
   mount(effect: EffectOf<'mount-volume'>, call: Call): Promise<Outcome>;
   startService(effect: EffectOf<'start-service'>, call: Call): Promise<Outcome>;
   /**
-   * Has a member check, convert, copy or restore its data. `again` while it is at work. A conversion that fails leaves the data, and the
-   * service that runs on it, as they were, and is refused. Absent: this program converts no data, and a plan that needs it is refused.
+   * Makes a member check, convert, copy or restore its data. Returns `again` while that is in progress. A failed conversion leaves the data
+   * and the service unchanged, and returns `refused`. Omit if conversions are unsupported; a plan that needs one is then refused.
    */
   convertData?(effect: EffectOf<'convert-data'>, call: Call): Promise<Outcome>;
 }
 
-/** Root volumes. Only `replace-root-volume` needs them: a program that never plans it has no such port. */
+/** The port for root volumes. Only the strategy `replace-root-volume` needs it. */
 export interface Roots {
-  /** By ids; may lag behind writes. */
+  /** Observes resources by id. The result is eventually consistent. */
   look(asked: RootsAsked): Promise<RootsSeen>;
-  /** Takes a snapshot of a root volume, or finds the one that this token took; the result's `snapshot` is its id. */
+  /** Snapshots a root volume, or returns the snapshot already taken with this token. The result's `snapshot` is its id. */
   snapshot(effect: EffectOf<'snapshot-root'>, call: Call): Promise<Outcome>;
   /**
-   * Begins to replace the root volume of a running instance, or finds the task that this token began; the result's `task` is its
-   * id. The volume that goes is kept, and the new one gets its tags.
+   * Starts replacing the root volume of a running instance, or returns the task already started with this token. The result's `task` is its
+   * id. The old volume is kept, and the new one gets its tags.
    */
   replace(effect: EffectOf<'replace-root'>, call: Call): Promise<Outcome>;
-  /** Deletes a root volume that was replaced. Refused while it is attached. Done when it is gone. */
+  /** Deletes a replaced root volume. Refused while it is attached; done if it is already gone. */
   remove(effect: EffectOf<'remove-root'>, call: Call): Promise<Outcome>;
 }
 
-/** What is seen of cloud and guests. */
+/** The read-only port for the state of the cloud and the instances. */
 export interface Observer {
-  /**
-   * By tags and ids; may lag behind writes. `nodes` names those whose instances are asked about; others may be left out. Absent: all are
-   * asked about.
-   */
+  /** Finds resources by tags and ids; the result is eventually consistent. If `nodes` is given, the instances of other nodes may be omitted. */
   cloud(cluster: string, volumes: readonly string[], nodes?: readonly string[]): Promise<CloudSeen>;
   /**
-   * Asks each instance itself. `roots` names the root volume that each instance has, where a strategy replaces them: the host key to
-   * expect is that of the root.
+   * Queries each instance directly. Under `replace-root-volume`, `roots` maps each instance to its root volume, which determines the
+   * expected SSH host key.
    */
   guests(instances: readonly string[], roots?: ReadonlyMap<string, string>): Promise<readonly GuestSeen[]>;
 }
 
-/** Time, as an argument. `now` never goes backwards while a run lasts. */
+/** The source of time. `now` (ms) must not go backwards during a run. */
 export interface Clock {
   now(): number;
-  /** Sleeps about `ms` (an implementation adds jitter), less when woken by a wish to stop. */
+  /** Sleeps for about `ms`, with jitter. A stop request may wake it early. */
   sleep(ms: number): Promise<void>;
 }
 
-/** Everything a run touches the world through. */
+/** All the interfaces through which a run performs I/O. */
 export interface Ports {
   readonly machines: Machines;
   readonly belongings: Attachments;
   readonly guests: Guests;
   readonly driver: ServiceDriver;
   readonly eyes: Observer;
-  /** Absent: this program replaces no root volumes, and a plan that does is refused. */
+  /** Omit if root volume replacement is unsupported; a plan that needs it is then refused. */
   readonly roots?: Roots;
   /**
    * Removes a node's old member from the cluster, empties its mounted volume, and lets a new member join; must be idempotent. The service is

@@ -5,18 +5,18 @@ import { nothingYet, type Progress } from '../journal/progress.js';
 import type { Clock, Ports } from './ports.js';
 
 /**
- * `recorded`: the fact is durable. `moved`: somebody wrote first (an operator's request), so decide anew.
- * `overtaken`: another runner has attached; this one is done.
+ * The result of recording a fact. `recorded`: it is durable. `moved`: another entry came first, such as an operator's request, so decide
+ * again. `overtaken`: another runner has attached, and this one must stop.
  */
 export type Recorded =
   | { readonly kind: 'recorded'; readonly entry: Entry }
   | { readonly kind: 'moved' }
   | { readonly kind: 'overtaken'; readonly by: string };
 
-/** Appends are tried this often while their outcome stays unknown; a store that fails five times is out of order. */
+/** How often an append with an unknown outcome is tried before the store is considered unavailable. */
 const tries = 5;
 
-/** Keeps the journal and the progress folded from it in step. */
+/** Appends facts to the journal, and keeps the replayed progress in sync with it. */
 export class Recorder {
   readonly #ports: Pick<Ports, 'journal'> & { readonly clock: Clock };
   readonly #by: string;
@@ -32,15 +32,15 @@ export class Recorder {
     return this.#progress;
   }
 
-  /** Reads what is new in the journal. */
+  /** Reads and applies the entries that others have appended. */
   async catchUp(): Promise<void> {
     this.#progress = replay(this.#progress, await this.#ports.journal.read(this.#progress.next));
   }
 
   /**
-   * Makes a fact durable, if nobody wrote in between. An append whose answer is lost is looked for before it is
-   * repeated: an entry of ours in its place is this very fact.
-   * @throws {IllegalFact} when the fact cannot follow what is recorded; the store's error when it stays out of reach.
+   * Appends a fact unless another writer came first. If the response is lost, the journal is read before retrying, to see whether the entry
+   * was stored.
+   * @throws {IllegalFact} if the fact is not valid after the recorded ones; the store's error if it stays unreachable.
    */
   async record(fact: Fact): Promise<Recorded> {
     this.#written += 1;
@@ -72,7 +72,7 @@ export class Recorder {
     if (runner !== null && runner.by !== this.#by && runner.epoch !== attached?.epoch) {
       return { kind: 'overtaken', by: runner.by };
     }
-    // Two terminals of one operator share a name and count alike: only the whole entry tells them apart.
+    // Two terminals of one operator can produce the same id, so the whole entry is compared.
     const mine = entries.some((one) => canonical(one) === canonical(entry));
     return mine ? { kind: 'recorded', entry } : { kind: 'moved' };
   }

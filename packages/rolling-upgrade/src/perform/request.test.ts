@@ -4,7 +4,7 @@ import { replay } from '../journal/advance.js';
 import { Scenario } from '../simulator/index.js';
 import { ask } from './request.js';
 
-test('two terminals of one operator that ask at once are both heard, or told otherwise', async () => {
+test('concurrent requests from two terminals of one operator are each recorded or refused', async () => {
   const scenario = new Scenario({ seed: 2, nodes: 3 });
   const plan = await scenario.mustPlan('upgrade', '2');
   await scenario.runOnce(plan, scenario.hands({ interruptAt: { touch: 20, wish: 'now' } }));

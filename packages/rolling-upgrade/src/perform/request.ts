@@ -3,20 +3,20 @@ import type { Fact } from '../journal/fact.js';
 import type { Ports } from './ports.js';
 import { Recorder } from './recorder.js';
 
-/** What an operator may ask of a run, from anywhere, at any time. A reason is part of it. */
+/** An operator's request to pause, resume or abort a run, with a mandatory reason. It can be made from any computer at any time. */
 export interface Ask {
   readonly kind: 'pause' | 'resume' | 'abort';
   readonly because: string;
   readonly by: string;
 }
 
-/** Recorded, or not possible now. */
+/** Whether a request was recorded, or why it was refused. */
 export type Asked = { readonly kind: 'recorded' } | { readonly kind: 'refused'; readonly because: string };
 
-/** Others may write at the same moment; after this many collisions something else is wrong. */
+/** The retry limit for appends that collide with other writers. More collisions indicate another problem. */
 const collisions = 20;
 
-/** Records an operator's wish in the journal. A runner at work reads it before its next step. */
+/** Records an operator's request in the journal. An active runner reads it before its next step. */
 export async function ask(ports: Pick<Ports, 'journal' | 'clock'>, wish: Ask): Promise<Asked> {
   if (wish.because.trim() === '') return { kind: 'refused', because: `${wish.kind} needs a reason` };
   const recorder = new Recorder(ports, wish.by);

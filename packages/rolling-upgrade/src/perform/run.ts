@@ -22,26 +22,26 @@ import type { Ports } from './ports.js';
 import { Recorder } from './recorder.js';
 import { WaveTurns } from './wave-turns.js';
 
-/** What is to be run, by whom, and how it is told to stop. */
+/** The input of {@link run}: the plan, the runner's identity and its stop signal. */
 export interface RunRequest {
-  /** The approved plan, or null to go on with the one in the journal. */
+  /** The approved plan, or null to resume the one in the journal. */
   readonly plan: Plan | null;
-  /** Names this very process: two runs never share it. */
+  /** A name for the lease holder that is unique to this process. */
   readonly holder: string;
   readonly stop: StopSignal;
-  /** Without a plan: the `leaseMs` of the one in the journal, which is read only under the lease. Default: a minute. */
+  /** The lease duration if `plan` is null, because the stored plan is read only after the lease is acquired. Default: one minute. */
   readonly leaseMs?: number;
 }
 
-/** Looks may fail this often in a row: with the pauses in between about a minute, longer than a passing outage. */
+/** How many consecutive observations may fail. That takes about a minute, which outlasts a brief outage. */
 const blindLooks = 60;
 
-/** Bookkeeping decisions on one look; a plan's longest chain of steps that pass at once is far shorter. */
+/** The limit of decisions per observation, as a guard against endless loops. No plan has nearly as many steps that pass at once. */
 const decisionsPerLook = 100_000;
 
 /**
- * Carries a plan out, or goes on with one that was interrupted: gather, decide, append, check the lease, perform,
- * append. Yields what happens; never prints, prompts or exits. Running it again after any end is always safe.
+ * Executes a plan, or resumes an interrupted one. Each cycle observes, decides, journals the intention, checks the lease, makes the call
+ * and journals the result. It yields progress events, and never prints, prompts or exits. It is always safe to run again.
  */
 export async function* run(ports: Ports, request: RunRequest): AsyncGenerator<RunEvent, RunEnd> {
   const leaseMs = request.plan?.settings.leaseMs ?? request.leaseMs ?? 60_000;
@@ -52,7 +52,7 @@ export async function* run(ports: Ports, request: RunRequest): AsyncGenerator<Ru
     return yield* going.begin();
   } finally {
     going.checks.cancel();
-    // A lease that cannot be given back runs out by itself; how the run ended is what counts.
+    // An unreleased lease expires by itself, so this error must not hide the run's result.
     await ports.lease.release(going.held).catch(() => undefined);
   }
 }
@@ -65,7 +65,7 @@ class Run {
   readonly #recorder: Recorder;
   readonly #turns = new WaveTurns();
   #watch: Watch = {};
-  /** Pauses since something was last recorded. */
+  /** The number of waits since the last journal entry, for the polling backoff. */
   #pauses = 0;
   #lastAnswer: LastAnswer | null = null;
 
@@ -124,14 +124,14 @@ class Run {
         blind = 0;
       } catch (cause) {
         blind += 1;
-        // A journal that contradicts itself will not get better by looking again.
+        // Retrying cannot fix an inconsistent journal.
         if (cause instanceof IllegalFact) throw cause;
-        // Nothing was seen, so nothing was seen steadily.
+        // A failed observation breaks every streak of consecutive passes.
         this.#watch = {};
         const because = errorMessage(cause);
         if (blind > blindLooks) return { kind: 'blind', because };
         yield { kind: 'blind', at: this.#ports.clock.now(), because };
-        // Whoever wants to stop need not wait for a look that would say nothing else.
+        // With no node down, a stop request need not wait for a successful observation.
         if (this.#request.stop.wish() === 'safe-point' && !this.#isAnyoneOut())
           return { kind: 'interrupted', at: 'safe-point' };
         await this.#ports.clock.sleep(this.#plan().settings.pollMs);
@@ -141,7 +141,7 @@ class Run {
     }
   }
 
-  /** Decides on one look until the world has to be looked at again: after an effect, or a wait. */
+  /** Makes decisions on one observation until a new one is needed, which is after an effect or a wait. */
   async *#onOneLook(observation: Observation): AsyncGenerator<RunEvent, RunEnd | 'again'> {
     const plan = this.#plan();
     const called = new Set<string>();
@@ -188,7 +188,7 @@ class Run {
     return end === 'again' && this.#recorder.progress.next === before + 1 ? 'goes-on' : end;
   }
 
-  /** `goes-on`: it was called, and what does not depend on it may be decided on the same look. */
+  /** Returns `goes-on` if the call was made and independent steps may still be decided on the same observation. */
   async *#act(
     decision: Decision & { kind: 'act' },
     { observation, called }: { readonly observation: Observation; readonly called: Set<string> },
@@ -207,7 +207,7 @@ class Run {
       if (intended.kind === 'overtaken') return { kind: 'overtaken', by: intended.by };
       if (intended.kind === 'moved') return 'again';
       yield { kind: 'recorded', entry: intended.entry };
-      // The next look finds an intention without an outcome, and acts on it: the very path a resumed run takes.
+      // The next observation finds an intention without an outcome and acts on it, exactly as a resumed run would.
       if (decision.acts === 'on-a-fresh-look') return 'again';
     }
     const { stop } = this.#request;
@@ -260,7 +260,7 @@ class Run {
     return 'again';
   }
 
-  /** Reads what others wrote, and keeps the lease; gives the end of the run where another runner has taken it. */
+  /** Reads new journal entries and renews the lease. Returns the run's end if another runner has taken over. */
   async #stillMine(): Promise<RunEnd | null> {
     await this.#recorder.catchUp();
     const { runner } = this.#recorder.progress;

@@ -4,37 +4,37 @@ import type { Call } from './call.js';
 import type { Outcome } from './outcome.js';
 
 /**
- * What the engine must know about one service: a pure half (`rules`) and a half that talks to members. An
- * implementation per service; `@moult/rolling-upgrade/conformance` has the tests that any of them must pass.
+ * The engine's interface to one service: pure `rules`, and methods that call the members. Every implementation must pass the tests in
+ * `@moult/rolling-upgrade/conformance`.
  *
- * Every function that changes something is idempotent, answers with an `Outcome` and rejects only on programming
- * errors. Every one has its own limit below `settings.callMs`.
+ * Every mutating method is idempotent, resolves to an `Outcome`, and rejects only on programming errors. Each needs its own timeout below
+ * `settings.callMs`.
  */
 export interface ServiceDriver {
   readonly rules: ServiceRules;
 
   /**
-   * Asks every named member itself, side by side. A member that does not answer is reported silent, never left out and
-   * never filled in from what others say. Each report carries the time at which it was asked.
+   * Queries every named member directly, in parallel. An unreachable member must be reported as `silent`, never omitted or filled in from
+   * other members' answers. Each report has the time of its query.
    */
   look(nodes: readonly string[]): Promise<ServiceSeen>;
 
-  /** Makes `to` the leader, if `from` still is. Refused by a service that cannot. Done when `from` does not lead. */
+  /** Transfers leadership from `from` to `to`. Done if `from` is not the leader; refused if the service cannot transfer leadership. */
   transferLeadership(from: string, to: string, call: Call): Promise<Outcome>;
 
   /**
-   * Writes the sentinel (a key that names the plan), saves the service's own snapshot and inspects it. The result
-   * holds `inspected` (`yes`, or what is wrong) and `index`. The same plan and node again may find the first one. With the trait
-   * `snapshot: 'volume'` it writes the sentinel alone, and the result holds `index`.
+   * Writes the marker key (which names the plan), then saves and verifies the service's own snapshot. The result has `inspected` (`yes`, or
+   * the problem) and `index`. A repeated call for the same plan and node may reuse the snapshot. With the trait `snapshot: 'volume'`, it
+   * only writes the marker key and returns `index`.
    */
   saveSnapshot(plan: string, node: string, call: Call): Promise<Outcome>;
 
   /**
-   * Keeps the service from dropping an absent member (Consul: `CleanupDeadServers=false`), by compare-and-set against
-   * the settings found. Done when it is on already.
+   * Stops the service from removing absent members (Consul: `CleanupDeadServers=false`), by compare-and-set against `found`. Done if the
+   * guard is already on.
    */
   setGuard(found: Readonly<Record<string, string>>, call: Call): Promise<Outcome>;
 
-  /** Puts these settings back. Done when they are so already. */
+  /** Restores the settings from before `setGuard`. Done if they are already in effect. */
   restoreGuard(settings: Readonly<Record<string, string>>, call: Call): Promise<Outcome>;
 }

@@ -1,9 +1,9 @@
 import { digest } from '../plan/hash.js';
 
 /**
- * The idempotency token of a call: the same for every repetition of one attempt of one run, different for the next. A
- * run is its plan and when that was accepted: a plan made again word for word after an abort must not be handed the
- * instance its predecessor ended. 32 hex digits; EC2 allows 64 characters.
+ * The idempotency token of a call: equal for retries within an attempt, and different for the next attempt. It includes the time at which
+ * the plan was accepted, so that an identical plan after an abort does not get an instance that the aborted run terminated. 32 hex digits;
+ * EC2 allows 64 characters.
  */
 export function tokenOf(
   run: { readonly plan: string; readonly acceptedAt: number },

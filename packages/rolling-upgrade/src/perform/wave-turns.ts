@@ -3,12 +3,12 @@ import type { Halt } from '../journal/halt.js';
 import type { Subject } from '../model/step-name.js';
 import type { Plan } from '../plan/plan.js';
 
-/** What a runner remembers between decisions while several nodes are replaced at once. Another runner finds the same again by itself. */
+/** A runner's in-memory state while several nodes are replaced at once. It is not journaled, because another runner can rediscover it. */
 export class WaveTurns implements Pick<DecideInput, 'heldHalts' | 'yielded'> {
   readonly heldHalts: Halt[] = [];
   readonly yielded: Set<Subject> = new Set<Subject>();
 
-  /** Keeps a halt back, so that `decide` can bring back the rest of the wave. False if it is to be recorded now. */
+  /** Defers a halt so that `decide` can finish the rest of the wave. Returns false if the halt must be recorded now. */
   hold(plan: Plan, halt: Halt): boolean {
     const isHeld = this.heldHalts.some(({ subject }) => subject === halt.subject);
     if (isHeld || !isInWave(plan, halt.subject)) return false;

@@ -18,7 +18,7 @@ import { hasLeader, minBakeMsOf } from './traits.js';
 import { unsafeFor } from './unsafe-for.js';
 import { scarceDisks } from './warnings.js';
 
-/** Everything a check may look at. */
+/** The input of a plan validation. */
 interface Request {
   readonly intent: Intent;
   readonly release: Release;
@@ -31,7 +31,7 @@ interface Request {
 
 type Check = (request: Request) => readonly Refusal[];
 
-/** Every reason to refuse a plan, all asked, so that an operator hears of everything at once. */
+/** The validations of a plan. All of them run, so that the operator sees every problem at once. */
 export const checks: readonly Check[] = [
   evenCount,
   tooManyAtOnce,
@@ -56,12 +56,12 @@ export const checks: readonly Check[] = [
   unlessItComesBack(formingBesideData),
 ];
 
-/** A cluster that is created again on the data it left has no member to lose, and founds nothing beside it. */
+/** Skips a validation if a destroyed cluster is re-created from its volumes: it has no member to lose, and bootstraps no second cluster. */
 function unlessItComesBack(check: Check): Check {
   return (request) => (request.intent === 'create' && comesBack(request.states) ? [] : check(request));
 }
 
-/** A rebuild cannot be planned as a restart, but it takes nothing down either if its members are down. */
+/** Skips a validation if the plan only rebuilds members that are already down, which stops nothing. */
 function unlessOnlyRebuilding(check: Check): Check {
   return (request) => {
     const named = request.states.filter((state) => isSelected(request, state));
@@ -111,8 +111,8 @@ function volumes({ release, observation, only }: Request): readonly Refusal[] {
 }
 
 /**
- * A member whose data has no room left stops with the next large write, and would be the second one missing while another is
- * out. No new machine cures that. The way back stays open: it may be what takes the load away.
+ * A member with a full data disk fails at the next large write, possibly while another node is down, and a new instance does not fix that.
+ * A rollback is still allowed, because it may remove the load.
  */
 function diskFull({ intent, release, observation }: Request): readonly Refusal[] {
   if (intent === 'rollback') return [];
@@ -122,7 +122,7 @@ function diskFull({ intent, release, observation }: Request): readonly Refusal[]
     .map(({ node, freeBytes }) => ({ kind: 'disk-full', node, freeBytes }));
 }
 
-/** A member that answers and does not let us ask may be well, and lead: to replace it as a sick one could cost the quorum. */
+/** A member that denies access may be healthy, or even the leader. Replacing it as unhealthy could lose the quorum. */
 function notLetIn({ release, observation }: Request): readonly Refusal[] {
   const wanted = new Set(release.nodes.map((node) => node.name));
   const members = observation.service.members.flatMap(({ node, answer }) =>

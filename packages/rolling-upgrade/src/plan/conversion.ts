@@ -4,7 +4,7 @@ import type { Conversion, Intent } from './plan.js';
 import type { Ruling, ServiceRules } from './service-rules.js';
 import type { NodeState } from './situation.js';
 
-/** What the way from one version to another depends on. */
+/** The input of the upgrade path rules. */
 interface Asked {
   readonly release: Release;
   readonly rules: ServiceRules;
@@ -13,8 +13,8 @@ interface Asked {
 }
 
 /**
- * Whether a member may go from its version to the planned one: in one step, or by way of the version that the image runs on data that
- * was not converted. Pure.
+ * Whether a member may be upgraded to the planned version, either directly or through the version that the image runs on unconverted data.
+ * Pure.
  */
 export function pathFrom(version: string, { release, rules, observation, unhealthy }: Asked): Ruling {
   const { facts } = observation.service;
@@ -24,7 +24,7 @@ export function pathFrom(version: string, { release, rules, observation, unhealt
   return rules.versionPath(version, release.convertsFrom, unhealthy, facts);
 }
 
-/** Whether the data of the cluster has to change for the planned version, and what an operator has to know of that. Null: it stays. Pure. */
+/** The data conversion that the planned version requires, with a warning for the operator; null if none is needed. Pure. */
 export function conversionOf(
   {
     intent,

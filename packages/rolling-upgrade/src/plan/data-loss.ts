@@ -25,14 +25,17 @@ export function dataLossOf(
   return isEmpty(volume, observation) ? 'directory-empty' : null;
 }
 
-/** A blank volume is that of a new member only if running members say that they do not know the node, or if no volume has data. */
+/** Whether a node with a blank volume used to be a member. It is new only if the running members do not list it, or if no volume has data. */
 function wasMember(node: string, { cloud, service }: Observation): boolean {
   const lists = service.members.flatMap(({ answer }) => (answer.kind === 'answered' ? [answer.voters] : []));
   if (lists.length > 0) return lists.some((voters) => voters.includes(node));
   return cloud.volumes.some(({ history }) => history === 'initialised');
 }
 
-/** Safety rule: a volume from a snapshot has forgotten what its member acknowledged since. If all volumes are such, the whole cluster was restored. */
+/**
+ * Safety rule: a volume restored from a snapshot lacks the writes that its member has acknowledged since. If all volumes are restored, the
+ * whole cluster was, and none is stale.
+ */
 function isStale({ restored }: VolumeSeen, nodes: readonly NodeSpec[], { cloud }: Observation): boolean {
   return restored === true && nodes.some(({ volume }) => byId(cloud.volumes).get(volume)?.restored !== true);
 }
@@ -49,7 +52,7 @@ const causes: Readonly<Record<DataLoss, string>> = {
   'directory-empty': 'its data directory is empty',
 };
 
-/** The cause as a clause about the node. */
+/** Describes a data loss for a message about the node. */
 export function describeDataLoss(loss: DataLoss): string {
   return causes[loss];
 }

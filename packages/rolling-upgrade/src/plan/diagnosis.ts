@@ -17,7 +17,7 @@ export type NextRepair =
 export interface Diagnosis {
   /** The nodes that are not healthy voters. */
   readonly out: readonly string[];
-  /** Those of them that have lost their data. */
+  /** The unhealthy nodes that have lost their data. */
   readonly lost: readonly string[];
   /** A sentence for each cause that is known. */
   readonly problems: readonly string[];
@@ -29,7 +29,7 @@ export interface Diagnosis {
 export function diagnose(release: Pick<Release, 'nodes' | 'settings'>, observation: Observation): Diagnosis {
   const states = nodeStates(release, observation);
   const out = states.filter(({ health }) => health !== 'healthy');
-  // An unfinished creation is completed by creating again.
+  // An unfinished creation needs no repair: running `create` again completes it.
   const next = isFounding(release.nodes, observation) ? null : nextRepair(states, out);
   const verdict = next === null || next.kind === 'replace' ? [] : [obstacles[next.kind]];
   const lost = namesOf(out.filter((state) => state.lost !== null));
@@ -50,7 +50,7 @@ function nextRepair(states: readonly NodeState[], out: readonly NodeState[]): Ne
     return { kind: 'stop', instances: unreachable.flatMap(({ instance }) => instance?.id ?? []) };
   const down = out.filter((state) => state.lost === null && state.isDown && state.history !== 'blank');
   if (down.length > 0) return { kind: 'replace', nodes: namesOf(down) };
-  // Without a quorum, running members are not unhealthy through a fault of their instances.
+  // Without a quorum, running members are unhealthy whatever the state of their instances, so replacing them would not help.
   if (states.length - out.length < quorum) return null;
   const [first] = [...out.filter((state) => state.lost === null), ...lost];
   return first === undefined ? null : { kind: 'replace', nodes: [first.spec.name] };

@@ -7,12 +7,12 @@ export function digest(value: unknown): string {
   return bytesToHex(sha256(utf8ToBytes(canonical(value))));
 }
 
-/** Puts the hash of its content on a plan. */
+/** Adds the content hash to a plan. */
 export function seal(content: PlanContent): Plan {
   return { hash: digest(content), ...content };
 }
 
-/** True when a plan is what its hash says. */
+/** Whether a plan's content matches its hash. */
 export function isSealed(plan: Plan): boolean {
   const { hash, ...content } = plan;
   return digest(content) === hash;

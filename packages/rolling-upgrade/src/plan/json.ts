@@ -3,7 +3,7 @@ import { errorMessage } from '../model/error-message.js';
 import { isSealed } from './hash.js';
 import { type Plan, planSchema } from './plan.js';
 
-/** Thrown when a stored document cannot be what it claims to be; `document` says which kind. */
+/** Thrown if a stored plan or journal entry is invalid. `document` says which. */
 export class UnreadableDocument extends Error {
   override readonly name = 'UnreadableDocument';
   readonly document: 'plan' | 'journal';
@@ -20,8 +20,8 @@ export function planToJson(plan: Plan): string {
 }
 
 /**
- * Reads a plan back.
- * @throws {UnreadableDocument} when it is no JSON, a field is wrong, or its content does not match its hash.
+ * Parses a stored plan.
+ * @throws {UnreadableDocument} if the text is not JSON, a field is invalid, or the content does not match its hash.
  */
 export function parsePlan(text: string): Plan {
   let raw: unknown;

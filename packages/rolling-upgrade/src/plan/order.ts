@@ -6,7 +6,7 @@ import { hasLeader, healthyMember } from './traits.js';
 
 const rank: Record<Place, number> = { unhealthy: 0, absent: 1, follower: 2, replica: 2, leader: 3 };
 
-/** What happens to one node: a move without its canary mark, or the reason why nothing does. */
+/** The planner's decision for one node: a move (without its canary flag), or the reason for skipping it. */
 export type Fate =
   | { readonly kind: 'move'; readonly move: Omit<Move, 'canary'> }
   | { readonly kind: 'skip'; readonly node: string; readonly because: string };
@@ -37,13 +37,13 @@ export function fateOf(state: NodeState, release: Release, traits: ServiceTraits
   return move('follower', `${reason}; losing a follower costs no election`);
 }
 
-/** A node of a cluster that was taken down: nobody is sick, so nobody is excused while all of them come back. */
+/** The move for a node of a destroyed cluster that is re-created. It does not count as unhealthy, so no health gate exempts it. */
 export function returnOf({ spec }: NodeState): Fate {
   const because = 'its data exists, but it has no instance';
   return { kind: 'move', move: { node: spec.name, place: 'absent', because, from: null, change: 'return' } };
 }
 
-/** Unhealthy first, then nodes that do not exist, followers, the leader last; names break ties. */
+/** Orders the moves: unhealthy nodes, new nodes, followers, and the leader last. Ties are broken by name. */
 export function inOrder(moves: readonly Omit<Move, 'canary'>[]): readonly Move[] {
   return [...moves]
     .sort((a, b) => rank[a.place] - rank[b.place] || (a.node < b.node ? -1 : 1))

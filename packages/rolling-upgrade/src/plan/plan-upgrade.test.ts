@@ -47,7 +47,7 @@ describe('a plan', () => {
     expect(await order({})).toEqual(['kv-1 follower', 'kv-2 follower', 'kv-3 leader']);
   });
 
-  test('takes the unhealthy first', async () => {
+  test('takes unhealthy nodes first', async () => {
     expect(await order({ change: (seen) => silence(seen, 'kv-2') })).toEqual([
       'kv-2 unhealthy',
       'kv-1 follower',
@@ -55,7 +55,7 @@ describe('a plan', () => {
     ]);
   });
 
-  test('creates all nodes from nothing, side by side', async () => {
+  test('creates all nodes of a new cluster in parallel', async () => {
     const answer = await planned({ intent: 'create', running: 'nothing', to: '1' });
     expect(answer).toMatchObject({
       kind: 'planned',
@@ -63,14 +63,14 @@ describe('a plan', () => {
     });
   });
 
-  test('skips nodes that need nothing, with the reason', async () => {
+  test('skips up-to-date nodes, with the reason', async () => {
     expect(await planned({ running: '2' })).toMatchObject({
       kind: 'nothing-to-do',
       skipped: [{ node: 'kv-1', because: 'it already runs kv-v2 and is a healthy voter' }, {}, {}],
     });
   });
 
-  test('says what it does, in which order and why', async () => {
+  test('prints its moves in order, with reasons', async () => {
     const answer = await planned({});
     if (answer.kind !== 'planned') throw new Error(answer.kind);
     expect(printPlan(answer.plan).split('\n').slice(0, -1)).toEqual([
@@ -82,7 +82,7 @@ describe('a plan', () => {
     ]);
   });
 
-  test('survives the way through JSON, and nothing else does', async () => {
+  test('round-trips through JSON, and is rejected if altered', async () => {
     const answer = await planned({});
     if (answer.kind !== 'planned') throw new Error(answer.kind);
     const text = planToJson(answer.plan);
@@ -92,7 +92,7 @@ describe('a plan', () => {
     expect(() => parsePlan('{')).toThrow('The plan is not JSON');
   });
 
-  test('has the same hash for the same content, and another for any other', async () => {
+  test('has a hash that depends exactly on its content', async () => {
     const [first, same, other] = await Promise.all([
       planned({}),
       planned({}),
@@ -116,7 +116,7 @@ describe('a plan', () => {
     });
   });
 
-  test('passes on what the service’s own settings give reason to know', async () => {
+  test('includes the driver’s warnings about settings', async () => {
     const caution = 'kv-1: election_timeout = 5000: a lost leader is missed for longer.';
     const answer = await planned({ change: (seen) => Object.assign(seen.service, { cautions: [caution] }) });
     expect(answer).toMatchObject({ plan: { cautions: [caution] } });
@@ -165,7 +165,7 @@ describe('a plan is refused', () => {
     ]);
   });
 
-  test('when a member does not let us ask: it may be well, and lead', async () => {
+  test('when a member denies access, because it may be healthy or the leader', async () => {
     const because = '403 Permission denied';
     const change = (seen: Writable<Observation>): void => {
       const member = seen.service.members.find(({ node }) => node === 'kv-2');
@@ -176,7 +176,7 @@ describe('a plan is refused', () => {
     ]);
   });
 
-  test('when the data of a member has no room left, but not when that is unknown or the way back is asked for', async () => {
+  test('when a data disk is full, unless the usage is unknown or the plan is a rollback', async () => {
     const withFree = (freeBytes: number) => (seen: Writable<Observation>) => {
       for (const { answer } of seen.guests)
         if (answer.kind === 'answered') answer.disks = { data: { bytes: 8e9, freeBytes } };
@@ -222,7 +222,7 @@ describe('a plan is refused', () => {
     expect(await refusals({ to: '3' })).toEqual(['kv-1', 'kv-2', 'kv-3'].map(sentence));
   });
 
-  test('when the service takes no such step while a member is not healthy, which it is told of by name', async () => {
+  test('when the service forbids the version step while a named member is unhealthy', async () => {
     const scenario = new Scenario({ seed: 1, nodes: 3, running: '1' });
     scenario.world.time.pass(10_000);
     const observation = structuredClone(await scenario.observe()) as Writable<Observation>;
@@ -241,7 +241,7 @@ describe('a plan is refused', () => {
     ]);
   });
 
-  test('when the data cannot go back', async () => {
+  test('when the data cannot be downgraded', async () => {
     expect(await refusals({ intent: 'rollback', running: '2', to: '1' })).toEqual([
       'Going back from 2 to 1 is not possible: every member has written in the format of 2.',
     ]);
@@ -258,7 +258,7 @@ describe('a plan is refused', () => {
     ]);
   });
 
-  test('when create meets a cluster, or data without one', async () => {
+  test('when create finds a cluster, or data without one', async () => {
     expect(await refusals({ intent: 'create' })).toEqual([
       'Members kv-1, kv-2, kv-3 answer already: create is for an empty place.',
     ]);
@@ -270,7 +270,7 @@ describe('a plan is refused', () => {
   });
 });
 
-test('a release from outside takes defaults, and is refused by the name of the field that is wrong', () => {
+test('a parsed release gets defaults, and an invalid field is named', () => {
   const good = {
     cluster: 'prod/kv',
     release: 'infra-v1',

@@ -18,15 +18,15 @@ import { hasLeader } from './traits.js';
 import { warningsOf } from './warnings.js';
 import { inWaves } from './waves.js';
 
-/** What is asked of the planner. */
+/** The input of {@link planUpgrade}. */
 export interface PlanRequest {
   readonly intent: Intent;
   readonly release: Release;
   readonly observation: Observation;
   readonly rules: ServiceRules;
-  /** What the run before left to be put back (`guardLeft` of its progress). Absent or null: nothing. */
+  /** The settings that the previous run left to be restored (`guardLeft` of its progress), if any. */
   readonly guardLeft?: Plan['guardLeft'] | null;
-  /** The root volumes that the run before recorded (`knownRoots` of its progress). Absent: none. */
+  /** The root volumes that the previous run recorded (`knownRoots` of its progress), if any. */
   readonly roots?: readonly KnownRoot[];
   /** With the intent `heal`: the only nodes to replace. Defaults to every unhealthy or outdated node. */
   readonly only?: Selection;
@@ -34,22 +34,22 @@ export interface PlanRequest {
   readonly checks?: readonly PlannedCheck[];
 }
 
-/** A plan to approve, nothing to do (with the reason for each node), or every reason why not. */
+/** The planner's result: a plan to approve, nothing to do (with the reason for each node), or all reasons for a refusal. */
 export type Planned =
   | { readonly kind: 'planned'; readonly plan: Plan }
   | {
       readonly kind: 'nothing-to-do';
       readonly skipped: Plan['skipped'];
-      /** What an operator should know all the same: the next roll will meet it. */
+      /** Warnings about problems that the next upgrade would meet. */
       readonly cautions?: readonly string[];
-      /** Why a roll would be refused if there was something to do: unsafe settings, which are among the cautions too. Absent: it would not be. */
+      /** The unsafe settings that would refuse a plan if there were anything to do. They are also listed in `cautions`. */
       readonly refusals?: readonly Refusal[];
     }
   | { readonly kind: 'refused'; readonly refusals: readonly Refusal[] };
 
 /**
- * Compares what should be with what was seen, and says what to do, in which order and why. Creating, upgrading,
- * healing, scaling and rolling back are this one comparison.
+ * Compares the desired state with an observation, and returns the ordered moves with their reasons. Creation, upgrade, repair, scaling and
+ * rollback all use this one comparison.
  */
 export function planUpgrade(request: PlanRequest): Planned {
   const { release, observation, rules, intent, roots = [] } = request;
@@ -62,9 +62,9 @@ export function planUpgrade(request: PlanRequest): Planned {
   const cautions = cautionsOf(request, states);
   const isWhole = request.only === undefined && shape.restart === undefined;
   const conversion = isWhole ? conversionOf(request, states) : null;
-  // A guard that an abort has left on is something to do, although every node is well by now.
+  // A guard that an abort left on still has to be restored, even if every node is up to date.
   const isIdle = moves.length === 0 && conversion === null && request.guardLeft == null;
-  // Unsafe settings endanger a roll, and here is none: after a conversion the archive may still have to be told of it.
+  // Unsafe settings matter only if nodes are replaced. After a conversion, for example, the archive may still need to be reconfigured.
   if (refusals.some(({ kind }) => !isIdle || kind !== 'unsafe-setting')) return { kind: 'refused', refusals };
   if (isIdle) return idle(skipped, refusals, cautions);
   const { cluster, image, template, serviceVersion, strategy, nodes, settings } = release;
@@ -89,7 +89,7 @@ export function planUpgrade(request: PlanRequest): Planned {
   return { kind: 'planned', plan };
 }
 
-/** Which nodes move, under which rules. */
+/** The planner's intermediate result: the refusals, each node's move, and the kind of plan. */
 interface Course {
   readonly refusals: readonly Refusal[];
   readonly fates: readonly Fate[];
@@ -138,7 +138,7 @@ function idle(skipped: Plan['skipped'], refusals: readonly Refusal[], cautions: 
   };
 }
 
-/** What only some plans have: a field that is added to all would change the hash of those that were stored. */
+/** The plan's optional fields. They are omitted when unused, because a field added to every plan would change the hash of stored ones. */
 function whereGiven(
   { release: { convertsFrom, instanceType }, guardLeft, roots = [] }: PlanRequest,
   conversion: Conversion | null,
@@ -193,7 +193,7 @@ function cautionsOf(request: PlanRequest, states: readonly NodeState[]): readonl
   ];
 }
 
-/** What is known of the version that is gone to; every member hears the same. */
+/** The service's warnings about the target version, without duplicates. */
 function versionCautions(
   { intent, release, rules, observation }: PlanRequest,
   states: readonly NodeState[],

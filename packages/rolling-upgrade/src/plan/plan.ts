@@ -12,20 +12,20 @@ import {
 import type { KnownRoot } from '../model/roots.js';
 import { type Settings, settingsSchema } from '../model/settings.js';
 
-/** What an operator asked for. The planner is the same for all; only what counts as legal differs. */
+/** The operation that the operator requested. All use the same planner, and differ only in their validations. */
 export type Intent = 'create' | 'upgrade' | 'heal' | 'scale' | 'rollback';
 
 /** A node's state when the plan was made, which decides its turn. `replica`: a healthy member of a service without a leader. */
 export type Place = 'absent' | 'unhealthy' | 'follower' | 'leader' | 'replica';
 
-/** What a node was when the plan was made. It has to come back as the same member. */
+/** A node's state at planning time, used to verify that the same member returns. */
 export interface NodeBefore {
-  /** The image that its root volume is of; null where that is not known. */
+  /** The image of its root volume; null if unknown. */
   readonly image: string | null;
-  /** The id of its member, and the version that it reported. Absent: it did not answer. */
+  /** The member's id and version. Omitted if the member was unreachable. */
   readonly member?: string;
   readonly version?: string;
-  /** The snapshot of a root that the node had, to go back to. Absent: the new root is made of the plan's image. */
+  /** The snapshot of an earlier root volume to roll back to. If omitted, the new root volume is created from the plan's image. */
   readonly snapshot?: string;
 }
 
@@ -33,17 +33,17 @@ export interface NodeBefore {
 export interface Move {
   readonly node: string;
   readonly place: Place;
-  /** The reason in words, with what was seen. */
+  /** The reason for the move, for the printed plan. */
   readonly because: string;
-  /** The instance that embodies the node now; null when there is none. */
+  /** The node's current instance; null if it has none. */
   readonly from: string | null;
-  /** `join`: the node was no member when the plan was made. `return`: it was, and comes back as the same one. */
+  /** `join`: the node was not a member at planning time. `return`: it was, and rejoins with the same identity. */
   readonly change: 'join' | 'return';
-  /** The first node to change is watched longer: it carries the news whether the image is any good. */
+  /** Whether this is the first node to change. It gets a longer bake time, because it shows whether the image works. */
   readonly canary: boolean;
   /** Moves with the same number are carried out together. Absent if nodes are replaced one at a time. */
   readonly wave?: number;
-  /** Only if its root volume is replaced, or if the service has no leader. */
+  /** The node's state at planning time. Present only if its root volume is replaced, or if the service has no leader. */
   readonly was?: NodeBefore;
   /** Its member was down when a repair was planned. While it stays down, the gates that protect a running member do not apply. */
   readonly down?: true;
@@ -51,7 +51,7 @@ export interface Move {
   readonly rebuild?: true;
 }
 
-/** What the engine must know of the service while it runs, copied into the plan so that a resumed run cannot differ. */
+/** The properties of the service that the engine needs. They are copied into the plan, so that a resumed run uses the same ones. */
 export interface ServiceTraits {
   readonly name: string;
   /**
@@ -63,9 +63,9 @@ export interface ServiceTraits {
   readonly electionTimeoutMs?: number;
   /** The shortest time (ms) in which a returned member's problems are sure to show. Default: two election timeouts. */
   readonly minBakeMs?: number;
-  /** `volume`: the service makes no snapshot of its own, and the copy is that of the volume at rest. `own` unless given. */
+  /** `own` (default): the service takes its own snapshots. `volume`: it does not, and a snapshot of the idle volume serves as the backup. */
   readonly snapshot?: 'own' | 'volume';
-  /** What becomes of a member that is out for long, as a sentence for whoever leaves a run halted. Absent: nothing. */
+  /** A sentence about what happens to a member that stays down for long. It is shown when a run halts with a node down. */
   readonly longAbsence?: string;
   /** Fields of `MemberAnswer` that the driver cannot report. Their gates are skipped, and the journal says so. */
   readonly unproved?: readonly ('digest' | 'member' | 'sentinel')[];
@@ -73,11 +73,11 @@ export interface ServiceTraits {
   readonly descriptionDigest?: string;
 }
 
-/** A change of the data itself, made for the cluster as a whole. */
+/** A cluster-wide change of the data format. */
 export interface Conversion {
-  /** `forth`: for the planned version, after the last node. `back`: the data from before the conversion, before the first one. */
+  /** `forth`: convert to the planned version, after the last node. `back`: return to the unconverted data, before the first node. */
   readonly way: 'forth' | 'back';
-  /** The version that members report until then. */
+  /** The version that members report before the change. */
   readonly from: string;
 }
 
@@ -90,17 +90,17 @@ export interface Plan {
   readonly strategy: StrategyName;
   readonly image: Image;
   readonly template: { readonly id: string; readonly version: number };
-  /** Of the machines to launch, where it was asked for by name. */
+  /** The type of the instances to launch, if it was requested explicitly. */
   readonly instanceType?: string;
   readonly serviceVersion: string;
-  /** What the image runs on data that was not converted. Absent: the image has one version only. */
+  /** The version that the image runs on unconverted data. Omitted if the image contains only one version. */
   readonly convertsFrom?: string;
-  /** Absent: the data stays as it is. */
+  /** Omitted if the data format does not change. */
   readonly conversion?: Conversion;
   readonly service: ServiceTraits;
   readonly settings: Settings;
   readonly nodes: readonly NodeSpec[];
-  /** `yes`: no cluster exists yet, so there is no quorum to guard and all nodes start side by side. */
+  /** `yes`: no cluster exists yet, so there is no quorum to protect and all nodes start in parallel. */
   readonly forms: 'yes' | 'no';
   /** Present with `forms` if other members may be running. `creation`: the nodes found the cluster. `members`: they rejoin it. */
   readonly restart?: 'creation' | 'members';
@@ -108,11 +108,11 @@ export interface Plan {
   readonly excused?: readonly string[];
   readonly moves: readonly Move[];
   readonly skipped: readonly { readonly node: string; readonly because: string }[];
-  /** Not refused, but the approver should know. */
+  /** Warnings for the operator who approves the plan. */
   readonly cautions: readonly string[];
-  /** Settings of the service that an aborted run before this one changed and left so; put back in the end. */
+  /** The service's original settings, which an aborted run left changed. This run restores them at its end. */
   readonly guardLeft?: Readonly<Record<string, string>>;
-  /** The root volumes that runs before this one have recorded. Absent: none. */
+  /** The root volumes that earlier runs have recorded, if any. */
   readonly roots?: readonly KnownRoot[];
   /** The checks between nodes, in the order in which they run. Only upgrades have them. */
   readonly checks?: readonly PlannedCheck[];
@@ -123,7 +123,7 @@ export type PlanContent = Omit<Plan, 'hash'>;
 
 const node = z.string().min(1);
 
-/** Reads the content of a plan; the hash is checked by `parsePlan`. */
+/** Validates the content of a plan. `parsePlan` also checks the hash. */
 export const planSchema: z.ZodType<Plan> = z.strictObject({
   hash: z.string().regex(/^[0-9a-f]{64}$/),
   cluster: z.string(),

@@ -1,7 +1,7 @@
 import type { Plan } from './plan.js';
 import { hasLeader } from './traits.js';
 
-/** A plan as an operator reads it before approving: one line per node, each with the reason for its place. */
+/** Formats a plan for approval: one line per node, with the reason for its position. */
 export function printPlan(plan: Plan): string {
   const width = Math.max(...plan.nodes.map((node) => node.name.length));
   const isRoot = plan.strategy === 'replace-root-volume';

@@ -3,13 +3,13 @@ import type { UnsafeSetting } from '../model/observation.js';
 import { type DataLoss, describeDataLoss } from './data-loss.js';
 import { describeDisk } from './warnings.js';
 
-/** Why a plan was refused: each with the numbers that decided it. */
+/** A reason why a plan was refused, with the values behind it. */
 export type Refusal =
   | {
       readonly kind: 'unhealthy-beyond-tolerance';
       readonly unhealthy: readonly string[];
       readonly tolerance: number;
-      /** Why members say nothing, by node. Absent: nobody has found out. */
+      /** The error of each unreachable member, by node, where known. */
       readonly because?: Readonly<Record<string, string>>;
     }
   | {
@@ -24,7 +24,7 @@ export type Refusal =
       readonly from: string;
       readonly to: string;
       readonly because: string;
-      /** The version that the node may have next. Absent: none is known. */
+      /** A version that the node can be upgraded to next, if one is known. */
       readonly next?: string;
     }
   | { readonly kind: 'no-way-back'; readonly from: string; readonly to: string; readonly because: string }
@@ -123,7 +123,7 @@ const sentences: { readonly [Kind in Refusal['kind']]: Sentence<Kind> } = {
     `No member answers, although the volumes of ${refusal.nodes.join(', ')} hold data: check that the machines are reachable and the service runs.`,
 };
 
-/** One sentence for an operator. */
+/** Formats a refusal as one sentence for the operator. */
 export function describeRefusal(refusal: Refusal): string {
   const sentence = sentences[refusal.kind] as Sentence<Refusal['kind']>;
   return sentence(refusal);

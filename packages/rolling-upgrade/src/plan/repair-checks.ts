@@ -4,7 +4,7 @@ import type { Refusal } from './refusal.js';
 import { isRebuilt, isSelected, type RepairRequest } from './repair.js';
 import type { ServiceRules } from './service-rules.js';
 
-/** A new instance does not help a member without its data, and it must not vote under its old identity. */
+/** Refuses to give a new instance to a member that has lost its data: that would not help, and it must not vote under its old identity. */
 export function dataLost(request: RepairRequest): readonly Refusal[] {
   // The volumes of adopted clusters do not have Moult's tags.
   if (request.only !== undefined || request.release.strategy === 'replace-root-volume') return [];
@@ -22,7 +22,7 @@ export function rebuildWithoutQuorum(request: RepairRequest): readonly Refusal[]
   return nodes.length === 0 || healthy >= needed ? [] : [{ kind: 'no-quorum', nodes, healthy, needed }];
 }
 
-/** A healthy node is not taken down while a node that the plan leaves alone is out. */
+/** Refuses to stop a healthy node while a node outside the plan is down. */
 export function otherNodeOut(request: RepairRequest): readonly Refusal[] {
   const { states } = request;
   const out = states.filter((state) => !isSelected(request, state) && state.health !== 'healthy');

@@ -30,7 +30,7 @@ async function finish(scenario: Scenario, planned: Planned): Promise<void> {
 
 describe('a repair that takes no member down', () => {
   test.each(['terminated', 'stopped', 'service-stopped'] as const)(
-    'brings two %s nodes back, which never found a cluster, and leaves the survivor alone',
+    'recovers two %s nodes without bootstrapping a cluster, and leaves the survivor alone',
     async (how) => {
       const scenario = broken({ 'kv-2': how, 'kv-3': how });
       const survivor = running(scenario, 'kv-1');
@@ -43,7 +43,7 @@ describe('a repair that takes no member down', () => {
     },
   );
 
-  test('is not what replaces unreachable instances, whose members may serve clients', async () => {
+  test('does not replace unreachable instances, whose members may serve clients', async () => {
     const scenario = broken({ 'kv-2': 'frozen', 'kv-3': 'frozen' });
     expect(refusals(await replace(scenario, ['kv-2', 'kv-3']))).toEqual(['unhealthy-beyond-tolerance']);
   });
@@ -126,7 +126,7 @@ describe('replacing named nodes', () => {
 describe('a node that has lost its data', () => {
   const losses = ['volume-deleted', 'directory-emptied', 'volume-from-snapshot'] as const;
 
-  test.each(losses)('%s: only a rebuild brings it back, at every point of a kill', async (how) => {
+  test.each(losses)('%s: only a rebuild recovers it, wherever the runner is killed', async (how) => {
     for (let touch = 1; touch < 200; touch += 7) {
       const scenario = broken({ 'kv-2': how }, { strategy: touch % 2 === 0 ? 'swap' : 'replace' });
       recreateVolumes(scenario, ['kv-2']);
@@ -160,7 +160,7 @@ describe('a node that has lost its data', () => {
     expect(scenario.world.effects.has('rebuild-member')).toBe(false);
   });
 
-  test('stays out when a destroyed cluster is created again', async () => {
+  test('stays down when a destroyed cluster is created again', async () => {
     const scenario = broken({ 'kv-1': 'terminated', 'kv-2': 'volume-from-snapshot', 'kv-3': 'terminated' });
     await finish(scenario, await scenario.plan('create', scenario.release('1')));
     expect(scenario.world.service.upVoters()).toEqual(['kv-1', 'kv-3']);

@@ -3,7 +3,7 @@ import type { InstanceSeen, Observation } from '../../model/observation.js';
 import { holds, notYet, type Verdict } from '../../journal/verdict.js';
 import { lingering, type NodeSite } from '../site.js';
 
-/** No other instance of this node can write: each is stopped, or says itself that its service is and the disk unmounted. */
+/** Gate: no other instance of this node can write. Each is stopped, or reports that its service is stopped and its data volume unmounted. */
 export function fenced(here: NodeSite): Verdict {
   const loose = unfenced(here).map((one) => one.id);
   if (loose.length === 0) return holds('fenced', 'the old member cannot write data');
@@ -11,8 +11,8 @@ export function fenced(here: NodeSite): Verdict {
 }
 
 /**
- * The instances that may still write. One that is shutting down counts until it is terminated: its service may run on
- * for seconds, and the cloud's state says nothing about what the guest has flushed.
+ * The node's old instances that may still write. One that is shutting down counts until it is terminated: its service may run for several
+ * more seconds, and the EC2 state does not show what has been flushed to disk.
  */
 export function unfenced(here: NodeSite): readonly InstanceSeen[] {
   const { freshMs } = here.plan.settings;

@@ -3,8 +3,8 @@ import { holds, notYet, type Verdict } from '../../journal/verdict.js';
 import { excused, expectedMembers, type NodeSite } from '../site.js';
 
 /**
- * Nobody else is out: at most one member is away at a time. Members the plan itself found unhealthy are excused until
- * their own turn; any other member that is away stops the roll before the next node.
+ * Gate: every other member is healthy, so that at most one is down at a time. Members that were already unhealthy at planning time are
+ * exempt until their own turn.
  */
 export function othersWhole(here: NodeSite): Verdict {
   const { observation, plan, node } = here;

@@ -7,10 +7,10 @@ import { expectedMembers, type NodeSite } from '../site.js';
 import { groupsWithoutNode } from './replicas.js';
 
 /**
- * The rest of the cluster holds the quorum without this node. Every member is asked itself; one that is silent, sick
- * or old news does not count, nor one that any other member has dropped from its list of voters: it may believe in a
- * peer set that is history. The quorum is that of the largest peer set any member believes in, so that a member
- * with a shrunken view cannot lower the bar. Without a leader, each replica group has a quorum of its own.
+ * Gate: the cluster keeps its quorum without this node. Every member is queried directly. A member does not count if it is unreachable or
+ * unhealthy, if its answer is stale, or if another member has removed it from its voter list (its own configuration may be outdated). The
+ * quorum is computed from the largest voter list that any member reports, so that a shrunken list cannot lower it. In a leaderless service,
+ * each replica group has its own quorum.
  */
 export function quorumWithoutNode(here: NodeSite): Verdict {
   const { observation, plan, node } = here;

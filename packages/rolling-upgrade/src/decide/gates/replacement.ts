@@ -3,7 +3,7 @@ import { holds, no, notYet, reopen, type Verdict } from '../../journal/verdict.j
 import { guestOf, type NodeSite } from '../site.js';
 import { serviceCrash } from './service-crash.js';
 
-/** The replacement runs, says the cloud. */
+/** Gate: the cloud reports the replacement instance as running. */
 export function replacementRunning({ observation, replacement }: NodeSite): Verdict {
   const on = 'replacement-running';
   if (replacement === null) return notYet(on, 'nothing is launched');
@@ -13,24 +13,24 @@ export function replacementRunning({ observation, replacement }: NodeSite): Verd
     : notYet(on, `${replacement} is ${state}`, { state });
 }
 
-/** A replacement that is gone is launched anew: its token is spent, so the attempt grows. */
+/** Gate: the replacement has not been terminated. Otherwise it is launched again, as a new attempt with a new idempotency token. */
 export function replacementLives({ observation, replacement }: NodeSite): Verdict {
   const on = 'replacement-lives';
   const seen = replacement === null ? undefined : byId(observation.cloud.instances).get(replacement);
   const state = seen?.state;
   if (state !== 'terminated' && state !== 'shutting-down') return holds(on, 'it was not seen to be gone');
-  // A key that may not be used, a volume limit, a broken host: only the cloud knows which.
+  // Only the cloud knows the cause, such as a denied KMS key, a volume quota or a host failure.
   const because = seen?.because === undefined ? '' : ` (${seen.because})`;
   return reopen(on, 'launch', `${replacement ?? 'it'} is ${state}${because}`);
 }
 
-/** Why it does not answer, as far as anybody knows: what an operator mends. */
+/** Why the replacement is unreachable, if known, as a suffix for the message. */
 function reasonOf({ observation, replacement }: NodeSite): string {
   const guest = observation.guests.find(({ instance }) => instance === replacement);
   return guest?.answer.kind === 'silent' ? `: ${guest.answer.because}` : '';
 }
 
-/** The replacement runs the planned image and passed the image's own test. */
+/** Gate: the replacement runs the planned image and has passed the image's self-test. */
 export function replacementReady(here: NodeSite): Verdict {
   const on = 'replacement-ready';
   const { observation, plan, replacement } = here;
@@ -49,7 +49,7 @@ export function replacementReady(here: NodeSite): Verdict {
     : notYet(on, 'its test still runs');
 }
 
-/** The node's service address has arrived: the replacement's own metadata shows it. */
+/** Gate: the replacement's instance metadata lists the node's service address. */
 export function addressArrived(here: NodeSite): Verdict {
   const on = 'address-arrived';
   const addresses = guestOf(here)?.addresses ?? [];
@@ -58,7 +58,7 @@ export function addressArrived(here: NodeSite): Verdict {
   return notYet(on, `${here.replacement ?? 'it'} does not see ${here.node.address} yet`, { addresses });
 }
 
-/** The mounted volume says it belongs to this node of this cluster. */
+/** Gate: the identity file on the mounted volume names this node and cluster. */
 export function identityMatches(here: NodeSite): Verdict {
   const on = 'identity-matches';
   const volume = guestOf(here)?.volume;
@@ -66,13 +66,13 @@ export function identityMatches(here: NodeSite): Verdict {
   const { cluster, node, data } = volume;
   if (cluster !== here.plan.cluster || node !== here.node.name)
     return no(on, `the volume says it belongs to ${node} of ${cluster}`, { cluster, node });
-  // An image may mount the volume by itself; that its service may read it is what mounting it once more does.
+  // An image may mount the volume itself. The mount step still has to run, because it fixes the ownership of the data.
   return data === 'of-another-user'
     ? notYet(on, `the data of ${node} belongs to another user of the machine`)
     : holds(on, `the volume is ${node}'s`);
 }
 
-/** The service process runs on the replacement. */
+/** Gate: the service process is running on the replacement. */
 export function serviceRuns(here: NodeSite): Verdict {
   const crashed = serviceCrash(here);
   if (crashed !== null) return crashed;

@@ -7,7 +7,10 @@ import { hasLeader } from '../../plan/traits.js';
 import { excused, expectedMembers, guestOf, type NodeSite, nodeSite, waveOf } from '../site.js';
 import { replacementReady } from './replacement.js';
 
-/** Every replica group of this node keeps enough members without it. A node that the run has told to stop may still look healthy. */
+/**
+ * Gate: every replica group of this node keeps enough members without it. Nodes that the run has told to stop are not counted, even if they
+ * still look healthy.
+ */
 export function groupsWithoutNode(here: NodeSite): Verdict {
   const on = 'groups-without-node';
   const { observation, plan, progress, node } = here;
@@ -20,7 +23,7 @@ export function groupsWithoutNode(here: NodeSite): Verdict {
   return notYet(on, describeTally(tally), { ...tally });
 }
 
-/** Every member sees every other one up. Members that are excused neither count nor need to be seen, except this node when it is back. */
+/** Gate: every member sees every other member as up. Exempt members are ignored, except for this node after its replacement. */
 export function seenByAll(here: NodeSite, { isBack }: { readonly isBack: boolean }): Verdict {
   const on = 'seen-by-all';
   const { observation, plan, node } = here;
@@ -30,7 +33,7 @@ export function seenByAll(here: NodeSite, { isBack }: { readonly isBack: boolean
   const checked = new Set<readonly string[]>();
   for (const name of names) {
     const answer = answerOf(observation, name, plan.settings.freshMs);
-    // The gates on health report a member that does not answer.
+    // The health gates report unreachable members.
     if (answer === null) continue;
     const { sees = [] } = answer;
     const down = checked.has(sees) ? [] : names.filter((other) => !asSet(sees).has(other));
@@ -41,7 +44,7 @@ export function seenByAll(here: NodeSite, { isBack }: { readonly isBack: boolean
   return holds(on, 'every member sees the others up');
 }
 
-/** No cluster-wide activity is going on that a missing or mismatched node would disturb. */
+/** Gate: no cluster-wide operation is in progress that stopping a node, or changing its version, would disturb. */
 export function clusterSettled({ observation }: NodeSite): Verdict {
   const on = 'cluster-settled';
   const { waitsFor } = observation.service;
@@ -49,13 +52,16 @@ export function clusterSettled({ observation }: NodeSite): Verdict {
   return waitsFor.length === 0 ? holds(on, 'the cluster is settled') : notYet(on, waitsFor.join('; '));
 }
 
-/** A healthy replica has drained before an upgrade moves its data. A rollback or a repair goes on, because it may be the cure for a hanging service. */
+/**
+ * Gate: a healthy replica has drained before an upgrade moves its data. A rollback or repair does not require this, because it may be the
+ * remedy for a hung service.
+ */
 export function drained(here: NodeSite): Verdict {
   const { plan, move } = here;
   if (hasLeader(plan.service) || plan.intent !== 'upgrade' || move.place !== 'replica')
     return notApplicable('drained');
   const guest = guestOf(here, move.from);
-  // The instance was stopped because it did not answer. Its commit log is replayed, and halting would only keep the node out.
+  // The instance was stopped because it was unreachable. Its commit log will be replayed, and halting would only keep the node down.
   if (guest === null)
     return holds('drained', 'the old instance does not answer, so it is unknown whether it drained');
   if (guest.killed !== true) return holds('drained', 'systemd did not have to kill the service');
@@ -65,7 +71,7 @@ export function drained(here: NodeSite): Verdict {
   );
 }
 
-/** All replacements of the wave have passed their test, so that a bad one stops the wave before any node is down. */
+/** Gate: all replacements of the wave have passed their test, so that a bad one stops the wave before any node is down. */
 export function waveReady(here: NodeSite): Verdict {
   const { plan, progress, move } = here;
   const on = 'wave-ready';
@@ -78,7 +84,7 @@ export function waveReady(here: NodeSite): Verdict {
   return notYet(on, `the replacement of ${waiting.join(', ')} is not ready`, { waiting });
 }
 
-/** Whether no sentinel is written for this node. Without a leader it is written to the node itself, which must be healthy for that. */
+/** Whether this node gets no marker key. In a leaderless service the key is written through the node itself, which must be healthy for that. */
 export function hasNoSentinel({ plan, move }: NodeSite): boolean {
   return !hasLeader(plan.service) && move.place !== 'replica';
 }

@@ -4,7 +4,7 @@ import type { VolumeSnapshotSeen } from '../../model/observation.js';
 import { rootProgress, rootVolume } from '../root-site.js';
 import { keyOf, type NodeSite } from '../site.js';
 
-/** The data was snapshotted at rest, in this very attempt. A snapshot that failed is taken again. */
+/** Gate: the idle data volume was snapshotted during this attempt. A failed snapshot is taken again. */
 export function dataSnapshotTaken(here: NodeSite): Verdict {
   const state = subjectOf(here.progress, here.subject).steps['snapshot-volume'];
   const id = state === undefined || state.kind === 'started' ? undefined : state.result['snapshot'];
@@ -15,7 +15,7 @@ export function dataSnapshotTaken(here: NodeSite): Verdict {
   });
 }
 
-/** The same of the root volume that the node had; a node without one has nothing to keep. */
+/** Gate: the old root volume was snapshotted. A node without a root volume passes. */
 export function rootSnapshotTaken(here: NodeSite): Verdict {
   const root = rootProgress(here);
   if (root === undefined && rootVolume(here) === null)
@@ -24,8 +24,8 @@ export function rootSnapshotTaken(here: NodeSite): Verdict {
 }
 
 /**
- * The snapshot of the old root is complete: only then can a root be made of it, and only then may the volume itself go. `failed` is
- * the step that takes it again. A node that has that very root still needs none.
+ * Gate: the snapshot of the old root volume is complete, which is required before restoring it or deleting the volume. `failed` is the step
+ * to repeat if the snapshot fails. A node that still runs on that volume passes.
  */
 export function rootSnapshotComplete(
   failed: 'snapshot-root' | 'complete-snapshot',
@@ -44,7 +44,7 @@ export function rootSnapshotComplete(
   };
 }
 
-/** Whether the newest snapshot of the old root failed. */
+/** Whether the newest snapshot of the old root volume has failed. */
 export function rootSnapshotFailed(here: NodeSite): boolean {
   const id = rootProgress(here)?.snapshot;
   return rootSnapshots(here).some((one) => one.id === id && one.state === 'error');
@@ -60,7 +60,10 @@ interface Wanted {
   readonly step: 'snapshot-volume' | 'snapshot-root';
 }
 
-/** The cloud's answer is enough on the look on which it was asked: the snapshot holds the data from that moment on. Later it has to be seen. */
+/**
+ * Checks that a snapshot exists. Right after the call, the API response is enough, because a snapshot is point-in-time. Later observations
+ * must list it.
+ */
 function taken({ called, subject }: NodeSite, { id, seen, step }: Wanted): Verdict {
   const on = step === 'snapshot-volume' ? 'data-snapshot' : 'root-snapshot';
   if (id === null) return notYet(on, 'no snapshot was taken');

@@ -21,9 +21,9 @@ import { serviceCrash } from './service-crash.js';
 import { volumeOf } from './volume.js';
 
 /**
- * The instance can get another root and stay the same node: its machine answers from the root that was seen, and its data lies on
- * its own volume. Data on the root would go with it. Of a node that was sick already, or had its data in place before an earlier
- * replacement, the volume is what counts: a service beside it is what a missing mount brings up.
+ * Gate: the root volume can be replaced without losing data. The instance must respond from the observed root volume, and the service's
+ * data must be on the data volume. If the node was already unhealthy, or an earlier replacement found its data there, the data volume is
+ * authoritative: data elsewhere is then the result of a missing mount.
  */
 export function rootReplaceable(here: NodeSite): Verdict {
   const on = 'root-replaceable';
@@ -41,7 +41,7 @@ export function rootReplaceable(here: NodeSite): Verdict {
     : holds(on, `${move.from ?? ''} keeps ${node.volume}`);
 }
 
-/** The data volume is attached to the node's instance, where it stays. */
+/** Gate: the data volume is attached to the node's instance. */
 export function dataVolumeHere(here: NodeSite): Verdict {
   const attachment = volumeOf(here)?.attachment;
   const isHere = attachment?.kind === 'attached' && attachment.instance === here.move.from;
@@ -51,8 +51,8 @@ export function dataVolumeHere(here: NodeSite): Verdict {
 }
 
 /**
- * Nothing writes while the root goes. A machine that fell silent since may be replaced: nothing else gets its data. Where the
- * replacement may have been called already and its task is not known, a service that runs tells that it failed: the node goes back.
+ * Gate: the service is not running while the root volume is replaced. An unreachable instance passes, because its data volume does not
+ * move. If the replacement may already have been requested, a running service means that it failed, and the node is rolled back.
  */
 export function serviceStopped(here: NodeSite): Verdict {
   const on = 'service-stopped';
@@ -61,7 +61,7 @@ export function serviceStopped(here: NodeSite): Verdict {
   return calledFor(here) === null ? notYet(on, says) : reopen(on, 'replace-root', says);
 }
 
-/** The replacement that was intended, and may have been called. */
+/** The root volume replacement that the journal records as intended, and that may have been requested. */
 export function calledFor({ progress, subject }: NodeSite): Extract<Effect, { kind: 'replace-root' }> | null {
   const state = subjectOf(progress, subject).steps['replace-root'];
   return state === undefined || state.kind === 'started' || state.effect?.kind !== 'replace-root'
@@ -70,8 +70,8 @@ export function calledFor({ progress, subject }: NodeSite): Extract<Effect, { ki
 }
 
 /**
- * The task has ended well and the instance has another root volume. After a task that failed, the node goes back to the root that it
- * had: by the snapshot, or as it is where that root is still attached.
+ * Gate: the replacement task succeeded and the instance has a different root volume. After a failed task the node is rolled back: from the
+ * snapshot, or without any call if the old root volume is still attached.
  */
 export function rootReplaced(here: NodeSite): Verdict {
   const on = 'root-replaced';
@@ -95,13 +95,13 @@ export function rootReplaced(here: NodeSite): Verdict {
     : notYet(on, `${task.id} is ${task.state}`, { state: task.state });
 }
 
-/** Whether the node goes back and has its old root still, and something may answer from it. */
+/** Whether the node is being rolled back and still has its old root volume, which is not known to be unbootable. */
 export function hasOldRoot(here: NodeSite): boolean {
   const { old = null, mute } = rootProgress(here) ?? {};
   return goesBack(here) && old !== null && old === rootVolume(here) && old !== mute;
 }
 
-/** A machine answers from the root that the node has now, and a new image has passed its own test. Attached is not booted. */
+/** Gate: the instance has booted from its current root volume and responds, and a new image has passed its self-test. */
 export function rootAnswers(here: NodeSite): Verdict {
   const on = 'root-answers';
   const guest = rootGuest(here);
@@ -113,8 +113,8 @@ export function rootAnswers(here: NodeSite): Verdict {
 }
 
 /**
- * The new root is no good: back to the old one. Not when the node's member serves from it: it may have written with the new version,
- * and whether the old one reads that is for a plan to say. On the way back the old root is restored from its snapshot.
+ * Rolls a node with a bad new root volume back to the old one, which is restored from its snapshot. The exception is a member that is
+ * serving: it may have written data with the new version, and only a rollback plan can decide whether the old version reads it.
  */
 export function backUnlessServing(here: NodeSite, says: string): Verdict {
   const on = 'new-root';
@@ -129,7 +129,10 @@ export function backUnlessServing(here: NodeSite, says: string): Verdict {
   return no(on, `${says}, and its member serves with version ${version}`);
 }
 
-/** The service's data lies on the planned volume, says the machine: with a missing mount it would be an empty folder of the root. */
+/**
+ * Gate: the instance reports that the service's data is on the planned volume. Without the mount, it would be an empty directory on the
+ * root volume.
+ */
 export function dataInPlace(here: NodeSite): Verdict {
   const on = 'data-in-place';
   const dataOn = rootGuest(here)?.dataOn;
@@ -137,7 +140,7 @@ export function dataInPlace(here: NodeSite): Verdict {
   return notYet(on, `its data lies on ${dataOn ?? 'an unknown volume'}, not on ${here.node.volume}`);
 }
 
-/** The service runs, on the planned volume. */
+/** Gate: the service is running, with its data on the planned volume. */
 export function servesFromItsData(here: NodeSite): Verdict {
   const crashed = serviceCrash(here);
   if (crashed !== null) return crashed;
@@ -146,9 +149,9 @@ export function servesFromItsData(here: NodeSite): Verdict {
 }
 
 /**
- * The service has never started without its data on the new root. If it has, the node returns to its old root, even if the member
+ * Gate: the service has never started without its data on the new root volume. If it has, the node is rolled back even if the member
  * responds: it may have voted with an empty log, and the image would do the same on every other node. Once its data is mounted, the
- * downgrade rules and the quorum come first.
+ * downgrade rules and the quorum take precedence.
  */
 export function noEmptyStart(here: NodeSite): Verdict {
   const on = 'no-empty-start';
@@ -160,14 +163,14 @@ export function noEmptyStart(here: NodeSite): Verdict {
   return spared.kind === 'holds' ? reopen(on, 'replace-root', cause) : notYet(on, `${cause}. ${spared.says}`);
 }
 
-/** A member that serves from its data is not stopped for a return to its old root while another node is out. */
+/** Gate: a member that is serving its data is not stopped for a rollback while another node is down. */
 export function voterSpared(here: NodeSite): Verdict {
   return memberServes(here) || mayServeUnseen(here)
     ? othersWhole(here)
     : holds('others-whole', 'no voter is stopped');
 }
 
-/** The data is mounted, and on a new root the service depends on that mount at every later boot. An old root is left as it was. */
+/** Gate: the data volume is mounted and, on a new root volume, the service's unit depends on that mount. An old root volume is not modified. */
 export function dataMounted(here: NodeSite): Verdict {
   const on = 'data-in-place';
   const guest = rootGuest(here);
@@ -176,13 +179,13 @@ export function dataMounted(here: NodeSite): Verdict {
     const isUnordered = mounted.kind === 'holds' && guest?.mountDependency === 'missing';
     return isUnordered ? notYet(on, 'the service does not depend on the mount yet') : mounted;
   }
-  // The mount script has stopped the service, and there is no other root to return to.
+  // The mount script has stopped the service, and there is no other root volume to roll back to.
   return guest?.emptyStart !== undefined && guest.service === 'stopped' && guest.volume.kind === 'unmounted'
     ? no(on, `the service started without its data on the old root: mount ${here.node.volume} manually`)
     : mounted;
 }
 
-/** It came back as the member that it was. An empty one under its name has another id, and never gets this one's. */
+/** Gate: the member has the same id as before. A member that started empty under the same name has a different id. */
 export function sameMember({ observation, plan, node, move }: NodeSite): Verdict {
   const on = 'same-member';
   if (isUnproved(plan.service, 'member')) return holds(on, 'member id not checked');
@@ -195,23 +198,23 @@ export function sameMember({ observation, plan, node, move }: NodeSite): Verdict
     : no(on, `it is member ${member}, and was ${was}`, { member, was });
 }
 
-/** The root volumes that were replaced, by this run or before it, and still exist. One that is attached elsewhere is somebody's, and is left alone. */
+/** The detached root volumes that this run or an earlier one replaced. A volume that is attached elsewhere is in use, and is left alone. */
 export function leftoverRoots(here: NodeSite): readonly string[] {
   const replaced = [...(rootProgress(here)?.replaced ?? []), ...recordedRoots(here)];
   const current = rootVolume(here);
-  // Without a root of its own nothing of the node's is superfluous.
+  // Delete nothing while the node has no root volume.
   if (current === null) return [];
   return (here.observation.cloud.roots?.volumes ?? [])
     .filter(({ id, attachment }) => id !== current && replaced.includes(id) && attachment.kind === 'free')
     .map(({ id }) => id);
 }
 
-/** The root volumes that earlier runs recorded of the node. */
+/** The node's old root volumes, as recorded by earlier runs. */
 function recordedRoots({ plan, node }: NodeSite): readonly string[] {
   return (plan.roots ?? []).filter((one) => one.node === node.name).map(({ volume }) => volume);
 }
 
-/** The node has one root volume, and it is the planned one. A node that went back waits for somebody who says to go on. */
+/** Gate: the node has only the planned root volume. After an automatic rollback, the run halts until the operator resumes it. */
 export function newRootKept(here: NodeSite): Verdict {
   const on = 'new-root-kept';
   const left = leftoverRoots(here);
@@ -219,7 +222,7 @@ export function newRootKept(here: NodeSite): Verdict {
     return notYet(on, `${left.join(', ')} still ${left.length === 1 ? 'exists' : 'exist'}`, { left });
   const { course = 'forth', because = '' } = rootProgress(here) ?? {};
   if (course === 'forth') return holds(on, 'no other root volume is left');
-  // An abort asks for no more than that.
+  // For an abort, a completed rollback is enough.
   if (here.progress.phase.kind === 'aborting') return holds(on, 'it went back to the root that it had');
   return course === 'anew'
     ? reopen(on, 'save-snapshot', 'the run was resumed: the node gets the new root once more')

@@ -7,7 +7,7 @@ import { holds, no, notApplicable, notYet, reopen, type Verdict } from '../../jo
 import { type NodeSite, type Situation, unfinished } from '../site.js';
 import { hasNoSentinel } from './replicas.js';
 
-/** No setting of the service makes a roll unsafe right now. */
+/** Gate: no setting of the service makes a rolling upgrade unsafe. */
 export function settingsSafe({ observation, plan }: Situation): Verdict {
   const [worst] = unsafeFor(plan.intent, observation);
   if (worst === undefined) return holds('settings-safe', 'no unsafe setting');
@@ -16,20 +16,20 @@ export function settingsSafe({ observation, plan }: Situation): Verdict {
   });
 }
 
-/** The credentials outlive the longest step, so that no step ends half-way for want of them. */
+/** Gate: the cloud credentials stay valid for longer than the longest step, so that they cannot expire in the middle of one. */
 export function credentialsLast({ observation, plan }: Situation): Verdict {
   const on = 'credentials-last';
   const { credentialsEnd } = observation.cloud;
   if (credentialsEnd === 'never') return holds(on, 'no end of them is known');
   const leftMs = credentialsEnd - observation.at;
   const neededMs = Math.max(...Object.values(plan.settings.deadlinesMs));
-  // In whole minutes: a text that is another one with every look would be told every time.
+  // Round to minutes, because a message that changes with every observation would be printed every time.
   const left = spanText(Math.max(0, Math.floor(leftMs / 60_000)) * 60_000);
   const says = `${left} left, ${spanText(neededMs)} needed`;
   return leftMs >= neededMs ? holds(on, says) : notYet(on, says, { leftMs, neededMs });
 }
 
-/** The service will not drop an absent member: the guard is on, or there is nothing to guard. */
+/** Gate: the service will not remove an absent member, because the guard is on or the service needs none. */
 export function guardOn({ observation, plan }: Situation): Verdict {
   const on = 'guard-on';
   const { kind } = observation.service.guard;
@@ -41,8 +41,8 @@ export function guardOn({ observation, plan }: Situation): Verdict {
 }
 
 /**
- * The service's snapshot was saved and inspected for this node. Read from the journal, not believed. A service whose copy is the
- * volume's has written the sentinel.
+ * Gate: the journal records that the service's snapshot was saved and verified for this node. For a service that relies on volume
+ * snapshots, the marker key must have been written instead.
  */
 export function snapshotInspected(here: NodeSite): Verdict {
   const on = 'snapshot-inspected';
@@ -65,8 +65,8 @@ function markerText({ plan }: NodeSite, index: string): string {
 }
 
 /**
- * The node does not lead, or may be stopped while it does. Looked up again right before each node goes down:
- * leadership moves. A service that cannot hand over accepts one election, for the last node.
+ * Gate: the node is not the leader. This is checked right before each node is stopped, because leadership moves. If the service cannot
+ * transfer leadership, the leader goes last and one election is accepted.
  */
 export function notLeader(here: NodeSite): Verdict {
   const on = 'not-leader';
@@ -75,7 +75,7 @@ export function notLeader(here: NodeSite): Verdict {
   if (leader === null) return notYet(on, 'the members do not agree on a leader');
   if (leader !== here.node.name) return holds(on, `${leader} leads`);
   if (here.plan.service.leadership === 'transfer') return reopen(on, 'hand-over', `${leader} leads again`);
-  // Its take-down may have been called already. To wait would be to wait for ever: nobody else goes while it is out.
+  // The stop may already have been requested. Waiting would deadlock, because no other node may stop while this one counts as down.
   if (subjectOf(here.progress, here.node.name).stage === 'out')
     return holds(on, 'it leads since its take-down was intended: one election is accepted', { accepted: 1 });
   const left = unfinished(here).filter((move) => move.node !== here.node.name).length;
@@ -83,7 +83,7 @@ export function notLeader(here: NodeSite): Verdict {
   return notYet(on, `it leads, and ${String(left)} other nodes can go before it`, { left });
 }
 
-/** Leadership is elsewhere, as far as the service can move it. */
+/** Gate: another member is the leader, or the service cannot transfer leadership. */
 export function leadershipElsewhere(here: NodeSite): Verdict {
   const on = 'leadership-elsewhere';
   if (!hasLeader(here.plan.service)) return holds(on, 'this service has no leader');

@@ -4,7 +4,7 @@ import { holds, no, notYet, reopen, type Verdict } from '../../journal/verdict.j
 import { subjectOf } from '../../journal/progress.js';
 import { keyOf, type NodeSite, othersOf } from '../site.js';
 
-/** The node's data volume as last seen. */
+/** The last observed state of the node's data volume. */
 export function volumeOf({ observation, node }: NodeSite): VolumeSeen | undefined {
   return byId(observation.cloud.volumes).get(node.volume);
 }
@@ -15,7 +15,7 @@ export function isHome(here: NodeSite): boolean {
   return attachment?.kind === 'attached' && attachment.instance === here.replacement;
 }
 
-/** The volume is free, or at the replacement already. */
+/** Gate: the volume is detached, or already attached to the replacement. */
 export function volumeReleased(here: NodeSite): Verdict {
   const on = 'volume-released';
   const attachment = volumeOf(here)?.attachment;
@@ -44,7 +44,7 @@ function unmountedBy({ progress, subject }: NodeSite): string | null {
   return down.result['unmounted'] === 'yes' ? down.effect.instance : null;
 }
 
-/** The volume's content is final: it is released, or is being detached after a clean unmount. */
+/** Gate: the volume's content is final, because it is detached or is being detached after a clean unmount. */
 export function volumeAtRest(here: NodeSite): Verdict {
   return isDetachingCleanly(here)
     ? holds('volume-released', `${here.node.volume} is unmounted and being detached`)
@@ -65,7 +65,7 @@ export function volumeStillReleased(here: NodeSite): Verdict {
   return volumeReleased(here);
 }
 
-/** The volume is attached to the replacement. */
+/** Gate: the volume is attached to the replacement. */
 export function volumeHome(here: NodeSite): Verdict {
   const attachment = volumeOf(here)?.attachment.kind ?? 'not visible';
   return isHome(here)
@@ -73,7 +73,7 @@ export function volumeHome(here: NodeSite): Verdict {
     : notYet('volume-home', `${here.node.volume} is ${attachment}`, { attachment });
 }
 
-/** The data would survive the end of every other instance of this node: the flag was read, and is off. */
+/** Gate: terminating the node's old instances would not delete the data volume. DeleteOnTermination must have been read, and be off. */
 export function volumeSurvives(here: NodeSite): Verdict {
   const on = 'volume-survives';
   for (const one of othersOf(here)) {
@@ -86,7 +86,7 @@ export function volumeSurvives(here: NodeSite): Verdict {
   return holds(on, `${here.node.volume} outlives its instances`);
 }
 
-/** A snapshot of the volume exists that was taken for this plan; a blank volume needs none. */
+/** Gate: a snapshot of the volume was taken for this plan. A blank volume needs none. */
 export function snapshotTaken(here: NodeSite): Verdict {
   const on = 'snapshot-taken';
   if (volumeOf(here)?.history === 'blank') return holds(on, 'the volume is blank');
@@ -103,15 +103,15 @@ export function snapshotTaken(here: NodeSite): Verdict {
 }
 
 /**
- * The snapshot that the cloud says it has just begun: it holds the data from that moment on, and no look that is older
- * could show it. Any later look has to, except after a confirmed unmount, when the attach is retried: there the answer counts
- * for `freshMs`, because the list of snapshots lags as much as the report that the volume is free.
+ * The id of the snapshot that was just requested, which the current observation is too old to list. Later observations must list it, except
+ * while the attach is retried after a confirmed unmount. Then the API response is trusted for `freshMs`, because the snapshot listing lags
+ * as much as the volume's state.
  */
 function justTaken(here: NodeSite): string | null {
   const { called, subject, progress, observation, plan } = here;
   const state = subjectOf(progress, subject).steps['snapshot-volume'];
   if (state === undefined || state.kind === 'started') return null;
-  // A runner that took over did not get the answer itself, and the snapshot may have been deleted in between.
+  // A runner that took over did not receive the response itself, and the snapshot may have been deleted since.
   const isRecent = state.at >= progress.attachedAt && observation.at - state.at <= plan.settings.freshMs;
   const isRetrying = unmountedBy(here) !== null && isRecent;
   if (!isRetrying && called?.has(keyOf(subject, 'snapshot-volume')) !== true) return null;

@@ -10,7 +10,7 @@ import { excused, expectedMembers, type NodeSite } from '../site.js';
 import { hasNoSentinel } from './replicas.js';
 import { serviceCrash } from './service-crash.js';
 
-/** N voters again, on every member's list: the very members expected, none missing, none twice. */
+/** Gate: every member lists exactly the expected voters, with none missing or duplicated. */
 export function votersBack(here: NodeSite): Verdict {
   const on = 'voters-back';
   const expected = expectedMembers(here);
@@ -32,7 +32,7 @@ export function votersBack(here: NodeSite): Verdict {
     : holds(on, `${String(expected.length)} ${noun} on every list`);
 }
 
-/** Everyone is a healthy voter again, so as many more may be lost as before. */
+/** Gate: every member is a healthy voter again, so the cluster has regained its fault tolerance. */
 export function toleranceRestored(here: NodeSite): Verdict {
   const on = 'tolerance-restored';
   const { observation, plan, node } = here;
@@ -43,7 +43,7 @@ export function toleranceRestored(here: NodeSite): Verdict {
   if (away.length === 0) return holds(on, `${String(healthy)} of ${String(expected.length)} healthy`);
   const crashed = serviceCrash(here);
   if (crashed !== null) return crashed;
-  // A member that its image makes unfit does not recover.
+  // A member that is misconfigured by its image will not recover, so halt without waiting.
   const unfit = unsafeFor(plan.intent, observation).find(
     (one) => one.by === 'image' && away.includes(one.node),
   );
@@ -52,7 +52,10 @@ export function toleranceRestored(here: NodeSite): Verdict {
   return notYet(on, `${away.join(', ')} not healthy yet`, { away });
 }
 
-/** An alarm can make every member unhealthy, and no restart clears it. Then it is enough that a member votes and has a leader. */
+/**
+ * Whether a member has recovered. An alarm can make every member unhealthy, and no restart clears it. In that case it is enough that the
+ * member votes and has a leader.
+ */
 function isBack({ observation, plan }: NodeSite, node: string): boolean {
   const { freshMs } = plan.settings;
   if (isHealthyVoter(observation, node, freshMs)) return true;
@@ -62,18 +65,18 @@ function isBack({ observation, plan }: NodeSite, node: string): boolean {
   return answer !== null && answer.leader != null && answer.voters.includes(node);
 }
 
-/** The replaced member itself reports the planned version; one that went back to its old root, the version that it had. */
+/** Gate: the replaced member reports the planned version, or its previous version after a rollback of its root volume. */
 export function versionRight(here: NodeSite): Verdict {
   const version = own(here)?.version ?? 'unknown';
   const wanted = goesBack(here) ? (here.move.was?.version ?? version) : versionNow(here);
-  // A cluster that comes back on data that was never converted runs on it.
+  // A cluster that is re-created from unconverted data runs the old version.
   if (here.plan.forms === 'yes' && version === here.plan.convertsFrom)
     return holds('version-right', `it runs ${version}, on data that was not converted`);
   if (version === wanted) return holds('version-right', `it runs ${version}`);
   return notYet('version-right', `it reports ${version}, planned is ${wanted}`, { version, wanted });
 }
 
-/** The replaced member has applied what the others have, within the bound. */
+/** Gate: the replaced member's replication lag is at most `maxLag`. */
 export function caughtUp(here: NodeSite): Verdict {
   if (!hasLeader(here.plan.service)) return nothingPending(here);
   const mine = own(here)?.appliedIndex;
@@ -84,14 +87,14 @@ export function caughtUp(here: NodeSite): Verdict {
   return lag <= maxLag ? holds('caught-up', says) : notYet('caught-up', says, { lag, maxLag });
 }
 
-/** Without a common log, the driver says which writes the member still lacks. */
+/** Gate for leaderless services: the driver reports no pending writes for the member. */
 function nothingPending(here: NodeSite): Verdict {
   const waitsFor = own(here)?.waitsFor ?? ['it does not report whether it has caught up'];
   if (waitsFor.length > 0) return notYet('caught-up', waitsFor.join('; '));
   return holds('caught-up', 'no writes are pending for it');
 }
 
-/** Every member gives the same answer: one leader, one digest of the data. */
+/** Gate: all members report the same leader and the same digest of the data. */
 export function sameAnswer(here: NodeSite): Verdict {
   if (!hasLeader(here.plan.service)) return notApplicable('same-answer');
   const all = answers(here);
@@ -107,7 +110,7 @@ export function sameAnswer(here: NodeSite): Verdict {
   return notYet('same-answer', 'the members do not agree', { leaders, digests });
 }
 
-/** The sentinel written before the roll is read back on the replaced member itself. */
+/** Gate: the marker key that was written before the replacement can be read on the replaced member. */
 export function sentinelReadable(here: NodeSite): Verdict {
   const on = 'sentinel-readable';
   if (here.plan.forms === 'yes') return holds(on, 'a new cluster holds no data yet');

@@ -14,7 +14,7 @@ import {
 import { holds, notApplicable, notYet } from '../../journal/verdict.js';
 import { type Gate, type NodeSite, othersOf, type Step } from '../site.js';
 
-/** What must be seen, several times in a row, before a replaced node counts as back. */
+/** The gates that must hold in several consecutive observations before a replaced node counts as healthy. */
 export const wholeAgain: readonly Gate<NodeSite>[] = [
   toleranceRestored,
   votersBack,
@@ -26,7 +26,7 @@ export const wholeAgain: readonly Gate<NodeSite>[] = [
   clusterSettled,
 ];
 
-/** The gates of a node on a new instance. One with a new root volume has its own check of the member's id. */
+/** The health gates of a node on a new instance. Root volume replacement checks the member's id separately. */
 const backOnNewInstance: readonly Gate<NodeSite>[] = [
   ...wholeAgain,
   (here) => (here.move.was === undefined ? notApplicable('same-member') : sameMember(here)),
@@ -55,7 +55,7 @@ export const mountVolume: Step<NodeSite> = {
   seen: 'once',
 };
 
-/** Starts the service on the node's own data and address. Only a plan that forms a cluster may bootstrap one. */
+/** Starts the service with the node's data and address. Only a plan that creates a cluster may bootstrap one. */
 export const startService: Step<NodeSite> = {
   name: 'start-service',
   before: [fenced, volumeHome, identityMatches, addressArrived],
@@ -74,7 +74,7 @@ export const startService: Step<NodeSite> = {
   seen: 'once',
 };
 
-/** Proves that the cluster is whole again: K passes in a row over the bake time. */
+/** Waits until the cluster has passed its health gates in consecutive observations throughout the bake time. */
 export const prove: Step<NodeSite> = {
   name: 'prove',
   before: [],
@@ -85,7 +85,7 @@ export const prove: Step<NodeSite> = {
   seen: 'steadily',
 };
 
-/** Ends the old instance, which was kept, unable to write, until everything was proved. */
+/** Terminates the old instance, which was kept fenced until the replacement proved healthy. */
 export const retireOld: Step<NodeSite> = {
   name: 'retire-old',
   before: [volumeSurvives, volumeHome, ...wholeAgain],

@@ -11,7 +11,7 @@ import { type NodeSite, replacementOf, type Step } from '../site.js';
 /** Launches the replacement from the pinned template version. */
 export const launch: Step<NodeSite> = {
   name: 'launch',
-  // A node that is out comes back only by this launch: it is made with what is left of them.
+  // A node that is already down needs this launch to recover, so it proceeds however soon the credentials expire.
   before: [(here) => (isOut(here) ? holds('credentials-last', 'the node is out') : credentialsLast(here))],
   act: ({ plan, node, progress }) =>
     replacementOf(progress, node.name) !== null
@@ -31,7 +31,7 @@ export const launch: Step<NodeSite> = {
   seen: 'once',
 };
 
-/** The image has to prove itself on the very machine that will carry the data. */
+/** Waits for the image's self-test to pass on the instance that will receive the data. */
 export const testReplacement: Step<NodeSite> = {
   name: 'test-replacement',
   before: [],
@@ -42,7 +42,7 @@ export const testReplacement: Step<NodeSite> = {
   seen: 'once',
 };
 
-/** Saves the service's own snapshot and inspects it, unless the node is out already: then it was done before. */
+/** Saves and verifies the service's own snapshot. Skipped if the node is already down, because one was saved before that. */
 export const saveSnapshot: Step<NodeSite> = {
   name: 'save-snapshot',
   before: [othersWhole],
@@ -56,7 +56,7 @@ export const saveSnapshot: Step<NodeSite> = {
   seen: 'once',
 };
 
-/** Hands leadership to a member that stays, where the service can. */
+/** Transfers leadership to another member, if the service supports it. */
 export const handOver: Step<NodeSite> = {
   name: 'hand-over',
   before: [othersWhole],
@@ -72,8 +72,8 @@ export const handOver: Step<NodeSite> = {
 const needless = { kind: 'holds', says: 'the node is out of the quorum already', evidence: {} } as const;
 
 /**
- * A node that forms the cluster, or is out, has nothing to save or hand over. Out is what is seen: a take-down that
- * was intended and then held back leaves the node where it was.
+ * Whether the snapshot and the leadership transfer can be skipped: the cluster is being created, or the node is down. That must be
+ * observed, because a stop that was recorded as intended may never have been carried out.
  */
 function isNeedless({ plan, progress, subject, observation }: NodeSite): boolean {
   if (plan.forms === 'yes') return true;
@@ -93,7 +93,7 @@ function handOverEffect(here: NodeSite): Effect | null {
     .map((one) => one.name)
     .filter((name) => name !== node.name && isHealthyVoter(observation, name, freshMs))
     .filter((name) => answerOf(observation, name, freshMs)?.mayLead !== false);
-  // To a member that has had its turn, so that leadership moves once per upgrade.
+  // Prefer a member that is already replaced, so that leadership moves only once per upgrade.
   const waiting = new Set(
     plan.moves.map((move) => move.node).filter((name) => subjectOf(progress, name).stage === 'before'),
   );

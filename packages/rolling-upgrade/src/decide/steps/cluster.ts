@@ -4,7 +4,10 @@ import { subjectOf } from '../../journal/progress.js';
 import { byId } from '../../model/index-of.js';
 import { nodesOut, replacementOf, type Site, type Step } from '../site.js';
 
-/** Switches the guard on. The settings found are part of the intention, so they survive a kill at any point. */
+/**
+ * Enables the guard, which stops the service from removing absent members. The previous settings are journaled first, so they survive a
+ * crash.
+ */
 export const setGuard: Step<Site> = {
   name: 'set-guard',
   before: [],
@@ -28,8 +31,8 @@ export const setGuard: Step<Site> = {
 };
 
 /**
- * Puts back the settings found before the roll. After an abort that leaves a node out they stay as they are: without the guard
- * the service would drop the node, and it could not come back as who it was. The next plan has them in `guardLeft`.
+ * Restores the settings that the guard changed. If an abort leaves a node down, the guard stays on: otherwise the service would remove the
+ * member, which could not rejoin with its identity. The next plan inherits the settings in `guardLeft`.
  */
 export const restoreGuard: Step<Site> = {
   name: 'restore-guard',
@@ -44,7 +47,7 @@ export const restoreGuard: Step<Site> = {
   seen: 'once',
 };
 
-/** After an abort: ends replacements that were launched ahead and never took over. */
+/** After an abort: terminates replacements that were launched ahead and never used. */
 export const removeUnused: Step<Site> = {
   name: 'remove-unused',
   before: [],

@@ -9,10 +9,10 @@ import { sameAnswer } from '../gates/whole-again.js';
 import { type Gate, moveOf, type NodeSite, nodeSite, type Site, type Step } from '../site.js';
 import { wholeAgain } from './after.js';
 
-/** What one member is to do about its data, and whose turn comes after it. */
+/** A data conversion command for one member, with the members that follow it. */
 type Order = Extract<Effect, { readonly kind: 'convert-data' }>;
 
-/** Whether every member's data can be converted. Nothing is stopped for that. */
+/** Checks that every member's data can be converted, without stopping the service. */
 export const checkData: Step<Site> = {
   name: 'check-data',
   before: [settingsSafe, ...everyNode(wholeAgain)],
@@ -24,8 +24,8 @@ export const checkData: Step<Site> = {
 };
 
 /**
- * Has the member that leads convert its data. Nobody writes meanwhile, so the machine does all of it by itself: it does not wait for
- * this program, which may have ended, and goes back by itself if it fails.
+ * Converts the leader's data. Writes are unavailable meanwhile, so the instance works on its own: it does not depend on the runner staying
+ * alive, and reverts the data if it fails.
  */
 export const convertData: Step<Site> = {
   name: 'convert-data',
@@ -37,7 +37,7 @@ export const convertData: Step<Site> = {
   seen: 'once',
 };
 
-/** Has the others copy it, one after the other: until its turn a member keeps the data from before. */
+/** Copies the converted data to the other members, one at a time. Each keeps the old data until its turn. */
 export const copyData: Step<Site> = {
   name: 'copy-data',
   before: [],
@@ -48,7 +48,7 @@ export const copyData: Step<Site> = {
   seen: 'once',
 };
 
-/** Has every member take up the data from before the conversion, the leader first: nothing is written to what is given up. */
+/** Switches every member back to the data from before the conversion. The leader goes first, so that no write goes to the abandoned data. */
 export const restoreData: Step<Site> = {
   name: 'restore-data',
   before: unlessBegun('restore-data', everyNode(wholeAgain)),
@@ -60,15 +60,15 @@ export const restoreData: Step<Site> = {
 };
 
 /**
- * Keeps the data that the members have left, which is at rest by then. Only members that were told to leave it after the leader had stopped
- * have every commit in it, so it is the volume of the last one. It comes last: until the others have their copy, nothing may hold them up.
+ * Snapshots the data that the members have stopped using. It uses the last member's volume, because only members that switched after the
+ * leader stopped have every commit. This step comes last so that it cannot delay the copies.
  */
 export const snapshotLeft: Step<Site> = {
   name: 'snapshot-volume',
   before: [],
   act: (here) => {
     const node = here.plan.nodes.find(({ name }) => name === lastToLeave(here));
-    // The volume may have a snapshot from when its node was replaced, which lacks what was written since.
+    // An earlier snapshot from the node's replacement lacks later writes, so this one is taken per attempt.
     return node === undefined
       ? null
       : { kind: 'snapshot-volume', volume: node.volume, plan: here.plan.hash, per: 'attempt' };
@@ -86,19 +86,19 @@ export const snapshotLeft: Step<Site> = {
 
 const converted: Verdict = holds('data-converted', 'the data is converted already');
 
-/** The order that was given last; null before the first one. */
+/** The step's most recent conversion command; null before the first one. */
 function lastOrder({ progress, subject }: Pick<Site, 'progress' | 'subject'>, step: DataStep): Order | null {
   const state = subjectOf(progress, subject).steps[step];
   const effect = state === undefined || state.kind === 'started' ? null : state.effect;
   return effect?.kind === 'convert-data' ? effect : null;
 }
 
-/** The last member that has left its data for a copy, or for that from before the conversion. */
+/** The last member that switched to a converted copy, or back to the unconverted data. */
 function lastToLeave(here: Site): string | undefined {
   return (lastOrder(here, 'copy-data') ?? lastOrder(here, 'restore-data'))?.node;
 }
 
-/** The order without an answer, again; else the next one, or null when all have had their turn. */
+/** The unanswered command to repeat, or else the next member's command. Null once all members are done. */
 function nextOrder(
   here: Site,
   {
@@ -120,7 +120,10 @@ function nextOrder(
   return { kind: 'convert-data', act, instance, node, version: here.plan.serviceVersion, then };
 }
 
-/** To the member that leads. One that was told before, and leads no more while all are well, has refused: it goes to the next one. */
+/**
+ * The command that makes the leader convert. If its recipient has lost leadership while all members are healthy, it has refused, and the
+ * command goes to the new leader.
+ */
 function orderToConvert(here: Site): Order | null {
   const [leader] = leaderFirst(here);
   const last = lastOrder(here, 'convert-data');
@@ -138,8 +141,8 @@ function orderToConvert(here: Site): Order | null {
 }
 
 /**
- * To the leader first. From then on nobody can write until a standby follows it, so a standby whose machine is lost or stopped must not hold up the others:
- * its turn comes last.
+ * The next command to restore the old data, starting with the leader. Writes are then unavailable until a standby follows it, so a standby
+ * whose instance is lost or stopped goes last.
  */
 function orderToRestore(here: Site): Order | null {
   const step = 'restore-data';
@@ -167,14 +170,17 @@ function instanceOf({ plan, observation }: Site, name: string): string | null {
   return attachment?.kind === 'attached' ? attachment.instance : null;
 }
 
-/** All nodes, beginning with the one that leads; none while nobody does. */
+/** All nodes, leader first. Empty while there is no leader. */
 function leaderFirst({ plan, observation }: Site): readonly string[] {
   const leader = leaderOf(observation, plan.settings.freshMs);
   if (leader === null) return [];
   return [leader, ...plan.nodes.map(({ name }) => name).filter((name) => name !== leader)];
 }
 
-/** All but the one that converted its data; where an earlier run had it converted, those with the version of before. */
+/**
+ * The members that still need the converted data: all but the one that converted it or, if an earlier run did that, those on the old
+ * version.
+ */
 function withoutCopy(here: Site): readonly string[] {
   const { plan, observation } = here;
   const done = lastOrder(here, 'convert-data')?.node;
@@ -186,7 +192,7 @@ function withoutCopy(here: Site): readonly string[] {
     : names.filter((name) => name !== done);
 }
 
-/** Every member answers, and none has the version of before. */
+/** Whether every member responds and none reports the old version. */
 function isConverted({ plan, observation }: Site): boolean {
   return plan.nodes.every(({ name }) => {
     const answer = answerOf(observation, name, plan.settings.freshMs);
@@ -243,19 +249,19 @@ function allBackOnOldData({ plan, observation }: Site): Verdict {
 }
 
 /**
- * What was begun is not held up by what it brings about itself: there is no leader, and so nobody is healthy. A node that has another machine
- * since is not at work: it has undone what was cut off, and whoever leads then begins anew.
+ * Skips these gates once the step is under way, because the step itself leaves the cluster without a leader. They apply again if the
+ * converting node has a new instance: it has reverted the interrupted conversion, and the current leader starts over.
  */
 function unlessBegun(step: DataStep, gates: readonly Gate<Site>[]): readonly Gate<Site>[] {
   return gates.map((gate) => (here) => {
     const last = lastOrder(here, step);
-    // On the way back nobody leads until all have had their turn.
+    // During a rollback of the data, there is no leader until every member has switched.
     const isAtWork = step === 'restore-data' || last?.instance === instanceOf(here, last?.node ?? '');
     return last !== null && isAtWork ? holds('begun', `${last.node} was told`) : gate(here);
   });
 }
 
-/** Gates of one node, asked of all. */
+/** Turns per-node gates into gates that must hold for every node. */
 function everyNode(gates: readonly Gate<NodeSite>[]): readonly Gate<Site>[] {
   return gates.map((gate) => (here) => {
     const verdicts = here.plan.nodes.map(({ name }) =>

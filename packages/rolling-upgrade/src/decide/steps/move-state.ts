@@ -22,7 +22,7 @@ import {
 } from '../gates/volume.js';
 import type { Gate, NodeSite, Step } from '../site.js';
 
-/** What must hold, in one and the same look, before a node is taken out of the quorum. */
+/** The gates that must all hold in a single observation before a node is taken out of the quorum. */
 export const beforeTakeDown: readonly Gate<NodeSite>[] = [
   quorumWithoutNode,
   othersWhole,
@@ -44,7 +44,7 @@ const unlessDown: readonly Gate<NodeSite>[] = beforeTakeDown.map((gate) => (here
     : gate(here);
 });
 
-/** Swap: stops the service and unmounts; an old instance that does not answer is stopped as a whole. */
+/** Strategy `swap`: stops the service and unmounts the volume. If the old instance is unreachable, the instance is stopped instead. */
 export const takeDownService: Step<NodeSite> = {
   name: 'take-down',
   before: [waveReady, ...unlessDown, replacementReady],
@@ -55,7 +55,7 @@ export const takeDownService: Step<NodeSite> = {
   seen: 'once',
 };
 
-/** Replace: stops the old instance. */
+/** Strategy `replace`: stops the old instance. */
 export const takeDownInstance: Step<NodeSite> = {
   name: 'take-down',
   before: unlessDown,
@@ -66,7 +66,7 @@ export const takeDownInstance: Step<NodeSite> = {
   seen: 'once',
 };
 
-/** Detaches the volume from whichever instance has it. Always by name, never by force. */
+/** Detaches the data volume. The call always names the instance, and never forces the detach. */
 export const detachVolume: Step<NodeSite> = {
   name: 'detach-volume',
   before: [fenced],
@@ -81,7 +81,7 @@ export const detachVolume: Step<NodeSite> = {
   seen: 'once',
 };
 
-/** Moves the service address: one call that takes it from the old holder, so it is never "in use". */
+/** Reassigns the service address in a single call, which avoids "address in use" errors. */
 export const moveAddress: Step<NodeSite> = {
   name: 'move-address',
   before: [fenced],
@@ -93,7 +93,7 @@ export const moveAddress: Step<NodeSite> = {
   seen: 'once',
 };
 
-/** Keeps the data as it was: the volume is detached or cleanly unmounted, so its snapshot is consistent. */
+/** Snapshots the data volume. It is detached or cleanly unmounted, so the snapshot is consistent. */
 export const snapshotVolume: Step<NodeSite> = {
   name: 'snapshot-volume',
   beginsEarly: isDetachingCleanly,
@@ -122,13 +122,13 @@ export const attachVolume: Step<NodeSite> = {
 };
 
 function stopLoose(here: NodeSite, how: 'service' | 'instance'): Effect | null {
-  // What is on its way down already is only waited for.
+  // An instance that is already stopping needs no further call.
   const loose = unfenced(here).find((one) => one.state !== 'stopping' && one.state !== 'shutting-down');
   if (loose === undefined) return null;
   const guest = byInstance(here.observation.guests).get(loose.id);
   if (how === 'instance' || guest?.answer.kind === 'silent' || loose.state !== 'running')
     return { kind: 'stop-instance', instance: loose.id };
-  // One that was not asked is no silent one: the next look asks it.
+  // An instance that was not queried is not known to be unreachable. The next observation queries it.
   const wait = here.move.wave === undefined ? {} : ({ background: true } as const);
   return guest === undefined
     ? null

@@ -39,14 +39,17 @@ export function fallbackReady(here: NodeSite): Verdict {
     : holds('state-kept', 'no snapshot is awaited');
 }
 
-/** A service on a rejected root must not keep voting while the replacement is pending. */
+/** Whether to stop the service before a rollback: a member on a rejected root volume must not keep voting while the replacement is pending. */
 function stopsFirst(here: NodeSite): boolean {
   if (!goesBack(here) || rootGuest(here)?.service !== 'running') return false;
   const state = subjectOf(here.progress, here.subject).steps['replace-root'];
   return state?.kind === 'started' || (state?.kind === 'intended' && here.observation.at - state.at < stopMs);
 }
 
-/** The old volume, which needs no completed snapshot. EC2 may reject it (if only the new root is encrypted), so it is tried once. */
+/**
+ * The source for an automatic rollback. The old volume needs no completed snapshot, but EC2 may reject it (if only the new root volume is
+ * encrypted), so it is tried only once.
+ */
 function previousRoot(here: NodeSite): RootSource | null {
   const { old = null, snapshot = null, triedVolume } = rootProgress(here) ?? {};
   if (old !== null && triedVolume !== true && isAvailable(here, old)) return { kind: 'volume', volume: old };

@@ -33,19 +33,19 @@ import { wholeAgain } from './after.js';
 import { beforeTakeDown } from './move-state.js';
 import { fallbackReady, needsSnapshot, replaceEffect } from './replace-root-effect.js';
 
-/** What must hold before any node goes down. What its instance would delete with itself matters only where an instance ends. */
+/** The gates for taking a node down in place. DeleteOnTermination is irrelevant here, because no instance is terminated. */
 const borne = beforeTakeDown.filter((gate) => gate !== volumeSurvives);
 
 const watched = { acts: 'on-this-look', shownBy: 'a-later-look', seen: 'once' } as const;
 
-/** Stops the service and unmounts the data volume; the instance and everything attached to it stay. */
+/** Stops the service and unmounts the data volume. The instance keeps running, and its volumes stay attached. */
 export const takeDownInPlace: Step<NodeSite> = {
   ...watched,
   name: 'take-down',
   before: [...borne, rootReplaceable],
   act: (here) => {
     const { from } = here.move;
-    // One that does not answer cannot be stopped in an orderly way, and is not taken down otherwise.
+    // An unreachable instance cannot stop its service cleanly, and this strategy never stops an instance.
     if (from === null || guestOf(here, from) === null) return null;
     return { kind: 'stop-service', instance: from, volume: here.node.volume, ...rootNamed(here) };
   },
@@ -53,7 +53,7 @@ export const takeDownInPlace: Step<NodeSite> = {
   acts: 'on-a-fresh-look',
 };
 
-/** Keeps the data as it was, at rest. A snapshot of another attempt holds older data, and does not count. */
+/** Snapshots the idle data volume. A snapshot from an earlier attempt holds older data, and does not count. */
 export const snapshotData: Step<NodeSite> = {
   ...watched,
   name: 'snapshot-volume',
@@ -63,7 +63,7 @@ export const snapshotData: Step<NodeSite> = {
   shownBy: 'its-answer',
 };
 
-/** Keeps the root as it was: the way back, with everything that no image has. */
+/** Snapshots the old root volume for rollback, because it holds files that are in no image. */
 export const snapshotRoot: Step<NodeSite> = {
   ...watched,
   name: 'snapshot-root',
@@ -73,7 +73,7 @@ export const snapshotRoot: Step<NodeSite> = {
   shownBy: 'its-answer',
 };
 
-/** Gives the instance another root volume; on the way back, the one that it had. */
+/** Replaces the instance's root volume with the new image or, in a rollback, with the old root volume. */
 export const replaceRoot: Step<NodeSite> = {
   ...watched,
   name: 'replace-root',
@@ -84,7 +84,7 @@ export const replaceRoot: Step<NodeSite> = {
   acts: 'on-a-fresh-look',
 };
 
-/** Waits for a machine that answers from the new root. When none does, the node goes back by itself. */
+/** Waits for the instance to respond from its new root volume. On timeout, the node is rolled back automatically. */
 export const testRoot: Step<NodeSite> = {
   ...watched,
   name: 'test-replacement',
@@ -116,7 +116,7 @@ export const mountInPlace: Step<NodeSite> = {
     backUnlessServing(here, `${here.node.volume} is not mounted on ${rootVolume(here) ?? 'no root'}`),
 };
 
-/** Finds the service started by the image itself, or starts it. */
+/** Starts the service, unless the image has already started it. */
 export const startInPlace: Step<NodeSite> = {
   ...watched,
   name: 'start-service',
@@ -135,10 +135,10 @@ export const startInPlace: Step<NodeSite> = {
   finds: servedVersion,
 };
 
-/** What must be seen of a node with another root: the cluster whole as ever, and the very member that it was, on its own data. */
+/** The health gates after a root volume replacement: the usual ones, plus the same member id and the same data volume. */
 const sameAgain: readonly Gate<NodeSite>[] = [...wholeAgain, servesFromItsData, sameMember, noEmptyStart];
 
-/** Proves that the cluster is whole again: K passes in a row over the bake time. */
+/** Waits until the cluster has passed its health gates in consecutive observations throughout the bake time. */
 export const proveSame: Step<NodeSite> = {
   ...watched,
   name: 'prove',
@@ -148,7 +148,7 @@ export const proveSame: Step<NodeSite> = {
   seen: 'steadily',
 };
 
-/** Waits until the snapshot of the old root is complete, and takes it again when it failed: the volume is still there. */
+/** Waits for the snapshot of the old root volume to complete. A failed snapshot is retaken, since the volume still exists. */
 export const completeSnapshot: Step<NodeSite> = {
   ...watched,
   name: 'complete-snapshot',
@@ -157,7 +157,7 @@ export const completeSnapshot: Step<NodeSite> = {
   after: [rootSnapshotComplete('complete-snapshot')],
 };
 
-/** Removes the old root volume, which was kept until everything was proved. */
+/** Deletes the old root volume, which was kept until the node proved healthy. */
 export const retireOldRoot: Step<NodeSite> = {
   ...watched,
   name: 'retire-old',
@@ -171,8 +171,8 @@ export const retireOldRoot: Step<NodeSite> = {
 };
 
 /**
- * The service stands still, says the machine itself. One that does not answer, of a node that was sick when the plan was made, is
- * left to the new root where the cluster bears it: nothing else gets its data.
+ * Gate: the instance reports that its service is stopped. An unreachable node that was already unhealthy at planning time passes if the
+ * cluster can spare it, because its data volume does not move.
  */
 function standsStill(here: NodeSite): Verdict {
   const stopped = fenced(here);
@@ -181,21 +181,27 @@ function standsStill(here: NodeSite): Verdict {
   return open ?? holds('fenced', `${here.move.from ?? 'its instance'} does not answer, and keeps its data`);
 }
 
-/** Forth: the service stands still, and data and old root are snapshotted. Back: a snapshot that is restored must be complete. */
+/**
+ * Gate: before an upgrade, the service is stopped and both volumes are snapshotted. Before a rollback from a snapshot, that snapshot is
+ * complete.
+ */
 function stateKept(here: NodeSite): Verdict {
   if (goesBack(here))
     return needsSnapshot(here)
       ? rootSnapshotComplete('snapshot-root')(here)
       : holds('state-kept', 'no snapshot is needed');
   const called = calledFor(here);
-  // The root has gone already: the same call once more only says which task it was.
+  // The root volume is already replaced. Repeating the idempotent call only retrieves the task id.
   if (called !== null && called.volume !== rootVolume(here))
     return holds('state-kept', 'the old root is out');
   const verdicts = [serviceStopped, dataSnapshotTaken, rootSnapshotTaken].map((gate) => gate(here));
   return verdicts.find(({ kind }) => kind !== 'holds') ?? holds('state-kept', 'data and old root are kept');
 }
 
-/** Another node may have failed since the return was decided. A replacement that may have been called is repeated regardless. */
+/**
+ * Gate: a rollback keeps the quorum, since another node may have failed after it was decided. A call that may already have been made is
+ * repeated regardless.
+ */
 function quorumKept(here: NodeSite): Verdict {
   const isAboutToStop = goesBack(here) && calledFor(here) === null;
   return isAboutToStop ? voterSpared(here) : holds('others-whole', 'no voter is stopped');

@@ -3,7 +3,7 @@ import { unitTests } from '../../vitest.shared.mjs';
 
 const unit = unitTests(import.meta.dirname);
 
-/** All processor time and no waiting: vitest's own choice, one core fewer than there are, would leave one of two idle. */
+/** These tests are CPU-bound, and vitest's default (one worker fewer than cores) would leave one of two cores idle. */
 const withBothCores: ViteUserConfig = { ...unit, test: { ...unit.test, maxWorkers: 2 } };
 
 export default withBothCores;

@@ -1,4 +1,4 @@
-// Names of earlier versions. Programs that use them go on working.
+// Aliases for renamed exports, kept for backward compatibility.
 
 export {
   /** @deprecated Use `egressAddress`. */

@@ -1,15 +1,15 @@
 import { simulateUpgrade, type UpgradeCost } from './testing/simulated-upgrade.js';
 
-/** An even count is refused. */
+/** The cluster sizes are odd, because the planner refuses an even count. */
 const sizes = [3, 11, 51, 201, 501];
 
-/** Of `--expose-gc`. */
+/** Available with `--expose-gc`. */
 const collect = globalThis.gc;
 
 interface Measured extends UpgradeCost {
   readonly nodes: number;
   readonly cpuMs: number;
-  /** Memory that the run holds when its last node is done, which is when it holds most. */
+  /** The memory that the run holds after its last node, which is its peak. */
   readonly heldBytes: number;
 }
 
@@ -32,7 +32,7 @@ async function measure(nodes: number): Promise<Measured> {
   });
   if (cost.ended.join() !== 'finished') throw new Error(`${nodes} nodes: ${cost.ended.join(', ')}`);
   const { user, system } = process.cpuUsage(cpu);
-  // On a busy machine both parts wait for a processor alike: their shares of the time are those of the processor.
+  // On a busy host, the engine and the simulation wait for the CPU equally, so their shares of wall time approximate those of CPU time.
   const ownShare = 1 - asideMs / (performance.now() - begun);
   return { ...cost, nodes, cpuMs: ((user + system) / 1_000) * ownShare, heldBytes: full - empty };
 }
@@ -66,7 +66,7 @@ function table(all: readonly Measured[]): string {
 }
 
 const asked = process.argv.slice(2).map(Number);
-// What is compiled on the way is the first run's.
+// A warm-up run, so that JIT compilation is not measured.
 await measure(3);
 const measured: Measured[] = [];
 for (const nodes of asked.length > 0 ? asked : sizes) {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { simulateUpgrade } from './testing/simulated-upgrade.js';
 
-/** Calls to AWS from the end of the first node, which is watched longer than others, to that of the third. */
+/** Counts the AWS calls for the second and third nodes. The first is excluded because of its longer bake time. */
 async function callsForTwoNodes(nodes: number): Promise<number> {
   const after: number[] = [];
   await simulateUpgrade(nodes, {

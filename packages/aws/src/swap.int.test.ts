@@ -69,8 +69,8 @@ async function done(act: () => Promise<Outcome>): Promise<Readonly<Record<string
 }
 
 /**
- * Once more as after a lost answer: the same must come of it. It may take more than one try, because a look may still
- * show the world before the first call.
+ * Performs an effect twice, as after a lost response, and expects the same result. The repetition may need retries, because reads may still
+ * be stale.
  */
 async function twice(act: () => Promise<Outcome>): Promise<Readonly<Record<string, string | number>>> {
   const result = await done(act);
@@ -108,7 +108,7 @@ function adapters() {
   };
 }
 
-/** What somebody sets on a node's machine, as EC2 shows it: its next machine has it too. */
+/** Manual changes to a node's instance, which its replacement must keep. */
 const changed = { backup: 'daily', forwards: true, hops: 2 };
 
 async function byHand(id: string): Promise<typeof changed | object> {
@@ -137,7 +137,7 @@ async function changeByHand(id: string): Promise<void> {
   );
 }
 
-test('a swap on real machines, every call made twice: data and address move, nothing is made twice', async () => {
+test('a swap on local machines with every call made twice moves data and address, and duplicates nothing', async () => {
   await using all = adapters();
   const { doors, machines, belongings: attachments, guests, eyes: observer } = all;
   const { template, node: home } = place;
@@ -230,7 +230,7 @@ test('a swap on real machines, every call made twice: data and address move, not
   );
 });
 
-test('an instance told to take its data volume along is told otherwise before it is ended', async () => {
+test('DeleteOnTermination of a data volume is cleared before its instance is terminated', async () => {
   await using all = adapters();
   const { machines, eyes: observer } = all;
   const { volumeId: volume } = place.node;
@@ -248,7 +248,7 @@ test('an instance told to take its data volume along is told otherwise before it
   expect(after.volumes).toMatchObject([{ id: volume, attachment: { kind: 'free' }, history: 'initialised' }]);
 });
 
-test('what was called is what the list of needed actions says, no more and no less', async () => {
+test('the calls made match the list of needed actions exactly', async () => {
   const { s3, ssm } = clients;
   const wanted = { name: 'demo', version: '1' };
   expect(await findImage(clients.ec2Reads, wanted)).toMatchObject({ kind: 'none' });

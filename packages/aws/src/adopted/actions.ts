@@ -1,6 +1,6 @@
 /**
- * What the ports for adopted clusters call beside what all others do: a test compares the list with the commands in the sources.
- * https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazonec2.html
+ * The additional SDK commands that the adapters for adopted clusters use, with their IAM actions. A test compares this list with the
+ * sources. https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazonec2.html
  */
 export const adoptedCommands: Readonly<Record<string, string>> = {
   AttachVolumeCommand: 'ec2:AttachVolume',
@@ -29,7 +29,7 @@ export const adoptedCommands: Readonly<Record<string, string>> = {
   paginateDescribeReplaceRootVolumeTasks: 'ec2:DescribeReplaceRootVolumeTasks',
 };
 
-/** Looks that AWS cannot limit to some instances. */
+/** Read-only actions that IAM cannot restrict to specific resources. */
 export const adoptedLooks: readonly string[] = [
   ...['DescribeImages', 'DescribeInstanceAttribute', 'DescribeInstances', 'DescribeKeyPairs'],
   ...['DescribeReplaceRootVolumeTasks', 'DescribeSnapshots', 'DescribeVolumes', 'GetConsoleOutput'],

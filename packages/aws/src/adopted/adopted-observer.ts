@@ -21,17 +21,17 @@ import { withNodeVariables } from './node-variables.js';
 import { statusScript } from './scripts/status.js';
 import { type AdoptedNode, type AdoptedSite, siteOf } from './site.js';
 
-/** One machine that hangs must not make the look at all others older than the engine's `freshMs` (5 s). */
+/** Short timeouts, so that one hung instance cannot make the whole observation older than the engine's `freshMs` (5 s). */
 const openMs = 1_500;
 const statusMs = 2_500;
 
-/** Sessions to machines by the root volume that they run from. */
+/** Provides SSH sessions to instances, verified against the host key of a given root volume. */
 export interface RootSessionSource {
   open(instance: string, limitMs: number, root?: string): Promise<SshSession>;
   drop(instance: string): void;
 }
 
-/** What looking needs. */
+/** The options of {@link AdoptedObserver}. */
 export interface AdoptedObserverOptions {
   readonly ec2Reads: EC2Client;
   readonly site: AdoptedSite;
@@ -47,7 +47,7 @@ const statusSchema = z.object({
   service: z.enum(['running', 'stopped']),
   /** `root`, or the ids of the volumes that the data is on. */
   dataOn: z.string(),
-  /** `no`: the service's user has another number here than where the data was written. */
+  /** `no`: the data is owned by a different user id than the service's user has on this instance. */
   given: z.enum(['yes', 'no']),
   disks: z.object({ root: disk.exactOptional(), data: disk.exactOptional() }).catch({}),
   startedEmpty: z.literal(true).exactOptional(),
@@ -61,7 +61,7 @@ const statusSchema = z.object({
   killed: z.literal(true).exactOptional(),
 });
 
-/** Sees an adopted cluster: its instances and volumes by their ids, its machines each by asking it. */
+/** Observes an adopted cluster: instances and volumes through EC2 by id, and each instance's status over SSH. */
 export class AdoptedObserver implements Observer {
   readonly #parts: AdoptedObserverOptions;
   readonly #credentials: CredentialsWatch;
@@ -73,7 +73,7 @@ export class AdoptedObserver implements Observer {
     this.#credentials = new CredentialsWatch(parts.ec2Reads, parts.now);
   }
 
-  /** Rejects when EC2 cannot be asked: an observation with holes in it would look like a cluster without instances. */
+  /** Rejects if an EC2 call fails, because a partial observation would look like a cluster without instances. */
   async cloud(cluster: string, volumes: readonly string[], nodes?: readonly string[]): Promise<CloudSeen> {
     const { ec2Reads, site } = this.#parts;
     if (cluster !== site.name) throw new Error(`This observer is for ${site.name}, not for ${cluster}.`);
@@ -92,14 +92,14 @@ export class AdoptedObserver implements Observer {
     }
     return {
       instances: instances.flatMap((facts) => this.#instance(facts)),
-      // Whoever adopts a cluster has data: no volume of it is ever formatted.
+      // An adopted cluster always has data, so its volumes must never be formatted.
       volumes: found.map(({ id, zone, attachment }) => ({ id, zone, attachment, history: 'initialised' })),
       snapshots,
       credentialsEnd,
     };
   }
 
-  /** Every machine is asked at the same time; one that does not answer is silent, with the reason. */
+  /** Queries all instances in parallel. An unreachable one is reported as `silent`, with the reason. */
   guests(instances: readonly string[], roots?: ReadonlyMap<string, string>): Promise<readonly GuestSeen[]> {
     return Promise.all(instances.map((instance) => this.#guest(instance, roots?.get(instance))));
   }
@@ -164,7 +164,7 @@ export class AdoptedObserver implements Observer {
       volume: isMounted
         ? { kind: 'mounted', cluster: this.#parts.site.name, node: name }
         : { kind: 'unmounted' },
-      // Its address stays with it, and nobody waits for one.
+      // An adopted instance keeps its address, so no step waits for one.
       addresses: [],
       disks: seen,
       ...faults,

@@ -26,13 +26,13 @@ const may = (action: string, thing: string, context: Readonly<Record<string, str
 
 const ours = { 'aws:ResourceTag/moult:environment': '_adopted', 'aws:ResourceTag/moult:cluster': 'kv' };
 
-// Safety rule: whoever has this policy can neither end an instance nor take a volume from one; EC2 removes none that an instance has.
+// Safety rule: this policy can neither terminate an instance nor detach a volume, and EC2 never deletes an attached volume.
 test.each([
   ['CreateReplaceRootVolumeTask', 'instance/i-1', true],
   ['CreateReplaceRootVolumeTask', 'instance/i-2', false],
   ['TerminateInstances', 'instance/i-1', false],
   ['CreateSnapshot', 'volume/vol-data', true],
-  // The root that an upgrade has just made, before it goes back.
+  // A root volume that the upgrade has just created, which is snapshotted before a rollback.
   ['CreateSnapshot', 'volume/vol-new', true],
   ['DeleteVolume', 'volume/vol-data', false],
   ['DetachVolume', 'volume/vol-data', false],
@@ -43,7 +43,7 @@ test.each([
 });
 
 test.each(['DeleteSnapshot snapshot/snap-1', 'DeleteVolume volume/vol-root'])(
-  '%s: only what is marked as this cluster’s',
+  '%s: only on resources with this cluster’s tags',
   (what) => {
     const [action = '', thing = ''] = what.split(' ');
     expect(may(action, thing, ours)).toBe(true);
@@ -52,7 +52,7 @@ test.each(['DeleteSnapshot snapshot/snap-1', 'DeleteVolume volume/vol-root'])(
   },
 );
 
-test('the Auto Scaling groups of the nodes may be held off, and no others', () => {
+test('only the Auto Scaling groups of the nodes may be suspended', () => {
   const held = adoptedPolicy({ ...scope, groups: ['kv-1'] });
   const mayHold = (name: string, by = held): boolean =>
     ['autoscaling:SuspendProcesses', 'autoscaling:ResumeProcesses'].every((action) =>
@@ -71,7 +71,7 @@ test.each([
   ['/orders/token', 'parameter/orders/token'],
   ['token', 'parameter/token'],
   ['arn:aws:ssm:eu-central-1:123456789012:parameter/token', 'parameter/token'],
-])('of SSM parameters only %s may be read, which has the token', (parameter, resource) => {
+])('the only readable SSM parameter is %s, which has the token', (parameter, resource) => {
   const reads = (name: string, by = adoptedPolicy({ ...scope, parameter })): boolean =>
     allows(by, {
       action: 'ssm:GetParameter',

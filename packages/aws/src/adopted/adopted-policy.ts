@@ -4,28 +4,28 @@ import { adoptedLooks } from './actions.js';
 import { adoptedEnvironment, type AdoptedSite } from './site.js';
 import { trialStatements } from './trial-policy.js';
 
-/** An adopted cluster, and where it is. */
+/** An adopted cluster with its account, region and state bucket. */
 export interface AdoptedScope {
   readonly partition: string;
-  /** Twelve digits. */
+  /** The twelve-digit account id. */
   readonly account: string;
   readonly region: string;
   readonly stateBucket: string;
   readonly site: AdoptedSite;
-  /** Names of the Auto Scaling groups of its instances; absent: none. */
+  /** The names of its instances' Auto Scaling groups, if any. */
   readonly groups?: readonly string[];
-  /** Name or ARN of the SSM parameter with the token or password that members ask for; absent: it comes from elsewhere. */
+  /** The name or ARN of the SSM parameter with the members' token or password. Omit if the credential comes from elsewhere. */
   readonly parameter?: string;
-  /** Images are tried on a machine of their own, too. */
+  /** Set to also allow `check-image`, which launches a trial instance. */
   readonly checksImages?: true;
   /** Set if upgrades check CloudWatch alarms. */
   readonly readsAlarms?: true;
 }
 
 /**
- * The least that whoever upgrades an adopted cluster must be allowed. Nothing of its owner's has a tag of ours, so its things are named one
- * by one. Root volumes cannot be: an upgrade makes others, and may go back before it is over. Any volume may be copied, and one that no
- * instance has is marked as ours before it is removed. Pure.
+ * The least-privilege IAM policy for upgrading an adopted cluster. The owner's resources lack Moult's tags, so they are listed by id. That
+ * is impossible for root volumes, which an upgrade creates and may roll back. Therefore any volume may be snapshotted, and a detached one
+ * is tagged as Moult's before it is deleted. Pure.
  */
 export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
   const { partition, account, region, stateBucket, site } = scope;
@@ -46,7 +46,7 @@ export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
     {
       Sid: 'Replace',
       Action: ['ec2:CreateReplaceRootVolumeTask'],
-      // The instance is the limit: the others are what it gives and gets.
+      // Only the instance is restricted. The other resources are the task's inputs and outputs.
       Resource: [
         ...site.nodes.map(({ instance }) => thing('instance', instance)),
         ...['replace-root-volume-task', 'volume'].map((type) => thing(type, '*')),
@@ -60,13 +60,13 @@ export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
       Resource: [snapshots],
       Condition: { StringEquals: tagged('aws:RequestTag') },
     },
-    // A new root has an id that nobody knows before, and gets its owner's tags.
+    // A new root volume gets the owner's tags, and its id is not known in advance.
     { Sid: 'Tag', Action: ['ec2:CreateTags'], Resource: volumes },
     {
       Sid: 'TagWhatIsMade',
       Action: ['ec2:CreateTags'],
       Resource: [snapshots, thing('replace-root-volume-task', '*')],
-      // Only while it is made: whoever may tag a snapshot of others could remove it.
+      // Only at creation: permission to tag existing snapshots would allow deleting them.
       Condition: { Null: { 'ec2:CreateAction': 'false' } },
     },
     {
@@ -96,7 +96,7 @@ export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
   };
 }
 
-/** What a group would do to a node that reboots is suspended during an upgrade. */
+/** Permissions to suspend Auto Scaling processes that would replace a node while it reboots. */
 function holdingGroups({
   partition,
   account,

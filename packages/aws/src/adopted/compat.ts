@@ -1,4 +1,4 @@
-// Released exports that know two services by name. New code takes this knowledge from a service's definition.
+// Published exports that are specific to Consul and etcd. New code takes these patterns from a service's definition.
 import type { SshSession } from '../ssh/session.js';
 import { inspectMachine, type MachineFacts, type ServerFacts, type ServerSearch } from './survey.js';
 

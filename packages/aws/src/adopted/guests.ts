@@ -8,14 +8,17 @@ import { startScript } from './scripts/start.js';
 import { stopScript } from './scripts/stop.js';
 import type { AdoptedNode } from './site.js';
 
-/** Getting in is a matter of a second on a machine that runs; "again" is cheap otherwise. */
+/** An SSH login to a running instance takes about a second, and a timeout only causes a retry. */
 const openMs = 4_000;
 
 function mountArguments({ mount }: AdoptedNode): readonly string[] {
   return [mount.at, mount.uuid, mount.type, mount.options];
 }
 
-/** The insides of machines whose images know nothing of Moult, over SSH. Every failure is an outcome; nothing is thrown. */
+/**
+ * Stops, mounts and starts services over SSH on instances whose images were not built for Moult. Failures are returned as outcomes, never
+ * thrown.
+ */
 export class AdoptedGuests implements Guests {
   readonly #parts: Omit<AdoptedObserverOptions, 'ec2Reads'>;
 
@@ -44,7 +47,7 @@ export class AdoptedGuests implements Guests {
       readonly instance: string;
       readonly root: string | undefined;
       readonly script: string;
-      /** What the script is told beside unit, data and volume. */
+      /** The script's arguments after the unit, data directory and volume. */
       readonly more?: (node: AdoptedNode) => readonly string[];
     },
     call: Call,

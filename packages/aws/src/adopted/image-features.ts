@@ -5,9 +5,9 @@ import { worded } from '../calls/failure-of.js';
 
 /** Properties that EC2 compares between an image and an instance before it replaces the root volume. */
 interface Features {
-  /** The usage operation, such as `RunInstances:0010` for RHEL; undefined if EC2 reports none. */
+  /** The usage operation (billing code), such as `RunInstances:0010` for RHEL; undefined if EC2 reports none. */
   readonly billing: string | undefined;
-  /** Sorted. */
+  /** The product codes, sorted. */
   readonly productCodes: readonly string[];
   readonly enabled: readonly ('ENA' | 'NitroTPM' | 'SR-IOV')[];
   /** `legacy-bios`, `uefi`, or for an image `uefi-preferred`; undefined if EC2 reports none. */

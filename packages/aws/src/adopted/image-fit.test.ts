@@ -12,7 +12,7 @@ const image: ImageFit = {
 };
 const instance: InstanceFit = { node: 'kv-1', architecture: 'x86_64', virtualization: 'hvm', rootGiB: 8 };
 
-// Safety rule: an image that does not fit is found out before a node is out.
+// Safety rule: an incompatible image is detected before any node is down.
 test.each([
   [{}, []],
   [{ rootGiB: 20 }, ['The root volume of kv-1 has 20 GiB, and that of ami-2 8: build the image with 20.']],
@@ -22,7 +22,7 @@ test.each([
   expect(unfitFor(image, [{ ...instance, ...differs }])).toEqual(said);
 });
 
-test('an image whose root has no size that EC2 tells is tried', () => {
+test('an image without a reported root volume size is accepted', () => {
   expect(unfitFor({ ...image, rootGiB: null }, [instance])).toEqual([]);
 });
 

@@ -18,35 +18,35 @@ import {
 } from './image-features.js';
 import type { AdoptedSite } from './site.js';
 
-/** An image of somebody's own, and what decides whether an instance can have its root volume. */
+/** A user's own image, with the properties that determine whether it can replace an instance's root volume. */
 export interface ImageFit {
   readonly kind: 'found';
   readonly image: Image;
   readonly architecture: string;
   readonly virtualization: string;
-  /** Size of its root volume; null where EC2 does not tell it. */
+  /** The size of its root volume; null if EC2 does not report it. */
   readonly rootGiB: number | null;
-  /** Omit to skip their comparison. */
+  /** Omit to skip comparing features. */
   readonly features?: ImageFeatures;
 }
 
-/** The same of an instance. */
+/** The properties of an instance that an image must be compatible with. */
 export interface InstanceFit {
   readonly node: string;
   readonly architecture: string;
   readonly virtualization: string;
   readonly rootGiB: number;
-  /** Omit to skip their comparison. */
+  /** Omit to skip comparing features. */
   readonly features?: InstanceFeatures;
 }
 
-/** Why there is no image to use, in a sentence. */
+/** Why no usable image was found. */
 interface NoImage {
   readonly kind: 'none';
   readonly because: string;
 }
 
-/** The image that somebody named by its id, by its name (the newest of this account, `*` for any text), or by an SSM parameter that has its id. */
+/** Finds an image by its id, by its name (the account's newest match; `*` is a wildcard), or through an SSM parameter that holds its id. */
 export async function imageNamed(
   clients: Pick<Clients, 'ec2Reads' | 'ssm'>,
   said: string,
@@ -69,7 +69,7 @@ export async function imageNamed(
   return { kind: 'none', because };
 }
 
-/** Why instances cannot get the root of an image, a sentence each. Pure. */
+/** Why an image cannot replace the root volumes of these instances, one sentence per reason. Pure. */
 export function unfitFor(image: ImageFit, instances: readonly InstanceFit[]): readonly string[] {
   // EC2 User Guide, "Replace a root volume". An image of one's own that was built from such an image is not excluded.
   if (image.features?.source === 'marketplace')
@@ -96,7 +96,7 @@ export function unfitFor(image: ImageFit, instances: readonly InstanceFit[]): re
   ]);
 }
 
-/** What the instances of a cluster are, as far as an image has to fit. */
+/** Reads the properties of a cluster's instances that an image must be compatible with. */
 export async function instancesFit(
   ec2: EC2Client,
   { nodes }: Pick<AdoptedSite, 'nodes'>,
@@ -128,7 +128,7 @@ function fitOf(found: Ec2Image & { readonly ImageId: string }): ImageFit {
   const root = BlockDeviceMappings.find(({ DeviceName }) => DeviceName === RootDeviceName)?.Ebs;
   return {
     kind: 'found',
-    // Whoever names an image of their own has tested it, or finds out at the first node.
+    // Users are responsible for testing their own image; otherwise the canary reveals a problem.
     image: { id, name: Name, version: CreationDate.slice(0, 10) || 'undated', status: 'released' },
     architecture: found.Architecture ?? 'x86_64',
     virtualization: found.VirtualizationType ?? 'hvm',

@@ -12,12 +12,12 @@ const snapshotsSchema = z.array(
   z.object({ Tags: z.array(z.object({ Key: z.string(), Value: z.string().default('') })).default([]) }),
 );
 
-/** With these a root volume is marked just before it goes. */
+/** Tags that Moult adds to an old root volume just before deleting it. They are not copied. */
 const ours: ReadonlySet<string> = new Set([tagKeys.environment, tagKeys.cluster]);
 
 /**
- * Gives the root volume that an instance has now the tags of the one that it had. EC2 gives it none, which Terraform would undo as a change
- * that somebody made. Which instance it was is told by our own snapshot of the old root.
+ * Copies the old root volume's tags to the instance's new one. EC2 creates it without tags, which Terraform would report as drift. The
+ * instance is identified by a tag on Moult's snapshot of the old volume.
  */
 export async function inheritTags(
   { ec2, ec2Reads, site, now }: Ec2Parts,

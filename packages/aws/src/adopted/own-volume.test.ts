@@ -6,7 +6,7 @@ import { giveOwnVolume, moveData } from './own-volume.js';
 
 const node = { instance: 'i-1', data: '/var/lib/etcd', volume: 'vol-1' };
 
-test('a machine is told which data goes where, and says how far it is', async () => {
+test('an instance is told which data to move where, and reports its progress', async () => {
   const sessions = fakeSshPool({ 'i-1': { kind: 'again', because: 'its data is being copied' } });
   const still = () => Promise.resolve();
   expect(await moveData({ unit: 'etcd', sessions, still }, node)).toEqual({
@@ -16,8 +16,8 @@ test('a machine is told which data goes where, and says how far it is', async ()
   expect(sessions.commands).toEqual([expect.stringMatching(/etcd.*\/var\/lib\/etcd.*vol-1/)]);
 });
 
-// Safety rule: to get into a machine takes seconds, in which another runner may have taken over.
-test('whoever loses the lease on the way into a machine tells it nothing', async () => {
+// Safety rule: an SSH login takes seconds, during which another runner may take over.
+test('a runner that loses the lease during the SSH login runs no command', async () => {
   const sessions = fakeSshPool({ 'i-1': { kind: 'done' } });
   let isOpen = false;
   const opening = {
@@ -35,7 +35,7 @@ test('whoever loses the lease on the way into a machine tells it nothing', async
   expect(sessions.commands).toEqual([]);
 });
 
-/** The changing calls that give a volume to an instance whose root is described by `disk`. */
+/** The mutating calls that add a data volume to an instance whose root volume is described by `disk`. */
 async function callsFor(disk: string, CreateVolume: readonly Scripted[] = ['<volumeId>vol-1</volumeId>']) {
   const tags = tagSet({
     Name: 'root',

@@ -21,12 +21,12 @@ import { withLeaveCommand } from './leave-command.js';
 import { moveDataScript } from './scripts/move-data.js';
 import type { AdoptedNode, AdoptedSite } from './site.js';
 
-/** EC2 makes and attaches a volume within seconds (ms). */
+/** The timeout (ms) for creating and attaching a volume, which normally takes seconds. */
 const visibleMs = 120_000;
 
 /**
- * Gives an instance a blank volume with the size, type, IOPS, throughput, encryption and tags of its root volume; again, it is the same one.
- * Gives its id once it is attached.
+ * Attaches a blank volume with the size, type, IOPS, throughput, encryption and tags of the instance's root volume. Idempotent. Returns its
+ * id once it is attached.
  */
 export async function giveOwnVolume(
   { ec2, ec2Reads }: { readonly ec2: EC2Client; readonly ec2Reads: EC2Client },
@@ -88,8 +88,8 @@ async function createLike(
 }
 
 /**
- * Has a machine move its data to a volume; to be called until it is done. `still` rejects when the lease is lost; it is asked once the session
- * is open, right before the machine is told anything. Every failure is an outcome; nothing is thrown.
+ * Moves a service's data from the root volume to its own volume; call it repeatedly until it is done. `still` must reject if the lease is
+ * lost, and is called after the SSH login, right before the command. Failures are returned as outcomes, never thrown.
  */
 export function moveData(
   {

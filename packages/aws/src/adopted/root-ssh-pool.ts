@@ -11,20 +11,20 @@ import type { SshSession } from '../ssh/session.js';
 import { SshFailed } from '../ssh/ssh-failed.js';
 
 /**
- * SSH sessions to machines whose root volumes are replaced. With the root the host key changes, so keys are pinned by the id of the root
- * volume, and a session to the system before is closed once another root is seen.
+ * SSH sessions to instances whose root volumes are replaced. A new root volume has new host keys, so keys are pinned by root volume id, and
+ * the old session is closed once a new root volume is observed.
  */
 export class RootSshPool implements AsyncDisposable {
   readonly #parts: SshPoolOptions;
   readonly #open = new Map<string, { readonly root: string; readonly sshPool: SshPool }>();
   readonly #pinned = new Set<string>();
 
-  /** `pins` has host keys by the ids of root volumes. */
+  /** `pins` stores host keys by root volume id. */
   constructor(parts: SshPoolOptions) {
     this.#parts = parts;
   }
 
-  /** A session to the system on this root volume; without one that is named, on the last that was seen. Rejects with the reason. */
+  /** Opens a session to the system on this root volume (default: the last one observed). Rejects if the login fails. */
   async open(instance: string, limitMs: number, root?: string): Promise<SshSession> {
     const on = root ?? this.#open.get(instance)?.root ?? (await rootOf(this.#parts.ec2Reads, instance));
     const sshPool = this.#to(instance, on);
@@ -33,7 +33,7 @@ export class RootSshPool implements AsyncDisposable {
       await this.#pin(on, session.target.hostKeys);
       return session;
     } catch (error) {
-      // The console may still have shown the keys of the system before.
+      // The console output may still have shown the host keys of the previous root volume.
       if (error instanceof SshFailed && error.failure === 'host-key') this.drop(instance);
       throw error;
     }
@@ -57,7 +57,7 @@ export class RootSshPool implements AsyncDisposable {
     const { ec2Reads, pins } = this.#parts;
     const own: Pins = {
       keysOf: () => keysOf(ec2Reads, pins, { instance, root }),
-      // Pinned when a machine has proved that it has them.
+      // Keys are pinned only after a login has proved that the instance has them.
       pin: (_, keys) => Promise.resolve(keys),
     };
     const sshPool = new SshPool({ ...this.#parts, pins: own });

@@ -65,7 +65,7 @@ beforeAll(async () => {
     ],
   };
   const roots = new Ec2Roots({ ec2, ec2Reads, site, now: () => Date.now() }, { keepSnapshotsMs: 60_000 });
-  /** What the system says that runs from the root volume which the instance has now. */
+  /** Runs a command on the system of the instance's current root volume, and returns its output. */
   const told = (command: string): Promise<string> =>
     poll(
       async () => {

@@ -31,8 +31,8 @@ const free = volumeAnswer({ tags: { Name: 'kv-1-root', 'aws:dlm:managed': 'true'
 const snapshot = `<snapshotSet><item><snapshotId>snap-1</snapshotId><volumeId>vol-1</volumeId>
   <tagSet><item><key>moult:instance</key><value>i-1</value></item></tagSet></item></snapshotSet>`;
 
-// Safety rule: taking the look at the attachment out of `remove` makes this test fail.
-test('a root volume that an instance has is not removed', async () => {
+// Safety rule: `remove` checks that the volume is detached.
+test('an attached root volume is not deleted', async () => {
   const { roots, changes } = rootsWith({ DescribeVolumes: [volumeAnswer({ state: 'attached' })] });
   expect(await roots.remove({ kind: 'remove-root', volume: 'vol-1' }, testCall)).toEqual({
     kind: 'refused',
@@ -41,7 +41,7 @@ test('a root volume that an instance has is not removed', async () => {
   expect(changes()).toEqual([]);
 });
 
-test('before a root volume goes, the one after it gets the tags that its owner had given it', async () => {
+test('before an old root volume is deleted, its tags are copied to the new one', async () => {
   const { roots, calls, changes } = rootsWith({
     DescribeVolumes: [free, volumeAnswer({ state: 'attached', tags: {} })],
     DescribeSnapshots: [snapshot],
@@ -52,7 +52,7 @@ test('before a root volume goes, the one after it gets the tags that its owner h
   expect(await roots.remove({ kind: 'remove-root', volume: 'vol-1' }, testCall)).toMatchObject({
     kind: 'done',
   });
-  // The second marks the old one: its id is in no policy.
+  // The second call tags the old volume as Moult's, because the policy cannot list its id.
   expect(changes()).toEqual(['CreateTags', 'CreateTags', 'DeleteVolume']);
   const tagged = Object.fromEntries(calls.find((one) => one.get('Action') === 'CreateTags') ?? []);
   expect(tagged).toMatchObject({
@@ -60,13 +60,13 @@ test('before a root volume goes, the one after it gets the tags that its owner h
     'Tag.1.Key': 'Name',
     'Tag.1.Value': 'kv-1-root',
   });
-  // AWS keeps this beginning for itself, and would refuse the call.
+  // AWS reserves the prefix `aws:`, and would reject the call.
   expect(tagged).not.toHaveProperty('Tag.2.Key');
 });
 
 const ours = { 'moult:environment': '_adopted', 'moult:cluster': 'kv' };
 
-test('a denial of a volume that is marked is tried again: a policy sees new tags late', async () => {
+test('a denied deletion of a tagged volume is retried, because IAM sees new tags late', async () => {
   const denied = { code: 'UnauthorizedOperation', status: 403 } as const;
   const script = (tags: Readonly<Record<string, string>>): Script => ({
     DescribeVolumes: [volumeAnswer({ tags })],
@@ -80,7 +80,7 @@ test('a denial of a volume that is marked is tried again: a policy sees new tags
   expect((await remove(ours)).kind).toBe('again');
 });
 
-test('a root volume that is gone is removed already', async () => {
+test('deleting a root volume that no longer exists succeeds', async () => {
   const { roots, changes } = rootsWith({ DescribeVolumes: ['<volumeSet/>'] });
   expect(await roots.remove({ kind: 'remove-root', volume: 'vol-1' }, testCall)).toMatchObject({
     kind: 'done',
@@ -88,8 +88,8 @@ test('a root volume that is gone is removed already', async () => {
   expect(changes()).toEqual([]);
 });
 
-// Safety rule: without `DeleteReplacedRootVolume: false` nobody could rely on the old root being there.
-test('the root volume that goes is kept, and the token tells a repeated call', async () => {
+// Safety rule: a rollback relies on `DeleteReplacedRootVolume: false` to keep the old root volume.
+test('the replaced root volume is kept, and the token identifies a repeated call', async () => {
   const { roots, calls } = rootsWith({
     CreateReplaceRootVolumeTask: [
       '<replaceRootVolumeTask><replaceRootVolumeTaskId>replacevol-1</replaceRootVolumeTaskId></replaceRootVolumeTask>',
@@ -106,7 +106,7 @@ test('the root volume that goes is kept, and the token tells a repeated call', a
   });
 });
 
-test('an instance that a failed task has left without a root volume is refused with the commands that mend it', async () => {
+test('an instance without a root volume is refused with the commands that repair it', async () => {
   const refusal = { code: 'InvalidParameterValue', status: 400 } as const;
   const without = instanceAnswer().replace(/<blockDeviceMapping>[\s\S]*<\/blockDeviceMapping>/, '');
   const by = { kind: 'snapshot', snapshot: 'snap-1' } as const;
@@ -122,7 +122,7 @@ test('an instance that a failed task has left without a root volume is refused w
   expect(await says(instanceAnswer())).not.toContain('attach-volume');
 });
 
-test('nothing is replaced after the lease has ended', async () => {
+test('nothing is replaced after the lease has expired', async () => {
   const { roots, changes } = rootsWith({ CreateReplaceRootVolumeTask: [''] }, () => testCall.notAfter);
   const by = { kind: 'snapshot', snapshot: 'snap-1' } as const;
   const outcome = await roots.replace({ kind: 'replace-root', instance: 'i-1', by }, testCall);
@@ -130,7 +130,7 @@ test('nothing is replaced after the lease has ended', async () => {
   expect(changes()).toEqual([]);
 });
 
-test('a task whose end is open counts as under way, and one of another run is not shown', async () => {
+test('a task without a final outcome counts as in progress, and another run’s task is hidden', async () => {
   const task = (id: string, state: string): string =>
     `<item><replaceRootVolumeTaskId>${id}</replaceRootVolumeTaskId><instanceId>i-1</instanceId><taskState>${state}</taskState></item>`;
   const { roots } = rootsWith({

@@ -28,7 +28,7 @@ import { describeVolumes } from '../ec2/volume.js';
 import { inheritTags } from './inherit-tags.js';
 import { type AdoptedSite, siteOf } from './site.js';
 
-/** Root volumes of instances that stay, on EC2. Every failure of a change is an outcome; only a look may reject. */
+/** The `Roots` port on EC2. Mutating methods return failures as outcomes; only `look` may reject. */
 export class Ec2Roots implements Roots {
   readonly #parts: Ec2Parts;
   readonly #adopted: AdoptedSite;
@@ -49,7 +49,7 @@ export class Ec2Roots implements Roots {
       byIds('instance-id', instances, (Filters) => describeInstances(ec2Reads, { Filters })),
       byIds('volume-id', volumes, (Filters) => describeVolumes(ec2Reads, { Filters })),
       byIds('snapshot-id', snapshots, (Filters) => describeSnapshots(ec2Reads, Filters)),
-      // By instance: a task that is not visible yet is none, and no error.
+      // Filter by instance, so that a task that is not visible yet causes no error.
       tasks.length === 0 ? [] : tasksOf(ec2Reads, instances),
     ]);
     return {
@@ -88,8 +88,8 @@ export class Ec2Roots implements Roots {
   }
 
   /**
-   * A task that fails may leave an instance without a root volume, and then EC2 takes no other task for it. Who upgrades may not stop
-   * instances, so a person attaches the old volume.
+   * Adds manual repair steps to a refusal. A failed task may leave an instance without a root volume, and EC2 then rejects further tasks.
+   * The upgrade policy cannot stop instances, so an operator must attach the old volume.
    */
   async #withAdvice(refused: Extract<Outcome, { kind: 'refused' }>, instance: string): Promise<Outcome> {
     const { ec2Reads } = this.#parts;
@@ -112,9 +112,9 @@ export class Ec2Roots implements Roots {
           kind: 'refused',
           because: `${volume} is ${old.attachment.kind} to ${old.attachment.instance}.`,
         };
-      // Here at the latest: with the old volume its tags go.
+      // This is the last chance to copy the old volume's tags.
       await inheritTags(this.#parts, old, call);
-      // Whoever upgrades may remove no volume but one that is marked so: its id is in no policy.
+      // The policy cannot list this volume's id, so it allows deleting only volumes with these tags.
       if (tagOf(old.tags, tagKeys.cluster) === undefined) {
         const mark = { Resources: [volume], Tags: toTags(ownerTags(site)) };
         await ec2.send(fenced(new CreateTagsCommand(mark), call, now));
@@ -123,7 +123,7 @@ export class Ec2Roots implements Roots {
       await ec2.send(fenced(new DeleteVolumeCommand({ VolumeId: volume }), call, now));
       return done();
     } catch (error) {
-      // A policy sees a new tag some moments later; the step's deadline ends the patience.
+      // IAM sees a new tag with some delay, so retry until the step's deadline.
       if (isMarked && error instanceof Error && error.name === 'UnauthorizedOperation')
         return { kind: 'again', because: worded(error) };
       return error instanceof Error && error.name === 'InvalidVolume.NotFound' ? done() : failureOf(error);
@@ -145,7 +145,7 @@ function sourceParameter(by: EffectOf<'replace-root'>['by']): Readonly<Record<st
 const states = {
   pending: 'pending',
   'in-progress': 'in-progress',
-  // How these end is not known yet.
+  // The outcome of these states is not final yet.
   failing: 'in-progress',
   'failing-detached': 'in-progress',
   succeeded: 'succeeded',

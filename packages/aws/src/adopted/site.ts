@@ -10,14 +10,14 @@ export interface AdoptedSite {
   readonly nodes: readonly AdoptedNode[];
 }
 
-/** A node of it: an instance that stays, and its data volume. */
+/** A node of an adopted cluster: an instance that is never replaced, and its data volume. */
 export interface AdoptedNode {
   readonly name: string;
   readonly instance: string;
   readonly zone: string;
   readonly address: string;
   readonly volume: string;
-  /** The folder of the service's data. */
+  /** The service's data directory. */
   readonly data: string;
   readonly mount: AdoptedMount;
   /** Other servers on its machine, which stop after the member and start before it. */
@@ -34,7 +34,7 @@ export interface Companion {
   readonly data?: string;
 }
 
-/** How the data volume is mounted, as `/etc/fstab` would say it. */
+/** How the data volume is mounted: the fields of its `/etc/fstab` entry. */
 export interface AdoptedMount {
   readonly at: string;
   /** UUID of the file system. */
@@ -43,10 +43,10 @@ export interface AdoptedMount {
   readonly options: string;
 }
 
-/** No environment has such a name: what is ours of an adopted cluster is never taken for that of one that Moult made. */
+/** The environment name of adopted clusters. It is invalid for other clusters, so their resources and records cannot be confused. */
 export const adoptedEnvironment = '_adopted';
 
-/** The cluster as the adapters that tag and find our own snapshots know it. */
+/** Converts an adopted cluster to the `ClusterSite` by which Moult's snapshots are tagged and found. */
 export function siteOf({ name, nodes }: AdoptedSite): ClusterSite {
   return {
     environment: adoptedEnvironment,

@@ -7,22 +7,22 @@ import {
 import { z } from 'zod';
 import { describeInstances, type InstanceFacts } from '../ec2/instance.js';
 
-/** How somebody names the instances of a cluster. */
+/** How the operator selects the instances of a cluster. */
 export type InstanceSelection =
   | { readonly by: 'id'; readonly ids: readonly string[] }
   /** By the values of the tag `Name`. */
   | { readonly by: 'name'; readonly names: readonly string[] }
   | { readonly by: 'tag'; readonly key: string; readonly value: string };
 
-/** An instance that somebody else made, as far as EC2 tells of it. */
+/** What EC2 reports about an instance that Moult did not create. */
 export interface InstanceSurvey extends InstanceFacts {
   /** For example `m6i.large`. */
   readonly instanceType?: string;
   /** Name of the key pair that it was launched with; null for none. */
   readonly keyPair: string | null;
-  /** The root is a disk of the host, and no volume. */
+  /** Whether the root device is instance store instead of EBS. */
   readonly rootIsLocal: boolean;
-  /** As it was given to the instance; null for none. It may be compressed. */
+  /** The raw user data, which may be compressed; null if there is none. */
   readonly userData: Uint8Array | null;
 }
 
@@ -33,7 +33,7 @@ const moreSchema = z.object({
   RootDeviceType: z.string().default('ebs'),
 });
 
-/** Finds instances that are not terminated, in the order of their names and ids, with everything that EC2 tells of them. */
+/** Finds and describes the selected instances that are not terminated, sorted by name and id. */
 export async function surveyInstances(
   ec2: EC2Client,
   meant: InstanceSelection,

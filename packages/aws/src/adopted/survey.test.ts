@@ -30,7 +30,7 @@ const server = {
   changed: [],
 };
 
-test('a machine tells the volumes below its data, or that it is on the root volume', () => {
+test('an instance reports the volumes that hold its data, or that the data is on the root volume', () => {
   const read = (dataOn: string) =>
     surveySchema.parse({ arch: 'x86_64', servers: ['etcd'], server: { ...server, dataOn } }).server;
   expect(read('vol-1 vol-2')).toMatchObject({ volumes: ['vol-1', 'vol-2'], dataOnRoot: false });
@@ -43,7 +43,7 @@ const instance = (id: string, name: string): string =>
 <placement><availabilityZone>us-east-1a</availabilityZone></placement><keyName>ops</keyName><instanceType>m6g.metal</instanceType><architecture>arm64</architecture>
 <rootDeviceType>ebs</rootDeviceType><tagSet><item><key>Name</key><value>${name}</value></item></tagSet></item>`;
 
-test('instances come in the order of their names, with their user data, and terminated ones are not asked for', async () => {
+test('instances are sorted by name, include their user data, and exclude terminated ones', async () => {
   const items = instance('i-1', 'kv-10') + instance('i-2', 'kv-9');
   const userData = Buffer.from('#!/bin/sh').toString('base64');
   const { ec2, calls } = scriptedEc2({

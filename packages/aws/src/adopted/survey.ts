@@ -5,7 +5,7 @@ import type { SshSession } from '../ssh/session.js';
 import { withNodeVariables } from './node-variables.js';
 import { surveyScript } from './scripts/survey.js';
 
-/** Searching the root volume is cut off after 20 s, and everything else takes a few seconds on a busy machine. */
+/** The survey's timeout. The search of the root volume stops after 20 s, and the rest takes a few seconds on a busy instance. */
 const surveyMs = 60_000;
 
 /** An address that a process listens on. */
@@ -16,32 +16,32 @@ export interface Listening {
 
 /** What a machine reports about the cluster member that runs on it. */
 export interface MachineFacts {
-  /** As `uname -m` has it. */
+  /** The output of `uname -m`. */
   readonly arch: string;
   /** The version of systemd; null if `systemctl` reports none. */
   readonly systemd?: number | null;
-  /** The service of every server that runs there. */
+  /** The service name of every server found on the instance. */
   readonly servers: readonly string[];
-  /** Null where none, or more than one of those that are asked for, runs. */
+  /** The requested server; null unless exactly one is running. */
   readonly server: ServerFacts | null;
 }
 
-/** A server, and what it needs of its machine. */
+/** A server process, with its unit, data and files. */
 export interface ServerFacts {
   readonly service: string;
-  /** Its systemd unit without `.service`; empty where no unit of the system started it. */
+  /** Its systemd unit without `.service`; empty if no system unit started it. */
   readonly unit: string;
-  /** As `systemctl is-enabled` has it. */
+  /** The output of `systemctl is-enabled`. */
   readonly state: string;
-  /** What its unit runs to stop it, as `systemctl show` has it; empty where that is a signal. */
+  /** The unit's `ExecStop` from `systemctl show`; empty if it is stopped by a signal. */
   readonly stop: string;
-  /** The folder of its data. */
+  /** Its data directory. */
   readonly data: string;
-  /** The volumes that the data is on; empty for the root volume, or a disk that is no EBS volume by its name. */
+  /** The ids of the EBS volumes that hold the data. Empty for the root volume, or for a disk whose name shows no volume id. */
   readonly volumes: readonly string[];
   /** Whether the data is on the root volume. */
   readonly dataOnRoot: boolean;
-  /** The write-ahead log lies elsewhere, on the root volume. */
+  /** Whether the write-ahead log is outside the data directory, on the root volume. */
   readonly logsOnRoot: boolean;
   /** Device of the file system with the data. */
   readonly device: string;
@@ -50,7 +50,7 @@ export interface ServerFacts {
     /** UUID of the file system; empty where it has none. */
     readonly uuid: string;
     readonly type: string;
-    /** Options that hold for a file system of any type. */
+    /** The generic mount options, which apply to any file system type. */
     readonly options: string;
     /** Its options in `/etc/fstab`; empty where that has no entry for it. */
     readonly fstab: string;
@@ -62,9 +62,9 @@ export interface ServerFacts {
   readonly configuration: readonly string[];
   /** Files on the root volume that its command line or its configuration names, and that were changed since the first boot. */
   readonly needed: readonly string[];
-  /** Its unit, drop-ins, environment files and program, where they were changed since. */
+  /** Its unit file, drop-ins, environment files and executable, if they were changed after the first boot. */
   readonly own: readonly string[];
-  /** Everything on the root volume that the owner may have changed since; a folder ends in a slash. */
+  /** All paths on the root volume that the owner may have changed after the first boot. A directory ends in a slash. */
   readonly changed: readonly string[];
   /** `instance-store` if any disk below the data is one, otherwise `raid` if a software RAID is. */
   readonly storage?: 'instance-store' | 'plain' | 'raid';
@@ -183,8 +183,8 @@ export function inspectMachine(session: SshSession, search: ServerSearch): Promi
 }
 
 /**
- * An address as `/proc/net/tcp` has it: each four bytes as one number of the machine, and EC2 has little-endian ones alone. Null for
- * anything else. Pure.
+ * Parses an address from `/proc/net/tcp`, which prints each four bytes in host byte order (always little-endian on EC2). Null if it is
+ * malformed. Pure.
  */
 export function listeningAt(text: string): Listening | null {
   const [, address = '', port = ''] = /^((?:[0-9A-F]{8}){1,4}):([0-9A-F]{4})$/i.exec(text) ?? [];
@@ -192,11 +192,11 @@ export function listeningAt(text: string): Listening | null {
   return words === undefined ? null : { host: hostOf(Buffer.concat(words)), port: Number.parseInt(port, 16) };
 }
 
-/** An IPv4 address may come as one of IPv6. */
+/** Formats an IP address. An IPv4-mapped IPv6 address is returned as IPv4. */
 function hostOf(bytes: Buffer): string {
   const isMapped = bytes.toString('hex').startsWith('00000000000000000000ffff');
   if (bytes.length === 4 || isMapped) return [...bytes.subarray(-4)].join('.');
   const groups = bytes.toString('hex').match(/.{4}/g) ?? [];
-  // A URL has the usual short form.
+  // `URL` compresses an IPv6 address to its usual short form.
   return new URL(`http://[${groups.join(':')}]`).hostname.slice(1, -1);
 }

@@ -23,7 +23,7 @@ export async function packNodeFiles(sshPool: RootSessionSource, node: AdoptedNod
   const { ended, stdout, stderr } = await session.exec(`sudo -n sh -s -- '' '' ''`, {
     input: withNodeVariables(packFilesScript, node),
     deadlineMs: 30_000,
-    // Base64 adds a third.
+    // Base64 makes the output a third larger.
     keepBytes: 2 * carryLimits.mebibytes * 2 ** 20,
   });
   if (ended.kind === 'exited' && ended.code === 0) return stdout;
@@ -44,8 +44,8 @@ export async function overwrittenFiles(
 }
 
 /**
- * Has the trial machine bring its service up on its data; to be called until it is done, or refused. Nothing is thrown. `packedFiles` is the
- * result of {@link packNodeFiles}.
+ * Starts the service on the trial instance's copy of the data; call it repeatedly until it is done or refused. Never rejects. `packedFiles`
+ * is the result of {@link packNodeFiles}.
  */
 export function tryImage(
   sshPool: RootSessionSource,

@@ -21,14 +21,14 @@ import type { AdoptedNode } from './site.js';
 import { takeTrialSnapshot } from './trial-snapshot.js';
 import { trialUserData } from './trial-user-data.js';
 
-/** What a trial machine is made of. */
+/** The input for launching a trial instance. */
 export interface TrialRequest {
   readonly ec2: EC2Client;
   readonly ec2Reads: EC2Client;
-  /** The node that it is to be like. */
+  /** The node whose instance the trial imitates. */
   readonly node: AdoptedNode;
   readonly image: string;
-  /** On everything that is made: by these it is found and removed. */
+  /** Tags for every created resource, by which it is later found and deleted. */
   readonly tags: Readonly<Record<string, string>>;
   readonly signal: AbortSignal;
   /** Tags of the instance and its group, if they differ. It is called after the snapshots, which may take hours. */
@@ -41,16 +41,16 @@ export interface TrialRequest {
   readonly say?: (line: string) => void;
 }
 
-/** An instance that nobody knows, with a copy of a node's data. */
+/** An isolated instance with a copy of a node's data. */
 export interface TrialMachine {
   readonly instance: string;
   readonly volume: string;
 }
 
 /**
- * Boots an image as the machine of a node would boot it: same type, subnet and user data, and from the start copies of all its volumes but the
- * root at the same devices: a mount that is missing would keep the service from starting. It reaches nobody, and no member reaches it; it has
- * no role and none of the cluster's tags. In are let those who may log in to the node.
+ * Boots an image the way a node would: with the same instance type, subnet and user data, and with copies of all non-root volumes at the
+ * same devices, because a missing mount would keep the service from starting. The instance has no outbound access, IAM role or cluster
+ * tags. Inbound, it allows only SSH from the sources that the node allows.
  */
 export async function makeTrialMachine(request: TrialRequest): Promise<TrialMachine> {
   const { ec2Reads, node, snapshot } = request;
@@ -121,7 +121,7 @@ async function launch(request: TrialRequest, like: Instance, devices: BlockDevic
   return Instances[0]?.InstanceId ?? '';
 }
 
-/** What a copy of a volume is like. */
+/** The settings of a copied volume. */
 const ends = { VolumeType: 'gp3', DeleteOnTermination: true } as const;
 
 function waited<T>({ signal }: TrialRequest, what: string, look: () => Promise<PollResult<T>>): Promise<T> {
@@ -147,7 +147,7 @@ export async function userDataOf(ec2Reads: EC2Client, instance: string): Promise
   return (await ec2Reads.send(new DescribeInstanceAttributeCommand(asked))).UserData?.Value;
 }
 
-/** A group that lets nobody out, and in only for SSH who may log in to the node too. */
+/** Creates a security group without egress, which allows SSH from the same sources as the node's groups. */
 async function groupLike(request: TrialRequest, like: Instance): Promise<string> {
   const { ec2, ec2Reads, tags } = request;
   const { GroupId = '' } = await ec2.send(
@@ -161,7 +161,7 @@ async function groupLike(request: TrialRequest, like: Instance): Promise<string>
   await waited(request, `the security group ${GroupId}`, async () => {
     const [made] = await groupsOf(ec2Reads, [GroupId]);
     if (made === undefined) return { kind: 'not-yet', because: 'it is not visible' };
-    // EC2 lets every group out by IPv4, and by IPv6 too where the VPC has it.
+    // EC2 gives every new group an allow-all egress rule for IPv4, and for IPv6 if the VPC has it.
     const { IpPermissionsEgress: out = [] } = made;
     if (out.length > 0) await ec2.send(new RevokeSecurityGroupEgressCommand({ GroupId, IpPermissions: out }));
     return { kind: 'done', value: undefined };
@@ -175,13 +175,13 @@ async function groupLike(request: TrialRequest, like: Instance): Promise<string>
   return GroupId;
 }
 
-/** As a filter: one that is not visible yet is missing, and no error. */
+/** Uses a filter, so that a group that is not visible yet causes no error. */
 async function groupsOf(ec2Reads: EC2Client, ids: string[]): Promise<readonly SecurityGroup[]> {
   const which = { Filters: [{ Name: 'group-id', Values: ids }] };
   return (await ec2Reads.send(new DescribeSecurityGroupsCommand(which))).SecurityGroups ?? [];
 }
 
-/** What a rule lets in, for SSH alone; nothing of a rule for other ports. */
+/** Narrows an ingress rule to SSH; empty if the rule does not cover port 22. */
 function forSsh({ IpProtocol, FromPort = 0, ToPort = 65_535, ...from }: IpPermission): IpPermission[] {
   const isSsh = IpProtocol === '-1' || (IpProtocol === 'tcp' && FromPort <= 22 && ToPort >= 22);
   const { IpRanges = [], Ipv6Ranges = [], PrefixListIds = [], UserIdGroupPairs = [] } = from;

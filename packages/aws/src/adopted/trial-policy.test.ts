@@ -31,13 +31,13 @@ test.each([
   ['CreateSecurityGroup', 'security-group/sg-1', 'Request'],
   ['AuthorizeSecurityGroupIngress', 'security-group/sg-1', 'Resource'],
   ['RevokeSecurityGroupEgress', 'security-group/sg-1', 'Resource'],
-  // Safety rule: nothing but what was made for the trial is ended or removed.
+  // Safety rule: only resources created for the trial may be terminated or deleted.
   ['TerminateInstances', 'instance/i-1', 'Resource'],
   ['DeleteSecurityGroup', 'security-group/sg-1', 'Resource'],
   ['DeleteSnapshot', 'snapshot/snap-1', 'Resource'],
   ['DeleteVolume', 'volume/vol-1', 'Resource'],
 ] as const)(
-  '%s on %s: only with the tag of the trial, and only where images are tried',
+  '%s on %s: only with the trial’s tag, and only if image checks are allowed',
   (action, thing, key) => {
     expect(may(action, thing, { key })).toBe(true);
     expect(may(action, thing, { key, of: '_adopted-check-other' })).toBe(false);
@@ -46,9 +46,9 @@ test.each([
   },
 );
 
-// Safety rule: a machine of the operator's own with the data of others would read it.
+// Safety rule: otherwise the operator could read other people's snapshots by launching an instance from them.
 test.each(['security-group/sg-1', 'snapshot/snap-1'])(
-  'a tag that the request gives to the machine lets it have no %s of others',
+  'tagging the new instance does not allow it to use another %s',
   (thing) => expect(may('RunInstances', thing, { key: 'Request' })).toBe(false),
 );
 

@@ -3,20 +3,20 @@ import type { Statement } from '../permissions/policy-document.js';
 import type { AdoptedScope } from './adopted-policy.js';
 import { adoptedEnvironment } from './site.js';
 
-/** The environment that a trial machine and everything that is made for it are tagged with. */
+/** The environment tag of a trial instance and of every resource created for it. */
 export function trialEnvironment(cluster: string): string {
   return `${adoptedEnvironment}-check-${cluster}`;
 }
 
-/** What is asked to find again what an earlier trial has left. */
+/** The read-only actions that find leftovers of an earlier trial. */
 const looks = [
   ...['InternetGateways', 'KeyPairs', 'LaunchTemplates', 'NetworkInterfaces', 'RouteTables'],
   ...['SecurityGroups', 'Subnets', 'Vpcs'],
 ].map((things) => `ec2:Describe${things}`);
 
 /**
- * What trying an image needs beside an upgrade: to make a machine with a copy of a node's data and a security group of its own, and to remove
- * what has the trial's tag. No role is given to it. Pure.
+ * The additional IAM statements for `check-image`: launch an instance with a copy of a node's data and its own security group, and delete
+ * resources with the trial's tag. They cannot pass an IAM role. Pure.
  * https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazonec2.html
  */
 export function trialStatements({
@@ -33,7 +33,7 @@ export function trialStatements({
   const made = any('instance', 'security-group', 'snapshot', 'volume');
   return [
     { Sid: 'TrialLook', Action: looks, Resource: ['*'] },
-    // Two, because the first uses what the second makes: in one, it might take what others have made.
+    // Two statements, because a combined one would let RunInstances use any existing security group or snapshot.
     {
       Sid: 'TrialMake',
       Action: ['ec2:RunInstances'],
@@ -84,5 +84,5 @@ export function trialStatements({
   ];
 }
 
-/** Their ARNs name no account. */
+/** The resource types whose ARNs have no account id. */
 const noOwner: ReadonlySet<string> = new Set(['image', 'snapshot']);

@@ -4,7 +4,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { trialUserData } from './trial-user-data.js';
 
-/** cloud-init reads user data with Python's email package, so that is the judge. */
+/** Parses the user data with Python's email package, as cloud-init does. */
 function partsOf(original?: string | Buffer): [string, string][] {
   const wrapped = trialUserData(
     original === undefined ? undefined : Buffer.from(original).toString('base64'),

@@ -53,7 +53,7 @@ const manifestSchema: z.ZodType<BackupManifest> = z.object({
   ]),
 });
 
-/** Part of the stored format. Parts need no multipart upload, and a failed request repeats little. */
+/** The size of a stored part, which is fixed by the format. It avoids multipart uploads, and keeps retries cheap. */
 const partBytes = 8 * 1024 * 1024;
 const [nonceBytes, tagBytes] = [12, 16];
 

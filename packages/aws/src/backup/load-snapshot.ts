@@ -7,7 +7,7 @@ import { quoted } from '../ssh/upload.js';
 const file = `${dataPath}/restore.snapshot`;
 const sourcePath = '/run/moult-source';
 
-/** Small enough for a slow tunnel within the deadline. */
+/** The upload chunk size: small enough for a slow tunnel to transfer within the deadline. */
 const chunkBytes = 8 * 1024 * 1024;
 
 /** A node that runs scripts as root. */

@@ -20,7 +20,7 @@ const patience = { everyMs: 1_000, deadlineMs: 300_000 };
 export class SourceVolumes {
   readonly #ec2: EC2Client;
   readonly #site: Omit<ClusterSite, 'nodes'>;
-  /** By instance. EC2 may not list a new volume yet. */
+  /** The created volume ids by instance, because EC2 may not list a new volume yet. */
   readonly #created = new Map<string, string>();
 
   constructor(ec2: EC2Client, site: Omit<ClusterSite, 'nodes'>) {
@@ -69,7 +69,7 @@ export class SourceVolumes {
       (one) =>
         one.snapshot === snapshot &&
         tagOf(one.tags, tagKeys.sourceFor) === instance &&
-        // A free one may be about to be deleted.
+        // A detached volume may be about to be deleted.
         one.attachment.kind === 'attached',
     );
     if (known !== undefined) return known.id;

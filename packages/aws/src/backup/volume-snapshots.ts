@@ -14,7 +14,7 @@ export interface VolumeSnapshot {
   readonly node: string;
   /** The ID of the backup that it belongs to. */
   readonly backup: string | undefined;
-  /** The plan or the restore that took it of a data volume. */
+  /** The plan or restore that took this snapshot of a data volume. */
   readonly plan: string | undefined;
 }
 

@@ -1,7 +1,7 @@
-/** What stands between a command and its answer; what passes through is not looked at but for the raw response. */
+/** An SDK middleware handler. Only the raw response is typed. */
 export type Send = (args: unknown) => Promise<{ readonly response?: unknown }>;
 
-/** Every command of every client has this stack; their types differ in what passes through it. */
+/** The middleware stack that every SDK command has, without its command-specific types. */
 interface Stacked {
   readonly middlewareStack: {
     add(
@@ -12,8 +12,8 @@ interface Stacked {
 }
 
 /**
- * Puts something around the sending of a command, once for each attempt: after credentials were fetched and the request was
- * signed, right before it goes out, and before its answer is read. Under one name the later one stands.
+ * Adds middleware around each attempt to send a command. It runs after credentials are resolved and the request is signed, and before the
+ * response is parsed. Middleware with the same name is replaced.
  */
 export function aroundSend(command: object, name: string, around: (next: Send) => Send): void {
   (command as Stacked).middlewareStack.add(around, {

@@ -60,7 +60,7 @@ function mayNeedHeader(error: unknown, { ServerSideEncryption, Body = '' }: Obje
   );
 }
 
-/** Without permission to read it, this is S3's own default, which Terraform's backend sends too. */
+/** The bucket's default encryption. Without permission to read it, returns S3's own default, which Terraform's backend also sends. */
 async function defaultEncryption(s3: S3Client, Bucket: string): Promise<Encryption> {
   const answer = await s3.send(new GetBucketEncryptionCommand({ Bucket })).catch((error: unknown) => {
     const isAbsent =

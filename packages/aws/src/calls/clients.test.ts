@@ -12,7 +12,7 @@ beforeEach(() => {
   writeFileSync(join(folder, 'config'), '');
   vi.stubEnv('AWS_SHARED_CREDENTIALS_FILE', join(folder, 'credentials'));
   vi.stubEnv('AWS_CONFIG_FILE', join(folder, 'config'));
-  // A test asks no metadata service.
+  // Tests must not contact the instance metadata service.
   vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true');
   for (const name of ['AWS_PROFILE', 'AWS_DEFAULT_PROFILE', 'AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'])
     vi.stubEnv(name, '');
@@ -22,12 +22,12 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-// Safety rule: without it Moult and Terraform work in different accounts.
+// Safety rule: otherwise Moult and Terraform would work in different accounts.
 test.each([
   ['AWS_DEFAULT_PROFILE', { AWS_DEFAULT_PROFILE: 'work' }, 'work'],
   ['AWS_PROFILE before it', { AWS_DEFAULT_PROFILE: 'other', AWS_PROFILE: 'work' }, 'work'],
   ['no variable', {}, 'default'],
-])('every client has the keys of the profile that is named by %s', async (_by, environment, owner) => {
+])('every client uses the keys of the profile named by %s', async (_by, environment, owner) => {
   for (const [name, value] of Object.entries(environment)) vi.stubEnv(name, value);
   const clients = newClients({ region: 'eu-central-1' });
   try {

@@ -12,19 +12,19 @@ import { withBucketAccess } from './bucket-access.js';
 import { ClockSkewRetry } from './clock-skew-retry.js';
 import { ReadRetry } from './read-retry.js';
 
-/** What every client is made with; what is left out comes from the standard AWS chain. */
+/** Options for all AWS clients. Omitted ones come from the SDK's default provider chain. */
 export interface ClientOptions {
   readonly region?: string;
-  /** Another EC2, S3 and SSM than those of AWS; also read from `AWS_ENDPOINT_URL`. */
+  /** A custom endpoint for all services; also read from `AWS_ENDPOINT_URL`. */
   readonly endpoint?: string;
   readonly credentials?: NonNullable<EC2ClientConfig['credentials']>;
 }
 
 /** The clients the adapters work with. */
 export interface Clients {
-  /** For calls that change something: tried once, because the run itself is the loop that tries again. */
+  /** For mutating calls, which the SDK does not retry because the run itself does. */
   readonly ec2: EC2Client;
-  /** For calls that only look. */
+  /** For read-only calls, which are retried. */
   readonly ec2Reads: EC2Client;
   readonly s3: S3Client;
   readonly ssm: SSMClient;
@@ -32,25 +32,24 @@ export interface Clients {
   readonly sts: STSClient;
 }
 
-/** A network that takes longer than this to connect is not there. */
+/** The connect timeout (ms), after which the network counts as unreachable. */
 const connectionTimeout = 3_000;
 
-/** EC2 and S3 answer in well under a second; a call must end below the engine's `callMs` (20 s), tries included. */
+/** EC2 and S3 respond in well under a second. A call with all its retries must finish within the engine's `callMs` (20 s). */
 const requestTimeout = 6_000;
 
 /** Without `throwOnRequestTimeout` the SDK only prints a warning and goes on waiting. */
 const direct = { connectionTimeout, requestTimeout, throwOnRequestTimeout: true };
 
-/** What an environment says of credentials and of the way to AWS, as settings of a client. */
+/** The client settings that derive from environment variables: credentials, profile and proxy. */
 export type EnvironmentSettings = Pick<EC2ClientConfig, 'credentials' | 'requestHandler' | 'profile'>;
 
-/** Long enough for any one call of EC2. */
+/** A timeout that is long enough for any single EC2 call. */
 const anyCallMs = 60_000;
 
 /**
- * Credentials and the way to AWS as an environment means them, for a client of one's own: left alone it would take a profile
- * where the keys of a local cloud are meant, and would know nothing of a proxy. `requestMs`: how long an answer behind a proxy may
- * take to begin.
+ * The credentials and proxy settings for building your own AWS client. By default the SDK would prefer a profile over a local cloud's keys,
+ * and would ignore proxy variables. `requestMs` is the time to the first byte of a response through a proxy.
  */
 export function environmentSettings(
   environment: Environment = process.env,
@@ -61,9 +60,9 @@ export function environmentSettings(
     ? { requestHandler: new OutsideHandler(environment, requestMs) }
     : {};
   if (meant.kind === 'keys') return { credentials: meant.credentials, ...way };
-  // The SDK knows AWS_PROFILE alone; Terraform and the AWS CLI follow AWS_DEFAULT_PROFILE too.
+  // The SDK reads only AWS_PROFILE; Terraform and the AWS CLI also read AWS_DEFAULT_PROFILE.
   const profile = meant.kind === 'profile' ? { profile: meant.name } : {};
-  // A login by SSO has a client of its own, which inherits nothing.
+  // SSO credentials use their own client, which inherits no proxy settings.
   return {
     credentials: defaultProvider({ logger: silent, clientConfig: way, ...profile }),
     ...profile,
@@ -71,7 +70,7 @@ export function environmentSettings(
   };
 }
 
-/** Of two sources the SDK says in ten lines which one it takes; `credentialsNotice` does in one. */
+/** Suppresses the SDK's ten-line warning about two credential sources. `credentialsNotice` prints one line instead. */
 const silent = {
   debug: () => undefined,
   info: () => undefined,
@@ -80,16 +79,16 @@ const silent = {
 };
 
 /**
- * Makes clients whose every call has an end. CreateSnapshot, AttachVolume and their like take no idempotency token, so
- * the SDK must not repeat them on its own: an adapter looks first, then calls again.
+ * Creates the AWS clients, all with timeouts. Calls such as CreateSnapshot and AttachVolume have no idempotency token, so the SDK must not
+ * retry them: an adapter checks the state first, then calls again.
  */
 export function newClients(options: ClientOptions = {}): Clients {
   const common = (): ClientOptions & EnvironmentSettings => clientSettings(options);
-  /** A budget of retries for each service: what one refuses is no reason to be less patient with another. */
+  /** Each service gets its own retry budget, so that errors from one do not reduce the retries of another. */
   const reads = () => ({ ...common(), retryStrategy: new ReadRetry() });
   const s3: S3ClientConfig = {
     ...reads(),
-    // An endpoint of one's own seldom answers to a host name per bucket.
+    // Custom endpoints rarely support virtual-hosted bucket names.
     ...(options.endpoint === undefined ? {} : { forcePathStyle: true }),
   };
   return {

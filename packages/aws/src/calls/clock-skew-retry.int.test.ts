@@ -8,7 +8,7 @@ const hour = 3_600_000;
 const refused = (code: string): string =>
   `<Response><Errors><Error><Code>${code}</Code><Message>no</Message></Error></Errors></Response>`;
 
-/** An EC2 whose clock is an hour ahead of ours: how often it was called, and whether the call went through. */
+/** Calls a fake EC2 whose clock is an hour ahead. Returns the number of requests, and whether the call succeeded. */
 async function stopAt(answer: (response: ServerResponse, call: number) => void) {
   let calls = 0;
   await using cloud = await startProxy((_request, response) => {
@@ -26,7 +26,7 @@ async function stopAt(answer: (response: ServerResponse, call: number) => void) 
   return { calls, end };
 }
 
-test('a change that is refused for our wrong clock is made once more, by the right one', async () => {
+test('a mutating call that is rejected for clock skew is retried once with the corrected clock', async () => {
   const seen = await stopAt((response, call) => {
     response.statusCode = call === 1 ? 403 : 200;
     response.end(call === 1 ? refused('AuthFailure') : '<StopInstancesResponse/>');
@@ -34,8 +34,8 @@ test('a change that is refused for our wrong clock is made once more, by the rig
   expect(seen).toEqual({ calls: 2, end: 'done' });
 });
 
-// Safety rule: CreateSnapshot and its like take no idempotency token.
-test('a change whose outcome is not known is never repeated, whatever the clock', async () => {
+// Safety rule: calls such as CreateSnapshot have no idempotency token.
+test('a mutating call with an unknown outcome is never retried, even with clock skew', async () => {
   const seen = await stopAt((response) => {
     response.statusCode = 500;
     response.end(refused('InternalError'));
@@ -43,7 +43,7 @@ test('a change whose outcome is not known is never repeated, whatever the clock'
   expect(seen).toEqual({ calls: 1, end: 'InternalError' });
 });
 
-test('a change that is refused again by the right clock stays refused', async () => {
+test('a mutating call that is rejected again after the clock correction fails', async () => {
   const seen = await stopAt((response) => {
     response.statusCode = 403;
     response.end(refused('AuthFailure'));

@@ -7,9 +7,9 @@ interface Fault {
 }
 
 /**
- * How a call that changes something is repeated: not at all, but for one refusal. With a clock that is off by more than five minutes
- * AWS refuses every signature, and each client learns the right time only from such an answer. A refusal (4xx) says that nothing was
- * done; any other answer leaves that open, whatever it says about the clock.
+ * The retry strategy for mutating calls: no retries, except one after a rejection for clock skew. AWS rejects signatures from a clock that
+ * is more than five minutes off, and the client learns the correct time from that response. Only a 4xx response proves that the call had no
+ * effect.
  */
 export class ClockSkewRetry extends StandardRetryStrategy {
   constructor() {

@@ -1,10 +1,9 @@
 /**
- * What EC2's refusals mean for a call that may be repeated. Chosen from AWS's whole list for the calls that are made here; a code that
- * is in none of these sets will be the same next time.
- * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html
+ * The EC2 error codes after which a call may be retried, selected from AWS's list for the calls that this package makes. Any other code is
+ * treated as permanent. https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html
  */
 
-/** Too many calls; nothing was done. https://docs.aws.amazon.com/ec2/latest/devguide/ec2-api-throttling.html */
+/** Throttling errors; the call had no effect. https://docs.aws.amazon.com/ec2/latest/devguide/ec2-api-throttling.html */
 export const throttled: ReadonlySet<string> = new Set([
   'BandwidthLimitExceeded',
   'ConcurrentSnapshotLimitExceeded',
@@ -22,7 +21,7 @@ export const throttled: ReadonlySet<string> = new Set([
   'TooManyRequestsException',
 ]);
 
-/** No room now. Quotas are among them: in a roll, what counts against one is often an instance that is just ending. */
+/** Capacity errors. Quotas are included, because during an upgrade an instance that is still terminating often counts against them. */
 export const noRoom: ReadonlySet<string> = new Set([
   'InstanceLimitExceeded',
   'InsufficientAddressCapacity',
@@ -42,8 +41,8 @@ export const noRoom: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Not in a state for it yet, or not visible yet: reads and writes of EC2 are eventually consistent, so whatever was just made, by
- * this program or by Terraform, may be unknown for a while. A thing that is really gone ends at the step's deadline instead.
+ * Errors for a resource that is in the wrong state or not visible yet. EC2 is eventually consistent, so a resource that Moult or Terraform
+ * has just created may be unknown for a while. If it really does not exist, the step's deadline ends the retries.
  * https://docs.aws.amazon.com/ec2/latest/devguide/eventual-consistency.html
  */
 export const notYet: ReadonlySet<string> = new Set([

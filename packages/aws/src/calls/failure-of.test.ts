@@ -23,14 +23,14 @@ test.each([
   ['IncorrectState', 400],
   ['VolumeInUse', 400],
   ['InvalidInstanceID.NotFound', 400],
-  // Just made, by Terraform or by the call before.
+  // Resources that Terraform or the previous call has just created.
   ['InvalidLaunchTemplateId.NotFound', 400],
   ['InvalidLaunchTemplateId.VersionNotFound', 400],
   ['InvalidSubnetID.NotFound', 400],
   ['InvalidGroup.NotFound', 400],
   ['InvalidKeyPair.NotFound', 400],
   ['InvalidAMIID.NotFound', 400],
-])('%s was not done and may be later', async (code, status) => {
+])('%s is a transient failure', async (code, status) => {
   expect(await failure({ code, status })).toMatchObject({ kind: 'again' });
 });
 
@@ -39,11 +39,11 @@ test.each([
   'InvalidVolume.ZoneMismatch',
   'InvalidAMIID.Malformed',
   'OperationNotPermitted',
-])('%s will not be done like this', async (code) => {
+])('%s is a permanent failure', async (code) => {
   expect(await failure({ code })).toEqual({ kind: 'refused', because: `${code}: scripted` });
 });
 
-test('an instance profile that EC2 does not know yet may be known later; any other bad value will not be', () => {
+test('an unknown instance profile is transient; any other invalid value is permanent', () => {
   const invalid = (message: string): Failure =>
     failureOf(
       Object.assign(new Error(message), {
@@ -62,17 +62,17 @@ test.each([
   ['ExpiredToken', 'Renew the credentials, then resume.'],
   ['AuthFailure', 'Renew the credentials, then resume.'],
   ['UnauthorizedOperation', 'Allow the action for these credentials, then resume.'],
-  // EC2's answer to a session that has ended.
+  // EC2's error for expired session credentials.
   ['RequestExpired', 'Renew the credentials; if they are fresh, set the clock of this machine.'],
   ['RequestTimeTooSkewed', 'Set the clock of this machine, then resume.'],
   ['PendingVerification', 'AWS must unlock the account for this, then resume.'],
-])('%s is refused with what to do about it', async (code, cure) => {
+])('%s is refused with advice', async (code, cure) => {
   const refused = await failure({ code, status: 403 });
   expect(refused.kind).toBe('refused');
   expect(refused.because).toContain(cure);
 });
 
-test('a fault of the service may have been carried out all the same', async () => {
+test('a server error leaves the outcome unknown', async () => {
   expect(await failure({ code: 'InternalError', status: 500 })).toMatchObject({ kind: 'unknown' });
 });
 
@@ -81,17 +81,17 @@ test('a connection that breaks after the call was sent leaves the outcome unknow
   expect(await failure(reset)).toEqual({ kind: 'unknown', because: 'Error: read ECONNRESET' });
 });
 
-test('an answer that does not come in time leaves the outcome unknown', async () => {
+test('a timeout leaves the outcome unknown', async () => {
   const late = Object.assign(new Error('no answer within 6000 ms'), { name: 'TimeoutError' });
   expect(await failure(late)).toMatchObject({ kind: 'unknown' });
 });
 
-test('a connection that was never made has done nothing', async () => {
+test('a failure to connect had no effect', async () => {
   const refused = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' });
   expect(await failure(refused)).toMatchObject({ kind: 'again' });
 });
 
-test('a call is not sent once the lease has ended, and then has done nothing', async () => {
+test('a call is not sent once the lease has expired', async () => {
   const { ec2, calls } = scriptedEc2({ DetachVolume: [''] });
   const late = ec2.send(fenced(detach(), call, () => call.notAfter));
   await expect(late).rejects.toBeInstanceOf(LeaseEnded);
@@ -99,7 +99,7 @@ test('a call is not sent once the lease has ended, and then has done nothing', a
   expect(failureOf(await late.catch((error: unknown) => error))).toMatchObject({ kind: 'again' });
 });
 
-test('a runner that is paused while its credentials are fetched does not send when it wakes up', async () => {
+test('a runner that is suspended while fetching credentials does not send when it wakes up', async () => {
   let now = 0;
   const { ec2, calls } = scriptedEc2({ DetachVolume: [''] });
   ec2.config.credentials = () => {
@@ -110,10 +110,10 @@ test('a runner that is paused while its credentials are fetched does not send wh
   expect(calls).toHaveLength(0);
 });
 
-test('a call that went out once and was stopped at its second attempt has an unknown outcome', () => {
+test('a call that was sent once and fenced at its second attempt has an unknown outcome', () => {
   expect(failureOf(new LeaseEnded('yes'))).toMatchObject({ kind: 'unknown' });
 });
 
-test('what is thrown that is no error leaves the outcome unknown', () => {
+test('a thrown value that is not an Error leaves the outcome unknown', () => {
   expect(failureOf('a string')).toEqual({ kind: 'unknown', because: 'a string' });
 });

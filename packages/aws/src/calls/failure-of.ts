@@ -6,7 +6,7 @@ import { LeaseEnded } from './fence.js';
 /** Every outcome but `done`. */
 export type Failure = Exclude<Outcome, { readonly kind: 'done' }>;
 
-/** The connection was never made, so nothing was sent. */
+/** Network errors that occur before a connection exists, so nothing was sent. */
 const neverConnected: ReadonlySet<string> = new Set(['ECONNREFUSED', 'EAI_AGAIN', 'ENOTFOUND']);
 
 interface AwsFault {
@@ -17,7 +17,7 @@ interface AwsFault {
   };
 }
 
-/** What a failed call of an AWS client means for the effect it was to carry out. Total: never throws. */
+/** Classifies an AWS client error as transient, unknown or permanent. Never throws. */
 export function failureOf(error: unknown): Failure {
   if (!(error instanceof Error)) return { kind: 'unknown', because: String(error) };
   if (error instanceof LeaseEnded) {
@@ -32,10 +32,9 @@ export function failureOf(error: unknown): Failure {
 }
 
 /**
- * An instance profile that was just made is unknown to EC2 for some seconds, and the code is the one for anything that EC2
- * cannot read: only the words tell, `Value (…) for parameter iamInstanceProfile.name is invalid. Invalid IAM Instance Profile name`.
- * One that is really not there ends at the step's deadline.
- * https://docs.aws.amazon.com/IAM/latest/UserGuide/troubleshoot.html (changes are not always visible at once)
+ * Detects a newly created instance profile, which EC2 does not see for some seconds. The error code is generic, so the message must be
+ * matched: `Value (…) for parameter iamInstanceProfile.name is invalid. Invalid IAM Instance Profile name`. If the profile really does not
+ * exist, the step's deadline ends the retries. https://docs.aws.amazon.com/IAM/latest/UserGuide/troubleshoot.html
  */
 function isNewProfile({ name, message }: Error): boolean {
   return name === 'InvalidParameterValue' && /iamInstanceProfile|IAM instance profile/i.test(message);
@@ -47,12 +46,12 @@ function unlisted(error: Error & AwsFault, because: string): Failure {
   if (typeof code === 'string' && neverConnected.has(code) && attempts === 1) {
     return { kind: 'again', because };
   }
-  // A fault of the service or of the way there: it may have been carried out all the same.
+  // After a server or network error, the call may have taken effect anyway.
   const isOurs = status >= 400 && status < 500;
   return { kind: isOurs ? 'refused' : 'unknown', because };
 }
 
-/** An error in one line; EC2 appends kilobytes of encoded detail to a denial. */
+/** Formats an error as one short line, because EC2 appends kilobytes of encoded detail to a denial. */
 export function worded(error: Error): string {
   const message = error.message.replaceAll(/\s+/g, ' ').slice(0, 300);
   return message.startsWith(error.name) ? message : `${error.name}: ${message}`;
@@ -67,7 +66,7 @@ function adviceFor(name: string): string {
     case 'Blocked':
     case 'PendingVerification':
       return 'AWS must unlock the account for this, then resume.';
-    // EC2 says this of a session that has ended as well as of a clock that is wrong, and the first is far more frequent.
+    // EC2 returns this for expired credentials as well as for a wrong clock, and the former is far more common.
     case 'RequestExpired':
       return 'Renew the credentials; if they are fresh, set the clock of this machine. Then resume.';
     case 'RequestTimeTooSkewed':

@@ -1,10 +1,10 @@
 import type { Call } from '@moult/rolling-upgrade';
 import { aroundSend } from './around-send.js';
 
-/** The lease ended before the call could be sent: another runner may be acting by now. */
+/** The lease expired before a call could be sent, so another runner may be active. */
 export class LeaseEnded extends Error {
   override readonly name = 'LeaseEnded';
-  /** `yes` when an earlier attempt of the same call went out, so that its outcome is not known. */
+  /** `yes` if an earlier attempt of the same call was sent, in which case its outcome is unknown. */
   readonly sent: 'yes' | 'no';
   constructor(sent: 'yes' | 'no') {
     super('The lease ended before the call could be sent.');
@@ -13,9 +13,8 @@ export class LeaseEnded extends Error {
 }
 
 /**
- * Lets a command go out only while the lease lasts. Asked for each attempt, after credentials were fetched and the
- * request was signed: a runner that was paused anywhere before (a laptop asleep, SIGSTOP) stops here. Throws
- * {@link LeaseEnded}.
+ * Makes a command throw {@link LeaseEnded} instead of being sent once the lease has expired. The check runs on each attempt, after
+ * credentials are resolved and the request is signed, so it also stops a runner that was suspended (laptop sleep, SIGSTOP).
  */
 export function fenced<Command extends object>(
   command: Command,

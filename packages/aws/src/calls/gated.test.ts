@@ -6,7 +6,7 @@ import { scriptedEc2 } from '../testing/scripted-ec2.js';
 import { type Clients, newClients } from './clients.js';
 import { gated } from './gated.js';
 
-/** Clients whose EC2 is a script. */
+/** Clients whose EC2 returns scripted responses. */
 function scripted(): { readonly clients: Clients; readonly changes: () => readonly string[] } {
   const { ec2, changes } = scriptedEc2({ DeleteVpc: ['<return>true</return>'], DescribeVpcs: [''] });
   const plain = newClients({
@@ -16,7 +16,7 @@ function scripted(): { readonly clients: Clients; readonly changes: () => readon
   return { clients: { ...plain, ec2, ec2Reads: ec2 }, changes };
 }
 
-test('a call waits for the gate, and what the gate rejects with is what the call rejects with', async () => {
+test('a call waits for the gate, and rejects with the gate’s error', async () => {
   const { clients, changes } = scripted();
   let open = true;
   const gate = (): Promise<void> =>
@@ -28,11 +28,11 @@ test('a call waits for the gate, and what the gate rejects with is what the call
   await expect(ec2.send(new DeleteVpcCommand({ VpcId: 'vpc-3' }))).rejects.toThrow('the lease was lost');
   await expect(ec2Reads.send(new DescribeVpcsCommand({}))).rejects.toThrow('the lease was lost');
   expect(changes()).toEqual(['DeleteVpc', 'DeleteVpc']);
-  // Whoever has the clients themselves is not asked: the lease is renewed through them.
+  // The original clients are not gated, because the lease is renewed through them.
   await clients.ec2.send(new DescribeVpcsCommand({}));
 });
 
-test('one command may be sent twice, and lists are paged through as ever', async () => {
+test('a command can be sent twice, and pagination still works', async () => {
   const { clients } = scripted();
   let asked = 0;
   const { ec2, ec2Reads } = gated(clients, () => Promise.resolve(void (asked += 1)));

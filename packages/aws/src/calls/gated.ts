@@ -6,9 +6,8 @@ interface Sender {
 }
 
 /**
- * The same clients, whose every call waits for `gate` right before it is sent: for each attempt, after credentials were
- * fetched and the request was signed. What the gate rejects with, the call rejects with, and nothing was sent. For whoever
- * acts under a lease and makes many kinds of calls: none can be forgotten. Closing the clients it was made of closes these.
+ * Wraps clients so that every attempt of every call awaits `gate` right before it is sent. If the gate rejects, so does the call, and
+ * nothing is sent. Use it to check a lease before all calls without missing one. Closing the original clients also closes these.
  */
 export function gated(clients: Clients, gate: () => Promise<void>): Clients {
   const through = <Client extends object>(client: Client): Client => {
@@ -20,7 +19,7 @@ export function gated(clients: Clients, gate: () => Promise<void>): Clients {
       });
       return plain.send(command, ...rest);
     };
-    // Whoever pages through a list wants a client of the very class.
+    // The SDK's paginators require an instance of the client class.
     return Object.create(client, { send: { value: send } }) as Client;
   };
   const { ec2, ec2Reads, s3, ssm, iam, sts } = clients;

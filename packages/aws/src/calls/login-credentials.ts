@@ -4,15 +4,15 @@ import { type Environment, pathVariable, variable } from '../network/variables.j
 import { hasProxySettings } from '../network/proxy-agent.js';
 import { loginVariables } from './login-for-terraform.js';
 
-/** How long an answer of AWS's sign-in may take to begin (ms); Terraform waits a minute for the whole program. */
+/** The timeout (ms) for a response from AWS's sign-in service. Terraform allows the whole process one minute. */
 const requestMs = 20_000;
 
-/** Terraform asks again so long before the end (ms): a call that is signed in the last moment would arrive too late. */
+/** The expiry is reported this much earlier (ms), so that Terraform never signs a call with credentials that expire in transit. */
 const earlierMs = 60_000;
 
 /**
- * Credentials of a profile of `aws login`, renewed where they are about to end, in the form of a `credential_process`. Rejects with the
- * SDK's reason when somebody has to log in anew. No other source is tried: it would be another identity.
+ * Returns the credentials of an `aws login` profile in the `credential_process` format, refreshing them if they are about to expire.
+ * Rejects with the SDK's error if the user must log in again. No other source is tried, because it would be another identity.
  * https://docs.aws.amazon.com/sdkref/latest/guide/feature-process-credentials.html
  */
 export async function loginCredentials(environment: Environment, now: number): Promise<string> {
@@ -23,7 +23,7 @@ export async function loginCredentials(environment: Environment, now: number): P
     : {};
   const credentials = await fromLoginCredentials({
     ...(profile === undefined ? {} : { profile }),
-    // Terraform's own names the program that this is.
+    // Use the user's file, because the one in Terraform's environment points back to this program.
     filepath: filepath ?? '~/.aws/credentials',
     clientConfig: way,
   })();

@@ -38,7 +38,7 @@ afterEach(() => {
 });
 
 test.each(['console', 'admin'])(
-  'Terraform, which cannot read a profile of aws login, asks a program for its credentials (%s)',
+  'Terraform gets the credentials of an aws login profile from a credential_process (%s)',
   async (profile) => {
     const given = { ...environment, AWS_PROFILE: profile };
     const found = await withLoginProcess(given, join(folder, 'work'));
@@ -46,7 +46,7 @@ test.each(['console', 'admin'])(
     expect(found).toMatchObject({ AWS_PROFILE: profile, AWS_CONFIG_FILE: environment['AWS_CONFIG_FILE'] });
     const [section, setting = ''] = readFileSync(file, 'utf8').split('\n');
     expect(section).toBe('[console]');
-    // As the SDK for Go starts it: by a shell, with Terraform's environment.
+    // Start it as the Go SDK does: through a shell, with Terraform's environment.
     const command = setting.replace(/^credential_process = /, '');
     writeFileSync(join(folder, 'a node'), '#!/bin/sh\nprintf "%s|" "$@"\n', { mode: 0o755 });
     const env = { ...found, [loginVariables.node]: join(folder, 'a node') };
@@ -55,7 +55,7 @@ test.each(['console', 'admin'])(
   },
 );
 
-test('whatever Terraform can read itself is left to it', async () => {
+test('profiles that Terraform can read are left unchanged', async () => {
   const own = { AWS_ACCESS_KEY_ID: 'AKIA2', AWS_SECRET_ACCESS_KEY: 'secret' };
   for (const named of [
     {},
@@ -68,7 +68,7 @@ test('whatever Terraform can read itself is left to it', async () => {
   }
 });
 
-test('the program prints the credentials of the login, with an end a little before theirs', async () => {
+test('the program prints the login’s credentials with a slightly earlier expiry', async () => {
   const now = Date.now();
   const accessToken = {
     accessKeyId: 'ASIA1',
@@ -85,7 +85,7 @@ test('the program prints the credentials of the login, with an end a little befo
   vi.stubEnv('AWS_LOGIN_CACHE_DIRECTORY', folder);
   vi.stubEnv('AWS_CONFIG_FILE', join(folder, 'config'));
   const found = await withLoginProcess({ ...environment, AWS_PROFILE: 'admin' }, join(folder, 'work'));
-  // Nothing is to be renewed here; should it be tried, it ends at a port of this machine where nobody listens.
+  // No refresh is expected. The proxy is a closed local port, so that an attempt would fail.
   const printed: unknown = JSON.parse(
     await loginCredentials({ ...found, HTTPS_PROXY: 'http://127.0.0.1:9' }, now),
   );

@@ -4,21 +4,21 @@ import { fileURLToPath } from 'node:url';
 import { parseKnownFiles } from '@smithy/core/config';
 import { pathVariable, variable } from '../network/variables.js';
 
-/** Variables by which the program that Terraform starts learns whose credentials it is to print. */
+/** The environment variables that configure the `credential_process` that Terraform starts. */
 export const loginVariables = {
   node: 'MOULT_LOGIN_NODE',
   program: 'MOULT_LOGIN_PROGRAM',
   profile: 'MOULT_LOGIN_PROFILE',
-  /** The user's own credentials file; empty: the usual one. */
+  /** The user's own credentials file; empty for the default one. */
   credentialsFile: 'MOULT_LOGIN_CREDENTIALS_FILE',
 } as const;
 
-/** Built, wherever this file runs from: it is started by Node.js alone. */
+/** The compiled program, even if this file runs from source, because plain Node.js starts it. */
 const program = fileURLToPath(new URL('../../dist/calls/login-process.js', import.meta.url));
 
 /**
- * The environment for a Terraform that cannot read a profile of `aws login`: a credentials file in `folder` has it ask a program of ours
- * (`credential_process`), again whenever the credentials end. The file holds no secret. Any other environment is given back as it is.
+ * Adapts an environment for Terraform, which cannot read `aws login` profiles. It writes a credentials file to `folder` whose
+ * `credential_process` fetches and refreshes them; the file holds no secret. Other environments are returned unchanged.
  * https://github.com/hashicorp/aws-sdk-go-base/issues/1433
  */
 export async function withLoginProcess(
@@ -41,7 +41,7 @@ export async function withLoginProcess(
   if (profile === null) return environment;
   const file = join(resolve(folder), 'aws-login');
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  // Names of variables alone: no path has to be quoted for both the file and the shell.
+  // The command refers to variables, so that no path has to be quoted for both the file and the shell.
   const command = `exec "$${loginVariables.node}" --no-warnings "$${loginVariables.program}" credentials`;
   await writeFile(file, `[${profile}]\ncredential_process = ${command}\n`, { mode: 0o600 });
   return {
@@ -54,10 +54,10 @@ export async function withLoginProcess(
   };
 }
 
-/** Settings by profile, as the AWS configuration has them. */
+/** The settings of the AWS configuration files, by profile. */
 type Profiles = Readonly<Record<string, Readonly<Record<string, string | undefined>> | undefined>>;
 
-/** The profile of `aws login` from which a profile has its credentials, itself or over roles; null where it has them from elsewhere. */
+/** The `aws login` profile that provides a profile's credentials, directly or through `source_profile`; null for any other source. */
 function loginProfile(profiles: Profiles, named: string): string | null {
   const seen = new Set<string>();
   let name = named;

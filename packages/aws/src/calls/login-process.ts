@@ -1,6 +1,6 @@
 import { loginCredentials } from './login-credentials.js';
 
-// Terraform reads standard output, and never shows it. Why it failed goes to standard error, without a stack.
+// Terraform reads the credentials from standard output without showing them. Errors go to standard error, without a stack trace.
 try {
   process.stdout.write(await loginCredentials(process.env, Date.now()));
 } catch (error) {

@@ -8,7 +8,7 @@ import { closeClients, newClients } from './clients.js';
 const empty =
   '<DescribeInstancesResponse xmlns="http://ec2.amazonaws.com/doc/2016-11-15/"><reservationSet/></DescribeInstancesResponse>';
 
-/** An EC2 that answers with these errors first, and well from then on. */
+/** A fake EC2 that returns these errors first, and succeeds afterwards. */
 async function ec2With(errors: readonly { readonly status: number; readonly code: string }[]) {
   let requests = 0;
   const server = createServer((request, response) => {
@@ -40,27 +40,27 @@ async function ec2With(errors: readonly { readonly status: number; readonly code
 const throttled = { status: 503, code: 'RequestLimitExceeded' };
 const broken = { status: 500, code: 'InternalError' };
 
-test('a look that is throttled five times sees in the end', async () => {
+test('a read that is throttled five times succeeds', async () => {
   await using ec2 = await ec2With(Array.from({ length: 5 }, () => throttled));
   await expect(ec2.clients.ec2Reads.send(new DescribeInstancesCommand({}))).resolves.toMatchObject({});
   expect(ec2.requests()).toBe(6);
 });
 
-test('a look that is always throttled ends, with the error', async () => {
+test('a read that is always throttled fails with the error', async () => {
   await using ec2 = await ec2With(Array.from({ length: 50 }, () => throttled));
   const looked = ec2.clients.ec2Reads.send(new DescribeInstancesCommand({}));
   await expect(looked).rejects.toThrow(expect.objectContaining({ name: 'RequestLimitExceeded' }));
   expect(ec2.requests()).toBe(6);
 });
 
-test('a service that fails is asked twice', async () => {
+test('a read is tried twice after a server error', async () => {
   await using ec2 = await ec2With([broken, broken, broken]);
   const looked = ec2.clients.ec2Reads.send(new DescribeInstancesCommand({}));
   await expect(looked).rejects.toThrow(expect.objectContaining({ name: 'InternalError' }));
   expect(ec2.requests()).toBe(2);
 });
 
-test('what changes something is asked once, throttled or not', async () => {
+test('a mutating call is tried once, even if throttled', async () => {
   await using ec2 = await ec2With([throttled]);
   const stopped = ec2.clients.ec2.send(new StopInstancesCommand({ InstanceIds: ['i-1'] }));
   await expect(stopped).rejects.toThrow(expect.objectContaining({ name: 'RequestLimitExceeded' }));

@@ -2,19 +2,19 @@ import { StandardRetryStrategy } from '@smithy/core/retry';
 
 type Retry = StandardRetryStrategy['refreshRetryTokenForRetry'];
 
-/** Twice: one lost packet is no reason to be blind, and two times a request's timeout still fits into a call. */
+/** Two attempts survive a lost packet, and two request timeouts still fit within the engine's `callMs`. */
 const attempts = 2;
 
 /**
- * A refusal for too many calls comes at once and says that nothing was done. With waits of at most 1, 2, 3, 3 and 3 s between
- * them, six tries and a timeout at the end of them still fit into a call.
+ * Throttling errors return immediately. With backoffs of at most 1, 2, 3, 3 and 3 s, six attempts and a final timeout still fit within
+ * `callMs`.
  */
 const attemptsWhenThrottled = 6;
 
 /** The longest wait between two tries, in milliseconds. */
 const longestWaitMs = 3_000;
 
-/** Any time up to twice as long as before, so that many who were refused together do not come back together. */
+/** Exponential backoff with full jitter, so that throttled clients do not retry at the same moment. */
 function shortBackoff(): { setDelayBase(ms: number): void; computeNextBackoffDelay(retry: number): number } {
   let baseMs = 0;
   return {
@@ -23,7 +23,7 @@ function shortBackoff(): { setDelayBase(ms: number): void; computeNextBackoffDel
   };
 }
 
-/** How a call that only looks is repeated: patiently where the service asks for patience, and hardly elsewhere. */
+/** The retry strategy for read-only calls: up to six attempts when throttled, and two otherwise. */
 export class ReadRetry extends StandardRetryStrategy {
   constructor() {
     super({ maxAttempts: attemptsWhenThrottled, backoff: shortBackoff() });

@@ -17,13 +17,13 @@ async function serve(port = 0): Promise<Server> {
   return server;
 }
 
-/** How many there were, and what happens in each. */
+/** Counts the pauses between retries, and runs a callback in each. */
 interface Pauses {
   count: number;
   meanwhile: (nth: number) => Promise<unknown>;
 }
 
-/** A client of an endpoint on loopback that was there and has ended, and a clock that only the pauses move. */
+/** A client of a loopback endpoint that has been closed, and a clock that advances only during pauses. */
 async function ended(): Promise<{
   readonly ec2: EC2Client;
   readonly port: number;
@@ -55,7 +55,7 @@ async function ended(): Promise<{
   return { ec2, port, told, pauses };
 }
 
-test('an endpoint that is gone ends a wait long before its deadline, and is named', async () => {
+test('a closed endpoint fails a wait long before its deadline, and is named', async () => {
   const { ec2, port, told, pauses } = await ended();
   const look = async (): Promise<{ readonly kind: 'done'; readonly value: unknown }> => ({
     kind: 'done',
@@ -64,13 +64,13 @@ test('an endpoint that is gone ends a wait long before its deadline, and is name
   const waiting = poll(look, { what: 'a network', everyMs: 1, deadlineMs: 600_000 });
   await expect(waiting).rejects.toThrow(`nothing listens at 127.0.0.1:${String(port)} any more`);
   expect(pauses.count).toBe(refusedMs / 500);
-  // What is to be cleared up afterwards does not wait as long again for each thing.
+  // Later calls, such as cleanup, fail without waiting again.
   await expect(ec2.send(new DescribeVpcsCommand({}))).rejects.toBeInstanceOf(EndpointGone);
   expect(pauses.count).toBe(refusedMs / 500);
   expect(told).toEqual([`127.0.0.1:${String(port)}`]);
 });
 
-test('a short outage is outlasted, and the next one has as much time', async () => {
+test('a short outage is survived, and the next one gets the full time again', async () => {
   const { ec2, port, told, pauses } = await ended();
   pauses.meanwhile = (nth) => (nth === 20 ? serve(port) : Promise.resolve());
   expect(await ec2.send(new DescribeVpcsCommand({}))).toMatchObject({ Vpcs: [] });
@@ -78,7 +78,7 @@ test('a short outage is outlasted, and the next one has as much time', async () 
   expect(told).toHaveLength(1);
 });
 
-test('what the service itself refuses is not repeated', async () => {
+test('an error from the service itself is not retried', async () => {
   let asked = 0;
   const send = (): Promise<never> => {
     asked += 1;

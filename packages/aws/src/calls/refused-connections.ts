@@ -1,18 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /**
- * So long a connection that is refused is tried again (ms). Refused means that the host is there and nothing listens on it: a
- * tunnel or a proxy that restarts is back within seconds, and a cloud on this machine that has ended never is. A network that is
- * away shows itself in other ways (no name, no route, no answer), to which this limit does not apply.
+ * How long (ms) a refused connection is retried. A restarting tunnel or proxy is back within seconds, whereas a stopped local cloud never
+ * is. Other network failures (DNS, routing, timeouts) are not subject to this limit.
  */
 export const refusedMs = 15_000;
 
 const pauseMs = 500;
 
-/** Every connection to an endpoint was refused for {@link refusedMs}: no repetition of the call cures that. */
+/** Thrown when an endpoint has refused all connections for {@link refusedMs}. Retrying will not help. */
 export class EndpointGone extends Error {
   override readonly name = 'EndpointGone';
-  /** Address and port that refuse. */
+  /** The address and port of the endpoint. */
   readonly endpoint: string;
 
   constructor(endpoint: string) {
@@ -25,11 +24,11 @@ interface Sender {
   send(command: object, options?: { readonly abortSignal?: AbortSignal }): Promise<unknown>;
 }
 
-/** Who is told, and the time; tests have their own. */
+/** The options of {@link retryingRefusedConnections}. Tests can replace the clock. */
 export interface RefusalOptions {
-  /** Told once of every outage, with the endpoint, before it has lasted. */
+  /** Called once at the start of every outage. */
   readonly tell?: (endpoint: string) => void;
-  /** Told when the endpoint is given up. */
+  /** Called when the retries are given up. */
   readonly onGone?: (gone: EndpointGone) => void;
   /** Default: {@link refusedMs}. */
   readonly limitMs?: number | undefined;
@@ -39,9 +38,9 @@ export interface RefusalOptions {
 }
 
 /**
- * The same client, whose calls outlast a short outage of the endpoint: what was refused was never sent, so it may be sent again
- * whatever it does. After {@link refusedMs} a call fails with {@link EndpointGone}, and from then on every other one at once,
- * so that whoever has many things to clear up does not wait for each. An endpoint that answers again is asked as ever.
+ * Wraps a client to retry refused connections, which is safe for any call because nothing was sent. After {@link refusedMs} the call fails
+ * with {@link EndpointGone}, and later calls fail immediately, so that a cleanup does not wait once per resource. A successful call resets
+ * this.
  */
 export function retryingRefusedConnections<Client extends object>(
   client: Client,
@@ -72,7 +71,7 @@ export function retryingRefusedConnections<Client extends object>(
       }
     }
   };
-  // Whoever pages through a list wants a client of the very class.
+  // The SDK's paginators require an instance of the client class.
   return Object.create(client, { send: { value: send } }) as Client;
 }
 
@@ -85,7 +84,7 @@ function givenUp(endpoint: string, onGone: RefusalOptions['onGone']): EndpointGo
 /** The address that refused a connection; undefined for any other error. */
 function refusing(error: unknown): string | undefined {
   if (!(error instanceof Error) || !('code' in error) || error.code !== 'ECONNREFUSED') return undefined;
-  // A name with several addresses fails with one error for each.
+  // A host name with several addresses fails with one error for each.
   const [first = error] = error instanceof AggregateError ? (error.errors as readonly unknown[]) : [error];
   const { address, port } = first as { readonly address?: unknown; readonly port?: unknown };
   return typeof address === 'string' ? `${address}:${String(port)}` : error.message;

@@ -3,7 +3,7 @@ import { selectedCredentials, credentialsNotice, variablesFor } from './selected
 
 const keys = { AWS_ACCESS_KEY_ID: 'AKIA1', AWS_SECRET_ACCESS_KEY: 'secret' };
 
-test('on AWS a profile counts before access keys, which Terraform then does not see, and it is said', () => {
+test('on AWS a profile takes precedence over access keys, which are hidden from Terraform with a notice', () => {
   const meant = selectedCredentials({ ...keys, AWS_PROFILE: 'work' });
   expect(meant).toEqual({ kind: 'profile', name: 'work', passedOver: 'AKIA1' });
   expect(variablesFor(meant)).toEqual({
@@ -14,7 +14,7 @@ test('on AWS a profile counts before access keys, which Terraform then does not 
   expect(credentialsNotice(meant)).toContain('profile work of AWS_PROFILE is used, not the access key AKIA1');
 });
 
-test('for an endpoint that is named its keys count before the profile of the shell', () => {
+test('with a custom endpoint, access keys take precedence over the profile', () => {
   const meant = selectedCredentials({
     ...keys,
     AWS_PROFILE: 'work',
@@ -29,7 +29,7 @@ test('for an endpoint that is named its keys count before the profile of the she
   expect(credentialsNotice(meant)).toBeNull();
 });
 
-test('with one source there is nothing to say, and nothing to take out', () => {
+test('a single source needs no notice and no overrides', () => {
   const alone = [
     selectedCredentials(keys),
     selectedCredentials({ AWS_PROFILE: 'work' }),
@@ -40,19 +40,19 @@ test('with one source there is nothing to say, and nothing to take out', () => {
   expect(alone.map((one) => variablesFor(one))).toEqual([{}, {}, {}]);
 });
 
-test('half a pair of keys, or an empty one, is none', () => {
+test('an incomplete or empty pair of keys is ignored', () => {
   const half = { AWS_ACCESS_KEY_ID: 'AKIA1', AWS_SECRET_ACCESS_KEY: '', AWS_PROFILE: 'work' };
   expect(selectedCredentials(half)).toEqual({ kind: 'profile', name: 'work', passedOver: null });
 });
 
-test('a session keeps its token and its end', () => {
+test('session credentials keep their token and expiry', () => {
   const session = { ...keys, AWS_SESSION_TOKEN: 'token', AWS_CREDENTIAL_EXPIRATION: '2026-01-02T03:04:05Z' };
   expect(selectedCredentials(session)).toMatchObject({
     credentials: { sessionToken: 'token', expiration: new Date('2026-01-02T03:04:05Z') },
   });
 });
 
-test('variables of a file that was saved on Windows mean the same as without its carriage returns', () => {
+test('carriage returns from a Windows env file are ignored', () => {
   const session = { ...keys, AWS_SESSION_TOKEN: 'token', AWS_CREDENTIAL_EXPIRATION: '2026-01-02T03:04:05Z' };
   const saved = Object.fromEntries(Object.entries(session).map(([name, value]) => [name, `${value}\r`]));
   expect(selectedCredentials(saved)).toEqual(selectedCredentials(session));

@@ -1,6 +1,6 @@
 import { type Environment, variable } from '../network/variables.js';
 
-/** Access keys that an environment holds. */
+/** Access keys from environment variables. */
 interface Keys {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
@@ -8,26 +8,26 @@ interface Keys {
   readonly expiration?: Date;
 }
 
-/** Which credentials an environment means. */
+/** The source of credentials that the environment variables select. */
 export type SelectedCredentials =
   | {
       readonly kind: 'keys';
       readonly credentials: Keys;
-      /** A profile that is named too, and does not count. */
+      /** A profile that is also set, and is ignored. */
       readonly passedOver: string | null;
     }
   | {
       readonly kind: 'profile';
       readonly name: string;
-      /** An access key that the environment has too, and that does not count. */
+      /** An access key id that is also set, and is ignored. */
       readonly passedOver: string | null;
     }
-  /** None is named: the default profile, a role of the machine and so on. */
+  /** Neither is set, so the SDK's default chain applies: the default profile, an instance role and so on. */
   | { readonly kind: 'search' };
 
 /**
- * Which credentials an environment means. On AWS `AWS_PROFILE` comes before access keys, as in the SDK for JavaScript; for an
- * endpoint that is named, such as a local cloud, its keys come before the profile of the shell, as for the AWS CLI. Pure.
+ * Selects the source of credentials. On AWS, `AWS_PROFILE` takes precedence over access keys, as in the JavaScript SDK. With a custom
+ * endpoint such as a local cloud, access keys take precedence, as in the AWS CLI. Pure.
  */
 export function selectedCredentials(environment: Environment): SelectedCredentials {
   const of = (name: string): string | undefined => variable(environment, name);
@@ -51,8 +51,8 @@ export function selectedCredentials(environment: Environment): SelectedCredentia
 }
 
 /**
- * What a program that is started needs in addition to the environment, so that it means the same credentials: what does not
- * count is taken out. Terraform and the AWS CLI would take the keys, and refuse a profile that they do not find. Pure.
+ * The environment overrides that make a child process use the same credentials, by clearing the ignored source. Otherwise Terraform and the
+ * AWS CLI would prefer the keys, or fail on a profile that does not exist. Pure.
  */
 export function variablesFor(meant: SelectedCredentials): Readonly<Record<string, string>> {
   if (meant.kind === 'search' || meant.passedOver === null) return {};
@@ -61,7 +61,7 @@ export function variablesFor(meant: SelectedCredentials): Readonly<Record<string
     : { AWS_ACCESS_KEY_ID: '', AWS_SECRET_ACCESS_KEY: '', AWS_SESSION_TOKEN: '' };
 }
 
-/** For an operator who has named two: whose credentials are used. Null where there is nothing to say. Pure. */
+/** A notice that says which credentials are used if both a profile and keys are set; otherwise null. Pure. */
 export function credentialsNotice(meant: SelectedCredentials): string | null {
   if (meant.kind !== 'profile' || meant.passedOver === null) return null;
   return `credentials: profile ${meant.name} of AWS_PROFILE is used, not the access key ${meant.passedOver} of AWS_ACCESS_KEY_ID`;

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { closeClients, newClients } from './clients.js';
 import { failureOf } from './failure-of.js';
 
-test('a service that takes a call and never answers leaves its outcome unknown, well within a lease', async () => {
+test('a call that never gets a response times out well within a lease, with an unknown outcome', async () => {
   const sockets = new Set<Socket>();
   let requests = 0;
   const server = createServer((socket) => {

@@ -13,11 +13,11 @@ test('every key of a complete block is read', () => {
   expect(blobs(`booting\r\n${block(one, two)}\r\nlogin:`)).toEqual([blobOf(one), blobOf(two)]);
 });
 
-test('half a block is a console read too early', () => {
+test('an incomplete block is ignored', () => {
   expect(blobs(`-----BEGIN SSH HOST KEY KEYS-----\n${key()}\n`)).toEqual([]);
 });
 
-test('the last block wins, because a machine with a new identity prints a new one', () => {
+test('the last block wins, because an instance with new keys prints a new one', () => {
   const [before, after] = [key(), key()];
   expect(blobs(`${block(before)}\n${block(after)}`)).toEqual([blobOf(after)]);
 });
@@ -30,6 +30,6 @@ test('prefixes of the kernel log and of syslog do not hide a key', () => {
   ]);
 });
 
-test('a line whose blob is of another type than it says is no key', () => {
+test('a line whose key does not match its declared type is ignored', () => {
   expect(blobs(block(key().replace('ssh-ed25519', 'ssh-rsa')))).toEqual([]);
 });

@@ -4,9 +4,8 @@ const begin = '-----BEGIN SSH HOST KEY KEYS-----';
 const end = '-----END SSH HOST KEY KEYS-----';
 
 /**
- * The host keys that a machine wrote to its console at its last first boot, in cloud-init's format (cloud-init,
- * cloudinit/config/cc_keys_to_console.py). Only a complete block counts: half of one is a console read too early. The
- * last block wins, because a machine that was given a new identity prints a new one.
+ * Parses the SSH host keys that cloud-init prints to the console at first boot (cloudinit/config/cc_keys_to_console.py). An incomplete
+ * block means that the console was read too early, and is ignored. The last block wins, because an instance with new keys prints a new one.
  */
 export function hostKeysInConsole(text: string): readonly HostKey[] {
   const lines = text.split(/\r\n|\r|\n/).map(withoutLogPrefix);
@@ -16,7 +15,7 @@ export function hostKeysInConsole(text: string): readonly HostKey[] {
   return lines.slice(first + 1, last).flatMap((line) => parseHostKey(line) ?? []);
 }
 
-/** The kernel's log puts a time in front of what it prints, and syslog a priority, a host and a program. */
+/** Removes the kernel log's timestamp, or syslog's priority, host and program name. */
 function withoutLogPrefix(line: string): string {
   return line
     .replace(/^\s*\[\s*\d+\.\d+\]\s*/, '')

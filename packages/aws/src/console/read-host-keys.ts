@@ -4,14 +4,13 @@ import { isFatalAwsError } from '../wait/fatal.js';
 import { DeadlinePassed, poll } from '../wait/poll.js';
 import { hostKeysInConsole } from './host-keys.js';
 
-/** EC2 keeps the last 64 KiB (AWS, "Instance console output"); of an endpoint that gives more, the end says what counts. */
+/** EC2 returns the last 64 KiB (AWS, "Instance console output"). If an endpoint returns more, only the end is used. */
 const longestConsole = 1024 * 1024;
 
 /**
- * Waits until the console of an instance shows its host keys. Asks for the `Latest` output, which only Nitro types have:
- * the output after the launch that others show comes minutes late
- * (https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_GetConsoleOutput.html).
- * Throws `DeadlinePassed` when they do not appear, and at once when the type has no latest output.
+ * Waits until an instance's console shows its SSH host keys. It requests the `Latest` output, which only Nitro types support; on others the
+ * output arrives minutes late (https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_GetConsoleOutput.html). Throws `DeadlinePassed`
+ * if no keys appear, and fails immediately if the type does not support it.
  */
 export async function readHostKeys(
   ec2: EC2Client,
@@ -20,7 +19,7 @@ export async function readHostKeys(
     readonly deadlineMs: number;
     readonly everyMs?: number;
     readonly signal?: AbortSignal | undefined;
-    /** Told after every look in vain what was seen. */
+    /** Called with the reason after every unsuccessful attempt. */
     readonly tell?: ((seen: string) => void) | undefined;
   },
 ): Promise<readonly HostKey[]> {
@@ -50,8 +49,8 @@ export async function readHostKeys(
 }
 
 /**
- * The host keys on the console of an instance that booted long ago, which shows none where it has written much since. Waits for an answer of EC2's,
- * and for no more.
+ * Reads the host keys from the console of a long-running instance, without waiting for them. The result is empty if later output has
+ * displaced them.
  */
 export function hostKeysShown(
   ec2: EC2Client,
@@ -77,7 +76,7 @@ function isWithoutConsole(error: unknown): boolean {
   return isFatalAwsError(error) || (error instanceof Error && error.name === 'UnsupportedOperation');
 }
 
-/** The console with the last that it shows, which tells where a machine stands that does not come up. */
+/** Describes the console by its last line, which shows where a failed boot is stuck. */
 function lastOf(console: string): string {
   const last = (console.trim().split('\n').at(-1) ?? '').replaceAll(/[^\x20-\x7e]/g, '').slice(0, 200);
   return last === '' ? 'the console, which is empty' : `the console, which ends with "${last}"`;

@@ -9,8 +9,8 @@ import type { Ec2Parts } from './machines.js';
 import { describeVolume, type VolumeFacts } from './volume.js';
 
 /**
- * Attaches a volume to an instance of its zone. Done when EC2 has begun, or had before. The call is made even if the volume is
- * still described as attached elsewhere: descriptions lag by seconds, and EC2 returns `VolumeInUse` until the detach is complete.
+ * Attaches a volume to an instance in its zone. Done once EC2 has started the attachment. The call is made even if the volume is still
+ * described as attached elsewhere: descriptions lag by seconds, and EC2 returns `VolumeInUse` until the detach is complete.
  */
 export async function attach(
   parts: Ec2Parts,
@@ -34,7 +34,7 @@ export async function attach(
     await ec2.send(fenced(command, call, now));
     return done();
   } catch (error) {
-    // The look may have been old: an earlier call of ours may have attached it, or taken the device name.
+    // The description may have been stale: an earlier call may already have attached the volume or taken the device name.
     if (error instanceof Error && /unixDevice|already in use/.test(error.message)) {
       return { kind: 'again', because: worded(error) };
     }

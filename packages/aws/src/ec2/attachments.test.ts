@@ -31,7 +31,7 @@ test.each([
   });
 });
 
-test('a volume that is only just being attached is detached later', async () => {
+test('a volume that is still attaching is detached later', async () => {
   const seen = volumeAnswer({ state: 'attaching' });
   const { attachments } = over({ DetachVolume: [{ code: 'IncorrectState' }], DescribeVolumes: [seen] });
   const outcome = await attachments.detach({ kind: 'detach-volume', ...volume }, testCall);
@@ -61,7 +61,7 @@ test('a volume that is attached already is not attached again', async () => {
   expect(changes()).toEqual([]);
 });
 
-// Safety rule: a volume cannot leave its zone, and waiting would not help.
+// Safety rule: a volume cannot be attached in another zone, and waiting would not help.
 test('a volume of another zone is refused, without asking EC2', async () => {
   const { attachments, changes } = over({
     DescribeVolumes: [volumeAnswer({ zone: 'us-east-1b' })],
@@ -98,7 +98,7 @@ test('a Multi-Attach volume is not attached while another instance has it', asyn
 });
 
 test.each(['VolumeInUse', 'IncorrectState'])(
-  '%s on attaching is looked at: ours is done, another is later',
+  'after %s on attach, the volume is described: done if attached here, otherwise retried',
   async (code) => {
     const attach = (second: string) =>
       over({
@@ -113,7 +113,7 @@ test.each(['VolumeInUse', 'IncorrectState'])(
 
 const address = { kind: 'move-address', address: '10.0.0.16', instance: 'i-1' } as const;
 
-test('an address is taken from whoever has it, onto the primary interface', async () => {
+test('an address is reassigned to the primary interface', async () => {
   const { attachments, calls } = over({
     DescribeInstances: [instanceAnswer()],
     AssignPrivateIpAddresses: [''],
@@ -133,7 +133,7 @@ test('an address that is there already is not moved', async () => {
   expect(changes()).toEqual([]);
 });
 
-// Safety rule: AllowReassignment takes any address from anybody.
+// Safety rule: AllowReassignment would take an address from any other interface.
 test('an address that is not one of the cluster’s own is not taken', async () => {
   const { attachments, calls } = over({ DescribeInstances: [instanceAnswer()] });
   const outcome = await attachments.moveAddress({ ...address, address: '10.0.0.99' }, testCall);

@@ -6,7 +6,7 @@ import type { Ec2Parts } from './machines.js';
 import { moveAddress } from './move-address.js';
 import { Snapshots, type SnapshotSettings } from './snapshots.js';
 
-/** Data volumes and service addresses of one cluster, on EC2. Every failure is an outcome; nothing is thrown. */
+/** The `Attachments` port on EC2, for one cluster's data volumes and service addresses. Failures are returned as outcomes, never thrown. */
 export class Ec2Attachments implements Attachments {
   readonly #parts: Ec2Parts;
   readonly #snapshots: Snapshots;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { byIds } from './by-ids.js';
 
-test('more ids than a filter takes are several questions, and none is no question', async () => {
+test('ids beyond the filter limit are split into several calls, and an empty list makes none', async () => {
   const asked: number[] = [];
   const ask = ([filter]: readonly { readonly Values?: string[] | undefined }[]) => {
     const { Values = [] } = filter ?? {};

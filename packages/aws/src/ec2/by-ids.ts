@@ -1,11 +1,11 @@
 import type { Filter } from '@aws-sdk/client-ec2';
 
-/** EC2 takes at most so many values in one filter (API reference, "DescribeInstances"). */
+/** EC2's limit on the values in one filter (API reference, "DescribeInstances"). */
 export const filterValues = 200;
 
 /**
- * Asks by ids as a filter: what is not visible yet is missing, and no error. An empty filter would mean everything, and one that is too long is
- * refused: of more ids each {@link filterValues} are a question of their own, and all are asked at the same time.
+ * Describes resources by id through a filter, so that one that is not visible yet causes no error. An empty list makes no call, because an
+ * empty filter would match everything. Long lists are split into parallel calls of {@link filterValues} ids.
  */
 export async function byIds<Found>(
   name: string,

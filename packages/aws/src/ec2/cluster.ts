@@ -2,27 +2,27 @@ import type { Filter, Tag } from '@aws-sdk/client-ec2';
 import type { Failure } from '../calls/failure-of.js';
 import { tagKeys, tagOf } from './tags.js';
 
-/** One cluster as its adapters must know it; a description made by Terraform has all of it. */
+/** The infrastructure of one cluster, as the adapters need it. Terraform's outputs provide all of it. */
 export interface ClusterSite {
   readonly environment: string;
   readonly cluster: string;
   readonly nodes: readonly NodeSite[];
-  /** The members' group; needed where `network` is. */
+  /** The members' security group. Required if `network` is set. */
   readonly securityGroupId?: string;
-  /** Of a cluster in a VPC that somebody else made. */
+  /** Present for a cluster in an existing VPC that Moult did not create. */
   readonly network?: {
-    /** Whether a machine gets a public address, whatever its subnet gives. */
+    /** Whether instances get a public address, regardless of their subnet's default. */
     readonly publicAddresses: 'yes' | 'no';
-    /** By zone, the network interface that has the service addresses of nodes without a machine. */
+    /** For each zone, the network interface that holds the service addresses of nodes without an instance. */
     readonly holders: Readonly<Record<string, string>>;
   };
-  /** More tags for everything made on its behalf: the plan, the release, an expiry. Equal for every run of one plan. */
+  /** Additional tags for every created resource, such as the release or an expiry. They must be equal for every run of one plan. */
   readonly tags?: Readonly<Record<string, string>>;
-  /** More tags for instances alone: what the image of this service is told through its metadata. */
+  /** Additional tags for instances only, which the image reads from the instance metadata. */
   readonly instanceTags?: Readonly<Record<string, string>>;
 }
 
-/** Where a node's instances are launched and what is theirs. */
+/** A node's zone, subnet, data volume and service address. */
 export interface NodeSite {
   readonly name: string;
   readonly zone: string;
@@ -31,12 +31,12 @@ export interface NodeSite {
   readonly serviceAddress: string;
 }
 
-/** The tags that say whose a thing is. */
+/** The tags that mark a resource as belonging to the cluster. */
 export function ownerTags(site: ClusterSite): Record<string, string> {
   return { ...site.tags, [tagKeys.environment]: site.environment, [tagKeys.cluster]: site.cluster };
 }
 
-/** Finds what belongs to the cluster. */
+/** The EC2 filters that select the cluster's resources. */
 export function ownerFilters(site: Pick<ClusterSite, 'environment' | 'cluster'>): Filter[] {
   return [
     { Name: `tag:${tagKeys.environment}`, Values: [site.environment] },
@@ -45,8 +45,8 @@ export function ownerFilters(site: Pick<ClusterSite, 'environment' | 'cluster'>)
 }
 
 /**
- * Why a thing must not be touched on behalf of this cluster, or null when it is the cluster's own. Without any tag it is
- * "not yet": tags may lag behind what they are on.
+ * Checks by its tags that a resource belongs to the cluster. Returns null if so, and otherwise the failure. An untagged resource gives
+ * `again`, because tags may appear late.
  */
 export function foreignOwner(
   site: ClusterSite,
@@ -65,10 +65,10 @@ export function foreignOwner(
   };
 }
 
-/** EC2 takes no longer value (EC2 user guide, "Tag restrictions"). */
+/** EC2's maximum length of a tag value (EC2 user guide, "Tag restrictions"). */
 const longestTag = 256;
 
-/** What an instance that embodies a node is tagged with; its image reads these from its metadata. */
+/** The tags of a node's instance, which its image reads from the instance metadata. */
 export function instanceTags(site: ClusterSite, node: NodeSite): Record<string, string> {
   const peers = site.nodes.map((one) => one.serviceAddress).join(',');
   return {
@@ -78,7 +78,7 @@ export function instanceTags(site: ClusterSite, node: NodeSite): Record<string, 
     [tagKeys.node]: node.name,
     [tagKeys.volume]: node.volumeId,
     [tagKeys.serviceAddress]: node.serviceAddress,
-    // Of a cluster that is too large for it, the image asks EC2.
+    // If the list is too long for a tag, the image finds its peers through the EC2 API.
     [tagKeys.peers]: peers.length <= longestTag ? peers : '',
     [tagKeys.servers]: String(site.nodes.length),
   };

@@ -5,13 +5,13 @@ import { fenced } from '../calls/fence.js';
 import type { Ec2Parts } from './machines.js';
 import { describeVolume } from './volume.js';
 
-/** What EC2 says of a volume that is not attached (there) any more, or on its way off already. */
+/** The errors for a volume that is already detached from that instance, or is detaching. */
 const mayBeDone: ReadonlySet<string> = new Set(['IncorrectState', 'InvalidAttachment.NotFound']);
 
 /**
- * Detaches a volume from the named instance and no other, never by force: force takes a disk from under a file system.
- * Done when EC2 has begun; a mounted disk stays until the guest lets go. Tried first and looked at afterwards, since an
- * old look could call a volume free that is not.
+ * Detaches a volume from the named instance only. It never forces the detach, which could corrupt a mounted file system. Done once EC2 has
+ * started; a mounted volume stays attached until it is unmounted. The call comes before the description, because a stale one could show the
+ * volume as free.
  */
 export async function detach(
   parts: Ec2Parts,

@@ -2,8 +2,8 @@
 const letters = 'fghijklmnop';
 
 /**
- * A device name that none of `taken` collides with, or null when all are taken. The kernel calls `/dev/sdf` and
- * `/dev/xvdf` the same. Which one it is does not matter: a guest finds a volume by its id.
+ * A free device name, or null if all are taken. `/dev/sdf` and `/dev/xvdf` count as the same name. The choice is irrelevant to the
+ * instance, which finds volumes by id.
  */
 export function freeDeviceName(taken: readonly string[]): string | null {
   const used = new Set(taken.map((name) => name.replace('/dev/xvd', '/dev/sd')));

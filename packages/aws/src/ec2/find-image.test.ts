@@ -10,7 +10,7 @@ const find = (...images: string[]) => {
   return { ...scripted, found: findImage(scripted.ec2, { name: 'consul', version: '2' }) };
 };
 
-test('the newest image that was tested or released is taken, asked for by its tags in our own account', async () => {
+test('the newest tested or promoted image of the account is found by its tags', async () => {
   const { found, calls } = find(
     image('ami-1', 1, 'released'),
     image('ami-3', 3, 'candidate'),
@@ -27,14 +27,14 @@ test('the newest image that was tested or released is taken, asked for by its ta
   );
 });
 
-test('an image that a build has found again counts as new from then on', async () => {
+test('an image that a build has reused counts as new from then on', async () => {
   const tags = tagSet({ 'moult:status': 'tested', 'moult:found': '2026-01-08T00:00:00.000Z' });
   const again = `<item><imageId>ami-1</imageId><creationDate>2026-01-01T00:00:00.000Z</creationDate>${tags}</item>`;
   expect(await find(image('ami-2', 2, 'tested'), again).found).toMatchObject({ image: { id: 'ami-1' } });
 });
 
-// Safety rule: a revoked image must not come back because it is the only one.
-test('a revoked image and one that was not tested are named and not taken', async () => {
+// Safety rule: a revoked image must not be used, even if it is the only one.
+test('revoked and untested images are reported and not used', async () => {
   const { found } = find(image('ami-1', 1, 'revoked'), image('ami-2', 2, 'candidate'));
   expect(await found).toEqual({
     kind: 'none',
@@ -42,11 +42,11 @@ test('a revoked image and one that was not tested are named and not taken', asyn
   });
 });
 
-test('without any image that is said', async () => {
+test('the absence of any image is reported', async () => {
   expect(await find().found).toEqual({ kind: 'none', because: 'There is no tested image consul 2.' });
 });
 
-test('the versions of what it was made of are read from its tag, and the image that was named is the only one asked for', async () => {
+test('source versions are read from the image’s tag, and an explicit id restricts the query', async () => {
   const tags = tagSet({
     'moult:status': 'tested',
     'moult:sources': 'consul=debian:1.8.7:abc,tini=url:0.19:def',

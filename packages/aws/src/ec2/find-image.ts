@@ -13,16 +13,16 @@ const imageSchema = z.object({
 
 const statusSchema = z.enum(['candidate', 'tested', 'released', 'revoked']);
 
-/** The image found, or one sentence that says why there is none to roll out. */
+/** The image that was found, or why there is none to roll out. */
 export type ImageFound =
   | {
       readonly kind: 'found';
       readonly image: Image;
-      /** Versions by the name of each source it was made of. */
+      /** The versions of the software that it was built from, by source name. */
       readonly versions: Readonly<Record<string, string>>;
-      /** `x86_64`, `arm64`; absent where EC2 does not say. */
+      /** `x86_64` or `arm64`; omitted if EC2 does not report it. */
       readonly architecture?: string;
-      /** `/dev/xvda`, `/dev/sda1`; absent where EC2 does not tell it. */
+      /** For example `/dev/xvda`; omitted if EC2 does not report it. */
       readonly rootDevice?: string;
       /** Set if the image routes its service address to every CIDR block of the VPC. */
       readonly routesAllBlocks?: true;
@@ -30,10 +30,8 @@ export type ImageFound =
   | { readonly kind: 'none'; readonly because: string };
 
 /**
- * Finds the image of a name and version by its tags, among those of our own account that exist completely: the newest
- * that was tested or released, where one that a build has found again counts as new. Nobody copies an image's id by hand; `id` narrows the
- * search to one that was named. Rejects
- * with EC2's error.
+ * Finds the account's newest available image with this name and version whose status is `tested` or `released`. An image that a build has
+ * reused counts as new from then on. `id` restricts the search to one image. Rejects with EC2's error.
  */
 export async function findImage(
   ec2: EC2Client,
@@ -60,13 +58,13 @@ export async function findImage(
   return { kind: 'none', because };
 }
 
-/** An image of ours, and from when on it counts (ISO 8601). */
+/** A Moult image, and the time by which it is ranked (ISO 8601). */
 interface Listed {
   readonly found: FoundImage;
   readonly since: string;
 }
 
-/** None where an image has no status that we know. */
+/** Parses an image; empty if it has no known status. */
 function listed(raw: unknown, { name, version }: Pick<Image, 'name' | 'version'>): readonly Listed[] {
   const { ImageId, RootDeviceName, CreationDate: created, Architecture, Tags } = imageSchema.parse(raw);
   const status = statusSchema.safeParse(tagOf(Tags, tagKeys.status));

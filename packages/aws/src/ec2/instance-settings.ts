@@ -15,20 +15,20 @@ import {
 import { findInstanceType, type InstanceTypeFound } from './instance-types.js';
 import { tagKeys, tagOf } from './tags.js';
 
-/** What a launch template says by its versions. */
+/** The contents of a launch template, by version. */
 export type TemplateContents = ReadonlyMap<number, ResponseLaunchTemplateData>;
 
-/** Everything that somebody may have set on an instance since its launch. What may not be read is undefined. */
+/** The settings of an instance that may have been changed since its launch. Those that could not be read are undefined. */
 export interface InstanceSettings {
   readonly instance: Instance;
-  /** Its volumes, the root's among them. */
+  /** Its volumes, including the root volume. */
   readonly volumes: readonly Volume[];
-  /** Of its primary network interface. */
+  /** The tags of its primary network interface. */
   readonly interfaceTags: readonly Tag[];
   readonly credits: string | undefined;
   readonly shutdownBehavior: string | undefined;
   readonly type: InstanceTypeFound | null | undefined;
-  /** What it was launched with; undefined when nobody knows the version. */
+  /** The launch template version that it was launched from; undefined if unknown. */
   readonly template: ResponseLaunchTemplateData | undefined;
 }
 
@@ -41,7 +41,7 @@ export async function rawInstances(ec2: EC2Client, Filters: Filter[]): Promise<r
   return found;
 }
 
-/** Every version of a launch template; none where it may not be read, or is gone. */
+/** Every version of a launch template; empty if access is denied or the template is gone. */
 export async function templateContents(ec2: EC2Client, id: string): Promise<TemplateContents> {
   return (await ifReadable(versionsOf(ec2, id))) ?? new Map();
 }
@@ -56,7 +56,7 @@ async function versionsOf(ec2: EC2Client, id: string): Promise<TemplateContents>
   return found;
 }
 
-/** Asks EC2 for the settings of an instance, all at the same moment. Rejects with EC2's error, but for what may not be read. */
+/** Reads an instance's settings with parallel calls. Rejects with EC2's error, unless a setting is merely denied or unavailable. */
 export async function readSettings(
   ec2: EC2Client,
   instance: Instance,
@@ -68,7 +68,7 @@ export async function readSettings(
   const [volumes, interfaceTags, credits, shutdown, typeFound] = await Promise.all([
     ifReadable(volumesOf(ec2, instance)),
     ifReadable(tagsOfInterface(ec2, instance)),
-    // Of another type the question is an error: only burstable ones, all named t, have credits.
+    // Only burstable (`t`) types have CPU credits, and the call fails for other types.
     /^t\d/.test(type) ? creditsOf(ec2, InstanceId) : undefined,
     ifReadable(ec2.send(new DescribeInstanceAttributeCommand({ InstanceId, Attribute }))),
     ifReadable(findInstanceType(ec2, type)),
@@ -114,7 +114,7 @@ async function tagsOfInterface(
   return found;
 }
 
-/** Codes of what nobody may read, or what has no such attribute any more: an instance that ended. */
+/** The errors for denied reads, and for attributes that no longer exist, such as those of a terminated instance. */
 const unreadable: ReadonlySet<string> = new Set([
   'IncorrectInstanceState',
   'InvalidInstanceID.NotFound',
@@ -123,7 +123,7 @@ const unreadable: ReadonlySet<string> = new Set([
   'UnsupportedOperation',
 ]);
 
-/** A question that is denied leaves the setting unknown; one that fails for another reason is to be asked again. */
+/** Resolves to undefined if a read is denied or unavailable. Other errors are rethrown, so that the caller retries. */
 export async function ifReadable<Answer>(answer: Promise<Answer>): Promise<Answer | undefined> {
   return answer.catch((error: unknown) => {
     if (error instanceof Error && unreadable.has(error.name)) return undefined;

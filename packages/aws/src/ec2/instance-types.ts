@@ -6,15 +6,15 @@ import {
   type InstanceTypeInfo,
 } from '@aws-sdk/client-ec2';
 
-/** What EC2 says of an instance type, as far as a machine of ours depends on it. */
+/** The properties of an instance type that Moult depends on. */
 export interface InstanceTypeFound {
-  /** `nitro` or `xen`; a machine without either is bare metal, on Nitro as well. */
+  /** `nitro` or `xen`. Bare-metal types report none, and count as Nitro. */
   readonly hypervisor: string;
-  /** `x86_64`, `arm64`. */
+  /** For example `x86_64` or `arm64`. */
   readonly architectures: readonly string[];
-  /** Virtual processors, which quotas count. */
+  /** The number of vCPUs, which quotas count. */
   readonly processors?: number;
-  /** What a machine of the type has unless somebody asked for less. */
+  /** The default number of cores. */
   readonly cores?: number;
   readonly threadsPerCore?: number;
 }
@@ -45,7 +45,7 @@ function typeFrom({ Hypervisor, ProcessorInfo, VCpuInfo = {} }: InstanceTypeInfo
   };
 }
 
-/** Zones of the region that have an instance type, sorted: a region offers few types in all of them. */
+/** The sorted zones of the region that offer an instance type. Few types are offered in all of them. */
 export async function zonesWith(ec2: EC2Client, type: string): Promise<readonly string[]> {
   const Filters = [{ Name: 'instance-type', Values: [type] }];
   const command = new DescribeInstanceTypeOfferingsCommand({ LocationType: 'availability-zone', Filters });
@@ -54,8 +54,8 @@ export async function zonesWith(ec2: EC2Client, type: string): Promise<readonly 
 }
 
 /**
- * Why a machine of ours cannot be of a type, in words for an operator; null when it can. Host keys are read from the latest console
- * output, which only Nitro types give (EC2 user guide, "Instance console output"). `architecture`: of the image. Pure.
+ * Why Moult cannot use an instance type with an image of this `architecture`; null if it can. The type must be Nitro, because host keys are
+ * read from the latest console output (EC2 user guide, "Instance console output"). Pure.
  */
 export function unfit(
   name: string,

@@ -19,7 +19,7 @@ const instanceSchema = z.object({
   Placement: z.object({ AvailabilityZone: z.string() }),
   PublicIpAddress: z.string().optional(),
   PrivateIpAddress: z.string().optional(),
-  // EC2 leaves them out nowhere; a machine of an older day is what these say.
+  // EC2 always reports these two fields. The defaults describe a typical older instance.
   Architecture: z.string().default('x86_64'),
   VirtualizationType: z.string().default('hvm'),
   RootDeviceName: z.string().optional(),
@@ -49,14 +49,14 @@ const instanceSchema = z.object({
   Tags: tags,
 });
 
-/** A block device of an instance and whether the volume ends with it. */
+/** A block device of an instance, and its DeleteOnTermination flag. */
 interface DeviceFacts {
   readonly device: string;
   readonly volume: string;
   readonly endsWithInstance: 'yes' | 'no' | 'unread';
 }
 
-/** An instance as EC2 describes it, read through a schema. */
+/** The validated description of an EC2 instance. */
 export interface InstanceFacts {
   readonly id: string;
   readonly image: string;
@@ -64,31 +64,28 @@ export interface InstanceFacts {
   /** EC2's own reason for the state, where it gives one. */
   readonly because: string | undefined;
   readonly zone: string;
-  /** `x86_64`, `arm64`. */
+  /** For example `x86_64` or `arm64`. */
   readonly architecture: string;
-  /** `hvm`, `paravirtual`. */
+  /** `hvm` or `paravirtual`. */
   readonly virtualization: string;
   readonly publicAddress: string | undefined;
   readonly privateAddress: string | undefined;
   /** Its primary interface; none once it is terminated. */
   readonly interface: { readonly id: string; readonly addresses: readonly string[] } | undefined;
-  /** Its root volume; undefined when it has none, which a replacement that failed half-way leaves. */
+  /** Its root volume; undefined if a failed replacement has left it without one. */
   readonly root: string | undefined;
   /** When its root volume was attached. */
   readonly rootAttachedAt?: Date;
-  /** Where its root volume is, or would be. */
+  /** The device name of the root volume, even if none is attached. */
   readonly rootDevice?: string;
   /** Every device name in use, the root's included. */
   readonly deviceNames: readonly string[];
-  /** Every volume but the root's: all of them are treated as data, whoever made them. */
+  /** All volumes except the root volume. Each is treated as holding data, regardless of who created it. */
   readonly data: readonly DeviceFacts[];
   readonly tags: readonly Tag[];
 }
 
-/**
- * Reads one instance out of an answer of EC2. Throws an Error that names the field when something is missing that EC2
- * always gives.
- */
+/** Parses one instance from an EC2 response. Throws an Error that names any missing field. */
 function parseInstance(raw: unknown): InstanceFacts {
   const parsed = instanceSchema.safeParse(raw);
   if (!parsed.success)
@@ -130,12 +127,12 @@ function endsWith(flag: boolean | undefined): DeviceFacts['endsWithInstance'] {
   return flag ? 'yes' : 'no';
 }
 
-/** Every instance a description names or filters, all pages. */
+/** Describes all instances that match the ids or filters, across all pages. */
 export async function describeInstances(
   ec2: EC2Client,
   which: Pick<DescribeInstancesCommandInput, 'InstanceIds' | 'Filters'>,
 ): Promise<readonly InstanceFacts[]> {
-  // EC2 takes no page size together with ids, and a batch of ids fits one page.
+  // EC2 rejects a page size together with ids, and a batch of ids fits one page.
   const pageSize = which.InstanceIds === undefined ? { pageSize: 1000 } : {};
   const found: InstanceFacts[] = [];
   for await (const page of paginateDescribeInstances({ client: ec2, ...pageSize }, which)) {

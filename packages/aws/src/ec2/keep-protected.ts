@@ -11,8 +11,8 @@ import { tagKeys, tagOf } from './tags.js';
 import { describeVolumes } from './volume.js';
 
 /**
- * Protects the machine that has a node's data now as the one is protected that is about to end. Not at the launch: a replacement that
- * fails its test has to be ended. EC2 still refuses to end a protected instance, and that is for its owner to change.
+ * Copies termination and stop protection from a node's old instance to the one that now has its data. This is not done at launch, because a
+ * replacement that fails its test must be terminated. The old instance stays protected until its owner changes that.
  */
 export async function keepProtected(
   { ec2, ec2Reads, site, now }: Ec2Parts,
@@ -26,7 +26,7 @@ export async function keepProtected(
   const [seen] = await describeVolumes(ec2Reads, { Filters: [{ Name: 'volume-id', Values: [volume] }] });
   if (seen?.attachment.kind !== 'attached' || seen.attachment.instance === old.id) return;
   const InstanceId = seen.attachment.instance;
-  // EC2 changes one attribute a call.
+  // EC2 changes only one attribute per call.
   const change = (what: Omit<ModifyInstanceAttributeCommandInput, 'InstanceId'>): Promise<unknown> =>
     ec2.send(fenced(new ModifyInstanceAttributeCommand({ InstanceId, ...what }), call, now));
   if (protection === 'on') await change({ DisableApiTermination: { Value: true } });

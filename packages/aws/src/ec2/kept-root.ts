@@ -5,12 +5,12 @@ import type {
   Volume,
 } from '@aws-sdk/client-ec2';
 
-/** What every gp3 volume has: EBS user guide, "General Purpose SSD volumes". */
+/** The baseline performance of gp3 (EBS user guide, "General Purpose SSD volumes"). */
 const gp3 = { iops: 3_000, throughput: 125 };
 
 /**
- * A root disk that somebody has grown, made faster or given another type stays so; an image that needs more gets more. `rootGiB`: of
- * the image, where it is known. Pure.
+ * Carries a root volume's manually changed size, performance or type over to the next launch. An image that needs more space still gets it.
+ * `rootGiB` is the image's root volume size, if known. Pure.
  */
 export function keptRoot(
   volume: Volume | undefined,
@@ -24,12 +24,12 @@ export function keptRoot(
   if (!isLarger && !isOther(volume, Ebs)) return {};
   const { Encrypted, DeleteOnTermination, KmsKeyId } = Ebs;
   const VolumeSize = isLarger ? volume.Size : Ebs.VolumeSize;
-  // In full: a mapping replaces the template's for the same device.
+  // All fields are needed, because a mapping replaces the template's for the same device.
   const disk = { Encrypted, DeleteOnTermination, KmsKeyId, VolumeSize, ...speedOf(volume) };
   return { BlockDeviceMappings: [{ DeviceName, Ebs: disk }] };
 }
 
-/** Where a template says nothing of the type, the image does, and nobody knows who chose. */
+/** Whether the volume's type or performance was changed. If the template sets no type, the image does, so a change cannot be detected. */
 function isOther({ VolumeType, Iops = 0, Throughput = 0 }: Volume, template: EbsBlockDevice): boolean {
   if (template.VolumeType === undefined) return false;
   if (VolumeType !== template.VolumeType) return true;
@@ -37,7 +37,7 @@ function isOther({ VolumeType, Iops = 0, Throughput = 0 }: Volume, template: Ebs
   return Iops > (template.Iops ?? gp3.iops) || Throughput > (template.Throughput ?? gp3.throughput);
 }
 
-/** Only these types take a speed of their own. */
+/** A volume's type, with IOPS and throughput for the types that accept them. */
 export function speedOf({ VolumeType, Iops, Throughput }: Volume): EbsBlockDevice {
   if (VolumeType === 'gp3') return { VolumeType, Iops, Throughput };
   return VolumeType === 'io1' || VolumeType === 'io2' ? { VolumeType, Iops } : { VolumeType };

@@ -4,7 +4,7 @@ import type { InstanceSettings } from './instance-settings.js';
 import { keptSettings } from './kept-settings.js';
 import { lostSettings } from './lost-settings.js';
 
-/** What a cluster's template says. */
+/** A cluster's launch template. */
 const template: ResponseLaunchTemplateData = {
   InstanceType: 't3.small',
   SecurityGroupIds: ['sg-own'],
@@ -20,7 +20,7 @@ const template: ResponseLaunchTemplateData = {
   ],
 };
 
-/** A machine as its launch made it. */
+/** An instance that is unchanged since its launch. */
 const launched: Instance = {
   InstanceType: 't3.small',
   RootDeviceName: '/dev/xvda',
@@ -76,20 +76,20 @@ function settingsOf(instance: Instance = {}, more: Partial<InstanceSettings> = {
 
 const node = { volumeId: 'vol-data', serviceAddress: '10.0.0.16' };
 
-/** What the next launch is asked for beside its template. */
+/** The parameters that the next launch adds to its template. */
 function requestAfter(instance: Instance, more: Partial<InstanceSettings> = {}, next = template): object {
   const { request, uses } = keptSettings(settingsOf(instance, more), next, { rootGiB: 8 });
   return { ...request, ...uses };
 }
 
-test('of a machine that nobody has changed nothing is asked for, and nothing is lost', () => {
+test('an unchanged instance adds no launch parameters and loses nothing', () => {
   const kept = keptSettings(settingsOf(), template, { rootGiB: 8 });
   expect(kept).toMatchObject({ request: {}, uses: {}, tags: { instance: { Name: 'consul-1' } } });
   expect(Object.keys({ ...kept.request, ...kept.uses })).toEqual([]);
   expect(lostSettings(settingsOf(), node)).toEqual([]);
 });
 
-// Each is a setting that an owner can change on an instance, by EC2's own list of Modify… actions.
+// The settings that an owner can change on an instance, from EC2's list of Modify… actions.
 test.each<readonly [string, Instance, Partial<InstanceSettings>, object]>([
   ['type', { InstanceType: 'm7i.large' }, {}, { InstanceType: 'm7i.large' }],
   ['monitoring', { Monitoring: { State: 'enabled' } }, {}, { Monitoring: { Enabled: true } }],
@@ -168,23 +168,23 @@ test.each<readonly [string, Instance, Partial<InstanceSettings>, object]>([
     { volumes: [{ ...root, Iops: 6_000 }] },
     { BlockDeviceMappings: [{ Ebs: { VolumeType: 'gp3', Iops: 6_000, Throughput: 125 } }] },
   ],
-])('%s that somebody set is kept', (_what, instance, more, request) => {
+])('a manually changed %s is kept', (_what, instance, more, request) => {
   expect(requestAfter(instance, more)).toMatchObject(request);
 });
 
-test('what the release or the operator asks for anew counts more than what somebody set', () => {
+test('a new value from the template or the operator overrides a manual change', () => {
   const next = { ...template, InstanceType: 't3.large' as const, Monitoring: { Enabled: true } };
   expect(requestAfter({ InstanceType: 't3.medium' }, { credits: 'standard' }, next)).toEqual({});
-  // Of a machine whose template nobody knows any more, it cannot be told who chose the type.
+  // Without the old template version, a manual change of the type cannot be detected.
   const unknown = requestAfter({ InstanceType: 't3.small' }, { template: undefined }, next);
   expect(unknown).not.toHaveProperty('InstanceType');
 });
 
-test('tags of AWS and of Moult are not anybody’s to keep', () => {
+test('tags of AWS and Moult are not carried over', () => {
   const Tags = [
     { Key: 'Backup', Value: 'daily' },
     { Key: 'aws:ec2launchtemplate:id', Value: 'lt-1' },
-    // Safety rule: kept, this one would let the next machine format the node's data.
+    // Safety rule: carrying this tag over would let the next instance format the node's data.
     { Key: 'moult:initialise', Value: 'vol-data' },
   ];
   const interfaceTags = [{ Key: 'Cost', Value: '42' }];
@@ -199,7 +199,7 @@ test('tags of AWS and of Moult are not anybody’s to keep', () => {
 
 const keptIfAllowed = 'the same where these credentials may launch with it, else none';
 
-test('what a launch cannot be given is named, with before and after', () => {
+test('settings that a launch cannot keep are reported with old and new values', () => {
   const [primary] = launched.NetworkInterfaces ?? [];
   const changed: Instance = {
     IamInstanceProfile: { Arn: 'arn:aws:iam::123456789012:instance-profile/theirs' },
@@ -249,7 +249,7 @@ test('a second volume that came with the image is replaced with it, and not lost
   expect(lostSettings(settingsOf({ BlockDeviceMappings }, { volumes: [root, made] }), node)).toEqual([]);
 });
 
-test('a type that was asked for by name counts, and is named where the machine has another one', () => {
+test('an explicitly requested type wins, and is reported if the instance has another', () => {
   const old = settingsOf({ InstanceType: 't3.medium' }, { credits: 'standard' });
   const { request } = keptSettings(old, template, { instanceType: 't3.small' });
   expect(request).toEqual({ InstanceType: 't3.small' });
@@ -257,7 +257,7 @@ test('a type that was asked for by name counts, and is named where the machine h
   expect(lostSettings(old, node, 't3.medium')).toEqual([]);
 });
 
-test('where the template may not be read, nothing is asked for that it may say otherwise', () => {
+test('if the template cannot be read, nothing is requested that could contradict it', () => {
   const Tags = [{ Key: 'Backup', Value: 'daily' }];
   const old = settingsOf({ Tags, InstanceType: 't3.medium' }, { template: undefined });
   const { request, uses, tags } = keptSettings(old, undefined);

@@ -9,10 +9,10 @@ import { keptRoot } from './kept-root.js';
 
 type Request = Partial<RunInstancesCommandInput>;
 
-/** What a launch is given of the instance before it, because somebody has set it there. */
+/** The manual changes to a node's instance that are carried over to its replacement. */
 export interface KeptSettings {
   readonly request: Request;
-  /** The same where it names something else of the account, which an operator may not be allowed to use. */
+  /** Launch parameters that refer to other resources, which the operator may not be allowed to use. */
   readonly uses: Request;
   readonly tags: {
     readonly instance: Readonly<Record<string, string>>;
@@ -21,15 +21,15 @@ export interface KeptSettings {
   };
 }
 
-/** What is known of the launch beside its template. */
+/** The inputs of the launch other than its template. */
 interface Wanted {
-  /** GiB of the image's root volume. */
+  /** The size of the image's root volume, in GiB. */
   readonly rootGiB?: number | undefined;
-  /** Asked for by name: it counts more than the template's and than the machine's. */
+  /** An explicitly requested type, which overrides the template's and the old instance's. */
   readonly instanceType?: string | undefined;
 }
 
-/** Of a node that had no instance yet. */
+/** No settings to carry over, for a node that had no instance. */
 export const nothingKept: KeptSettings = {
   request: {},
   uses: {},
@@ -37,8 +37,8 @@ export const nothingKept: KeptSettings = {
 };
 
 /**
- * Compares an instance with the template version that it came from: what differs was set by somebody, and is kept. Where the version
- * to launch from says something new itself, that was asked for and counts; where that may not be read, tags alone are kept. Pure.
+ * Compares an instance with the template version that it was launched from, and keeps the differences as manual changes. A value that the
+ * next template version changes takes precedence. If that version cannot be read, only tags are kept. Pure.
  */
 export function keptSettings(
   old: InstanceSettings,
@@ -47,10 +47,10 @@ export function keptSettings(
 ): KeptSettings {
   const tags = keptTags(old);
   if (next === undefined) return { ...nothingKept, tags };
-  // Of a version that is gone nobody knows what it said: then only what EC2 itself would have chosen differently counts.
+  // If the old version is gone, only differences from EC2's defaults count as manual changes.
   const { instance, template: was = {} } = old;
   const type = instanceType ?? kept<string>(instance.InstanceType, was.InstanceType, next.InstanceType);
-  // Credits, processors and bandwidth are settings of a type.
+  // CPU credits, CPU options and bandwidth weighting apply only to the same instance type.
   const isSameType = instance.InstanceType === (type ?? next.InstanceType);
   return {
     request: {
@@ -79,7 +79,7 @@ function keptTags(old: InstanceSettings): KeptSettings['tags'] {
 
 type Template = ResponseLaunchTemplateData;
 
-/** The value that somebody set, unless the new version has another one than the old. */
+/** The manually changed value, unless the new template version changes that setting. */
 function kept<Value>(
   now: Value | undefined,
   was: Value | undefined,
@@ -91,7 +91,7 @@ function kept<Value>(
 /** A setting that has the same name in a request and in a template. */
 interface Setting {
   readonly at: readonly [field: string, member?: string];
-  /** What an instance has where its template says nothing. */
+  /** EC2's default, which applies if the template omits the setting. */
   readonly usual?: string | boolean;
   readonly now: (old: InstanceSettings) => string | number | boolean | undefined;
 }
@@ -104,7 +104,7 @@ const ofAnyType: readonly Setting[] = [
     usual: 'default',
     now: ({ instance }) => instance.MaintenanceOptions?.AutoRecovery,
   },
-  // That the service answers, and with tags, is not for others to change: a machine finds its node through it.
+  // The metadata endpoint and its tags are never carried over, because an instance needs them to find its node.
   { at: ['MetadataOptions', 'HttpTokens'], now: ({ instance }) => instance.MetadataOptions?.HttpTokens },
   {
     at: ['MetadataOptions', 'HttpPutResponseHopLimit'],
@@ -133,7 +133,7 @@ const ofAnyType: readonly Setting[] = [
 ];
 
 const ofOneType: readonly Setting[] = [
-  // What an account's default is nobody asks: the machine keeps what it had.
+  // The account's default is not queried, so the instance's current value is always kept.
   { at: ['CreditSpecification', 'CpuCredits'], now: ({ credits }) => credits },
   {
     at: ['NetworkPerformanceOptions', 'BandwidthWeighting'],
@@ -162,14 +162,14 @@ interface Versions {
   readonly next: Template;
 }
 
-/** A request for those of the settings that somebody changed. */
+/** The launch parameters for those of the settings that were changed manually. */
 function changed(settings: readonly Setting[], { old, was, next }: Versions): Request {
   const request: Record<string, unknown> = {};
   for (const { at, usual, now } of settings) {
     const [field, member] = at;
     const value = kept<unknown>(now(old), valueAt(was, at) ?? usual, valueAt(next, at) ?? usual);
     if (value === undefined) continue;
-    // In full: nothing says whether EC2 fills in the other members from the template.
+    // Send the whole structure, because EC2 does not document whether it merges it with the template's.
     request[field] = member === undefined ? value : { ...membersOf(next, field), [member]: value };
     if (member !== undefined) next = { ...next, [field]: request[field] };
   }
@@ -182,13 +182,13 @@ function valueAt(template: Template, [field, member]: Setting['at']): unknown {
     : membersOf(template, field)[member];
 }
 
-/** `State` tells how far a change of the metadata service has come; no request has it. */
+/** The members of a template's field, without `State`, which is a read-only status of the metadata options. */
 function membersOf(template: Template, field: string): Readonly<Record<string, unknown>> {
   const members = (template as Record<string, Record<string, unknown> | undefined>)[field] ?? {};
   return Object.fromEntries(Object.entries(members).filter(([name]) => name !== 'State'));
 }
 
-/** Cores or threads that somebody switched off, for a licence or for steadier answers. */
+/** Keeps a reduced number of cores or threads, as owners set for licensing or steadier latency. */
 function processors(
   { CoreCount, ThreadsPerCore }: NonNullable<InstanceSettings['instance']['CpuOptions']> = {},
   type: InstanceSettings['type'],
@@ -200,7 +200,7 @@ function processors(
   return isUsual ? {} : { CpuOptions: { CoreCount, ThreadsPerCore } };
 }
 
-/** Groups that somebody added; those of the template come with it. */
+/** Keeps manually added security groups, in addition to the template's. */
 function groups({ instance }: InstanceSettings, was: Template, next: Template): Request {
   const own = next.SecurityGroupIds ?? [];
   const known = new Set([...own, ...(was.SecurityGroupIds ?? [])]);
@@ -210,7 +210,7 @@ function groups({ instance }: InstanceSettings, was: Template, next: Template): 
   return added.length === 0 ? {} : { SecurityGroupIds: [...own, ...added] };
 }
 
-/** Of License Manager, which adds them to machines that run. */
+/** Keeps the licences that License Manager has added to the running instance. */
 function licences({ Licenses = [] }: InstanceSettings['instance'], next: Template): Request {
   const own = next.LicenseSpecifications ?? [];
   const known = new Set(own.map(({ LicenseConfigurationArn }) => LicenseConfigurationArn));
@@ -224,7 +224,7 @@ function rootOf({ instance, volumes }: InstanceSettings): InstanceSettings['volu
   return volumes.find(({ VolumeId }) => VolumeId === id);
 }
 
-/** Whether EC2 takes a key for an instance whose tags its metadata shows (EC2 user guide, "Tag restrictions"). */
+/** Whether a tag key is valid on an instance that exposes its tags in the metadata (EC2 user guide, "Tag restrictions"). */
 export function isReadableKey(key: string): boolean {
   return /^[0-9a-zA-Z\-_+=,.@:]{1,255}$/.test(key);
 }

@@ -7,7 +7,7 @@ const one = (id: string, tags: Record<string, string>): string =>
   `<item><snapshotId>${id}</snapshotId><volumeId>vol-1</volumeId><status>completed</status>${tagSet(tags)}</item>`;
 const mine = { 'moult:environment': 'prod', 'moult:plan': 'p', 'moult:node': 'consul-1' };
 
-test('a snapshot tells its plan and until when it is kept, and one without a readable end tells none', async () => {
+test('a snapshot reports its plan and its retention, which is null if the tag is unreadable', async () => {
   const items = [
     one('snap-1', { ...mine, 'moult:keep-until': '1970-01-02T00:00:00.000Z' }),
     one('snap-2', { ...mine, 'moult:keep-until': 'soon' }),

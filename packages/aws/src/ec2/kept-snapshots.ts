@@ -9,7 +9,7 @@ export interface KeptSnapshot {
   readonly node: string;
   /** Hash of the plan that it was taken for. */
   readonly plan: string;
-  /** Milliseconds since the epoch; null when no tag says so, or none that can be read. */
+  /** The end of its retention (ms since the epoch); null if the tag is missing or invalid. */
   readonly keepUntil: number | null;
 }
 
@@ -18,7 +18,7 @@ const schema = z.object({
   Tags: z.array(z.object({ Key: z.string(), Value: z.string().default('') })).default([]),
 });
 
-/** Snapshots of our own account that carry a plan, of a cluster in one environment or in any (`null`); with `volumes`, only of those. */
+/** Lists a cluster's snapshots that have a plan tag, in one environment or in all (`null`). `volumes` restricts the list to those volumes. */
 export async function keptSnapshots(
   ec2: EC2Client,
   {

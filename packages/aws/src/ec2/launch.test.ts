@@ -26,7 +26,7 @@ function tagsIn(sent: Readonly<Record<string, string>>, nth: number): Readonly<R
 
 const launched = '<instancesSet><item><instanceId>i-1</instanceId></item></instancesSet>';
 
-test('it launches from the pinned version, into the subnet of the zone, under its token, tagged from the start', async () => {
+test('it launches from the pinned version into the zone’s subnet, with its token and tags', async () => {
   const { parts, calls } = scriptedParts({ DescribeInstances: [noInstance], RunInstances: [launched] });
   expect(await new Ec2Machines(parts).launch(effect, testCall)).toEqual({
     kind: 'done',
@@ -59,12 +59,12 @@ test('it launches from the pinned version, into the subnet of the zone, under it
   ]);
 });
 
-describe('in a VPC of others', () => {
+describe('in an existing VPC', () => {
   const network = { publicAddresses: 'no', holders: { 'us-east-1a': 'eni-holder' } } as const;
   const site = { ...testSite, securityGroupId: 'sg-own', network };
 
-  // Safety rule: a public subnet would give every machine a public address, which nobody asked for.
-  test('the network interface is described in full, and nothing beside it that EC2 would refuse', async () => {
+  // Safety rule: a public subnet would otherwise give every instance an unrequested public address.
+  test('the network interface is described in full, without parameters that conflict with it', async () => {
     const { parts, calls } = scriptedParts({ DescribeInstances: [noInstance], RunInstances: [launched] });
     await new Ec2Machines({ ...parts, site }).launch(effect, testCall);
     const sent = sentTo(calls, 'RunInstances');
@@ -77,7 +77,7 @@ describe('in a VPC of others', () => {
     expect(Object.keys(sent).filter((name) => /^(SubnetId|SecurityGroup)/.test(name))).toEqual([]);
   });
 
-  test('a group that somebody added stays on the interface', async () => {
+  test('a manually added security group stays on the interface', async () => {
     const { parts, calls } = scriptedParts(changedByHand());
     await new Ec2Machines({ ...parts, site }).launch(effect, testCall);
     expect(sentTo(calls, 'RunInstances')).toMatchObject({
@@ -96,7 +96,7 @@ test('the root volume is not tagged with the node, so that it is never taken for
   expect(keys.map(([, key]) => key).sort()).toEqual(['moult:cluster', 'moult:environment', 'moult:token']);
 });
 
-// Safety rule: without the tags nobody could be allowed to move addresses to this cluster's machines alone.
+// Safety rule: without these tags, IAM could not restrict address moves to this cluster's instances.
 test('the network interface bears the tags of the cluster', async () => {
   const { parts, calls } = scriptedParts({ DescribeInstances: [noInstance], RunInstances: [launched] });
   await new Ec2Machines(parts).launch(effect, testCall);
@@ -143,7 +143,7 @@ test('a node is launched in its own zone or not at all', async () => {
   expect(calls).toHaveLength(0);
 });
 
-test('an answer that names no instance leaves the outcome unknown', async () => {
+test('a response without an instance leaves the outcome unknown', async () => {
   const { parts } = scriptedParts({ DescribeInstances: [noInstance], RunInstances: ['<instancesSet/>'] });
   expect(await new Ec2Machines(parts).launch(effect, testCall)).toMatchObject({ kind: 'unknown' });
 });
@@ -161,7 +161,7 @@ const template = (version: number, type: string): string =>
   `<item><versionNumber>${String(version)}</versionNumber><launchTemplateData><instanceType>${type}</instanceType>
   <securityGroupIdSet><item>sg-own</item></securityGroupIdSet></launchTemplateData></item>`;
 
-/** A node whose machine somebody has changed: its type, its tags, a group, and that it forwards packets. */
+/** A node whose instance was changed manually: its type, tags, security groups and source/destination check. */
 function changedByHand(next = 't3.small') {
   const described = instanceAnswer({ tags: before }).replace(
     '<instanceId>i-1</instanceId>',
@@ -187,7 +187,7 @@ function changedByHand(next = 't3.small') {
   };
 }
 
-test('what somebody set on a node’s machine its next one has too', async () => {
+test('manual changes to a node’s instance are carried over to its replacement', async () => {
   const { parts, calls, changes } = scriptedParts(changedByHand());
   expect(await new Ec2Machines(parts).launch(effect, testCall)).toMatchObject({ kind: 'done' });
   const sent = sentTo(calls, 'RunInstances');
@@ -208,14 +208,14 @@ test('what somebody set on a node’s machine its next one has too', async () =>
   });
 });
 
-test('another type that was asked for counts, whatever somebody gave the machine', async () => {
+test('a newly requested type overrides a manual change', async () => {
   const { parts, calls } = scriptedParts(changedByHand('t3.large'));
   await new Ec2Machines(parts).launch(effect, testCall);
   expect(sentTo(calls, 'RunInstances')).not.toHaveProperty('InstanceType');
 });
 
-// Safety rule: with `replace` the node is out by now, and must come back whatever the operator may not use.
-test('a group that the operator may not launch into is left out, and all else stays', async () => {
+// Safety rule: under `replace` the node is already down, and must recover even if the operator may not use a resource.
+test('a security group that the operator may not use is omitted, and the rest is kept', async () => {
   const denied = { code: 'UnauthorizedOperation', status: 403 };
   const { parts, calls } = scriptedParts({ ...changedByHand(), RunInstances: [denied, launched] });
   expect(await new Ec2Machines(parts).launch(effect, testCall)).toMatchObject({ kind: 'done' });
@@ -224,14 +224,14 @@ test('a group that the operator may not launch into is left out, and all else st
   expect(sent).toMatchObject({ InstanceType: 't3.medium', ClientToken: 'token-1' });
 });
 
-test('settings that cannot be asked for at the moment are asked for again, before anything is launched', async () => {
+test('a failure to read the settings is retried before anything is launched', async () => {
   const busy = { code: 'RequestLimitExceeded', status: 503 };
   const { parts, changes } = scriptedParts({ ...changedByHand(), DescribeVolumes: [busy] });
   expect(await new Ec2Machines(parts).launch(effect, testCall)).toMatchObject({ kind: 'again' });
   expect(changes()).toEqual([]);
 });
 
-test('a machine that was changed between two tries of one launch gets no second successor', async () => {
+test('an instance that changed between two tries of a launch gets only one replacement', async () => {
   const other = { code: 'IdempotentParameterMismatch' };
   const { parts, changes } = scriptedParts({ ...changedByHand(), RunInstances: [other] });
   expect(await new Ec2Machines(parts).launch(effect, testCall)).toEqual({
@@ -241,8 +241,8 @@ test('a machine that was changed between two tries of one launch gets no second 
   expect(changes()).toEqual(['RunInstances']);
 });
 
-// Safety rule: a policy that was made before these questions must not hold a node down.
-test('an operator who may ask for none of it still launches', async () => {
+// Safety rule: an older policy that denies these reads must not keep a node down.
+test('the launch proceeds if all these reads are denied', async () => {
   const denied = [{ code: 'UnauthorizedOperation', status: 403 }];
   const { parts, calls } = scriptedParts({
     ...changedByHand(),
@@ -255,12 +255,12 @@ test('an operator who may ask for none of it still launches', async () => {
   expect(tagsIn(sentTo(calls, 'RunInstances'), 1)).toMatchObject({ Backup: 'daily' });
 });
 
-// Safety rule: without the comparison of templates a cluster that is created anew has the machines of the one that was destroyed.
+// Safety rule: without comparing templates, a re-created cluster would inherit the settings of the destroyed one.
 test.each([
   ['lt-1', 'daily'],
   ['lt-0', undefined],
 ])(
-  'of a machine that has ended, what was set counts if it came from the same template: %s',
+  'a terminated instance’s settings count only if it came from the same template: %s',
   async (id, backup) => {
     const { DescribeInstances, ...rest } = changedByHand();
     const ended = DescribeInstances.map((answer) =>

@@ -15,9 +15,9 @@ import { addressLost, describeLostAddress } from './public-address.js';
 import { tagKeys, toTags } from './tags.js';
 
 /**
- * Launches one instance from the pinned version of the template, or finds the one this token launched before, dead or
- * alive. By tag first, because EC2 remembers a ClientToken for a limited time only and a run may be resumed days later;
- * by ClientToken then, because a tag may not be visible yet. What somebody has set on the node's instance before it, it has too.
+ * Launches an instance from the pinned template version, or returns the one that this token launched before, even if terminated. It looks
+ * the token up by tag first, because EC2 forgets a ClientToken and a run may resume days later. The ClientToken covers a tag that is not
+ * visible yet. Manual changes to the node's previous instance are carried over.
  * https://docs.aws.amazon.com/ec2/latest/devguide/ec2-api-idempotency.html
  */
 export async function launch(parts: Ec2Parts, effect: EffectOf<'launch'>, call: Call): Promise<Outcome> {
@@ -55,7 +55,7 @@ interface Launch {
   readonly kept: KeptSettings;
 }
 
-/** Nothing is launched into a subnet where nobody would reach it, though the machine before it is reached there. */
+/** Launches the replacement, unless it would be unreachable because its subnet no longer assigns public addresses. */
 async function launchAfter(
   parts: Ec2Parts,
   previous: Instance | undefined,
@@ -75,15 +75,15 @@ async function run(parts: Ec2Parts, what: Launch): Promise<Outcome> {
   try {
     id = await send(parts, what, kept.uses);
   } catch (error) {
-    // Somebody has changed the machine before it between two tries: what the first has launched will be found by its tag.
+    // The previous instance changed between two tries. The instance from the first try will be found by its tag.
     if (kept !== nothingKept && isNamed(error, 'IdempotentParameterMismatch')) {
       return { kind: 'again', because: `The machine that was launched for ${node.name} is not visible yet.` };
     }
-    // The node may be out already: it comes back without what this operator may not use, as its plan has said.
+    // The node may already be down, so launch it without the resources that the operator may not use, as the plan warned.
     if (Object.keys(kept.uses).length === 0 || !isNamed(error, 'UnauthorizedOperation')) throw error;
     id = await send(parts, what, {});
   }
-  // The call went through, so the next one with this token finds the id.
+  // The call succeeded, so a retry with this token will find the id.
   if (id === undefined) return { kind: 'unknown', because: 'EC2 launched an instance and returned no id.' };
   return done({ instance: id });
 }
@@ -101,7 +101,7 @@ async function send(
     MaxCount: 1,
     ClientToken: call.token,
     LaunchTemplate: { LaunchTemplateId: effect.template, Version: String(effect.templateVersion) },
-    // The plan's word counts, even if somebody put another image into the template.
+    // The plan's image applies, even if the template names another one.
     ImageId: effect.image,
     TagSpecifications: tagSpecifications(site, what),
   });
@@ -110,8 +110,8 @@ async function send(
 }
 
 /**
- * Where a machine is put, and in which groups. In a VPC of others the subnet does not decide on a public address, so the request describes
- * the network interface; EC2 takes neither a subnet nor groups beside one, not even from the template.
+ * The launch parameters for the subnet and security groups. In an existing VPC, Moult decides on the public address, so the request
+ * describes the network interface. EC2 then accepts no subnet or groups outside it, not even from the template.
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_RunInstances.html
  */
 function placed(
@@ -140,17 +140,17 @@ function tagSpecifications(site: Ec2Parts['site'], { effect, call, node, kept }:
   const made = { ...ownerTags(site), [tagKeys.token]: call.token };
   const version = String(effect.templateVersion);
   const own = { ...instanceTags(site, node), ...made, [tagKeys.templateVersion]: version };
-  // A name that somebody gave the machine is theirs; what the image is told is not.
+  // A manually changed `Name` is kept, but the tags that the image reads are always Moult's.
   const { Name = node.name } = kept.tags.instance;
   return [
     { ResourceType: 'instance' as const, Tags: toTags({ ...kept.tags.instance, ...own, Name }) },
     { ResourceType: 'volume' as const, Tags: toTags({ ...kept.tags.volume, ...made }) },
-    // Service addresses are moved to it, which an operator may be allowed for what bears the cluster's tags.
+    // The interface is tagged so that IAM can restrict address moves to the cluster's interfaces.
     { ResourceType: 'network-interface' as const, Tags: toTags({ ...kept.tags.networkInterface, ...made }) },
   ];
 }
 
-/** A machine that passes packets on for others: RunInstances has no parameter for it. */
+/** Disables the source/destination check, for which RunInstances has no parameter. */
 async function forward({ ec2, now }: Ec2Parts, call: Call, InstanceId: string): Promise<void> {
   const command = new ModifyInstanceAttributeCommand({ InstanceId, SourceDestCheck: { Value: false } });
   await ec2.send(fenced(command, call, now));

@@ -4,13 +4,13 @@ import type { InstanceSettings } from './instance-settings.js';
 import { isReadableKey, tagsOfOthers } from './kept-settings.js';
 import { tagKeys, tagOf } from './tags.js';
 
-/** What of an instance is its node's, and moves on with it. */
+/** The resources that belong to a node, and move to its next instance. */
 export interface NodeOwns {
   readonly volumeId: string;
   readonly serviceAddress: string;
 }
 
-/** What somebody set on an instance and a launch cannot be given, or must not. Pure. */
+/** The manual changes to an instance that cannot or must not be carried over to its replacement. Pure. */
 export function lostSettings(old: InstanceSettings, node: NodeOwns, instanceType?: string): readonly Loss[] {
   const { instance } = old;
   return [
@@ -27,7 +27,7 @@ export function lostSettings(old: InstanceSettings, node: NodeOwns, instanceType
   ];
 }
 
-/** Only where a type is asked for by name: else the machine's own is kept. */
+/** The instance type is lost only if another one is requested explicitly. */
 function otherType({ InstanceType }: Instance, asked: string | undefined): readonly Loss[] {
   if (asked === undefined || InstanceType === undefined || InstanceType === asked) return [];
   return [lost('the instance type', InstanceType, asked, 'It is asked for by name.')];
@@ -37,7 +37,7 @@ function addresses({ NetworkInterfaces = [] }: Instance, { serviceAddress }: Nod
   const primary = NetworkInterfaces.find(isPrimary);
   if (primary === undefined) return [];
   const { Association, PrivateIpAddresses = [], Ipv6Addresses = [] } = primary;
-  // Its own pool gives EC2's addresses; an Elastic IP address belongs to an account.
+  // Addresses from EC2's pool have the owner `amazon`; an Elastic IP address belongs to an account.
   const elastic = PrivateIpAddresses.flatMap((one) => one.Association ?? []).concat(Association ?? []);
   const ours = new Set(
     elastic.flatMap(({ IpOwnerId, PublicIp = '' }) =>
@@ -75,7 +75,7 @@ function isPrimary({ Attachment }: InstanceNetworkInterface): boolean {
   return Attachment?.DeviceIndex === 0;
 }
 
-/** Volumes that are neither the root's nor the node's, and did not come with the image. They outlive their instance. */
+/** Additional volumes that did not come with the image. They outlive the instance, but are not attached to its replacement. */
 function otherVolumes({ instance, volumes }: InstanceSettings, { volumeId }: NodeOwns): readonly Loss[] {
   const { BlockDeviceMappings = [], RootDeviceName, Tags } = instance;
   const token = tagOf(Tags, tagKeys.token);
@@ -89,7 +89,7 @@ function otherVolumes({ instance, volumes }: InstanceSettings, { volumeId }: Nod
   });
 }
 
-/** What a launch is given only where the operator may use it: the policy that Moult prints allows the cluster's own. */
+/** Settings that are kept only if the operator may use their resources. Moult's own IAM policy allows only the cluster's. */
 function usedByLaunch({ instance, template }: InstanceSettings): readonly Loss[] {
   const known = template?.SecurityGroupIds;
   const added = (instance.SecurityGroups ?? []).flatMap(({ GroupId = '' }) =>
@@ -132,7 +132,7 @@ function reservation({ CapacityReservationSpecification }: Instance): readonly L
   ];
 }
 
-/** Where EC2 may move a machine that is restarted for maintenance; a launch does not take it. */
+/** The setting that disables migration at a maintenance reboot, which RunInstances does not accept. */
 function rebootMigration({ MaintenanceOptions }: Instance): readonly Loss[] {
   if (MaintenanceOptions?.RebootMigration !== 'disabled') return [];
   const next = 'Switch it off on the new machine afterwards.';

@@ -6,17 +6,17 @@ import { launch } from './launch.js';
 import { stop } from './stop.js';
 import { terminate } from './terminate.js';
 
-/** What an effect on EC2 needs besides itself. */
+/** The dependencies of the EC2 adapters. */
 export interface Ec2Parts {
-  /** For calls that change something; tried once each. */
+  /** The client for mutating calls, which does not retry. */
   readonly ec2: EC2Client;
   readonly ec2Reads: EC2Client;
   readonly site: ClusterSite;
-  /** The run's clock, milliseconds; it must count the time a computer sleeps. */
+  /** The run's clock (ms). It must include the time that the computer spends asleep. */
   readonly now: () => number;
 }
 
-/** Instances of one cluster, on EC2. Every failure is an outcome; nothing is thrown. */
+/** The `Machines` port on EC2, for one cluster's instances. Failures are returned as outcomes, never thrown. */
 export class Ec2Machines implements Machines {
   readonly #parts: Ec2Parts;
 

@@ -6,8 +6,8 @@ import { describeInstance } from './instance.js';
 import type { Ec2Parts } from './machines.js';
 
 /**
- * Assigns a service address to the primary interface of an instance, taking it from whoever has it: one call, so it is
- * never "in use" in between. The move is asynchronous; it has happened when the instance's own metadata shows it.
+ * Reassigns a service address to an instance's primary interface in a single call, which avoids "address in use" errors. The move is
+ * asynchronous, and complete once the instance's metadata lists the address.
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_AssignPrivateIpAddresses.html
  */
 export async function moveAddress(
@@ -17,7 +17,7 @@ export async function moveAddress(
 ): Promise<Outcome> {
   const { ec2, ec2Reads, site, now } = parts;
   const { address } = effect;
-  // Another cluster's address would be taken from it without a question.
+  // AllowReassignment would otherwise silently take another cluster's address.
   if (!site.nodes.some((node) => node.serviceAddress === address)) {
     return {
       kind: 'refused',

@@ -8,9 +8,8 @@ import { addressLoss, addressLost } from './public-address.js';
 import { tagKeys, tagOf } from './tags.js';
 
 /**
- * The instance that a node has, or had last, beside the one that is being launched: the oldest that lives, as a younger one is a
- * replacement that never took over. One that has ended counts where EC2 says that it came from the same template: a cluster that
- * was destroyed and is created anew has another.
+ * A node's previous instance: its oldest live one, since a newer one is a replacement that never took over. Failing that, the last
+ * terminated one from the same launch template; a re-created cluster has a different template.
  */
 export async function previousInstance(
   ec2: EC2Client,
@@ -35,7 +34,7 @@ function isAlive({ State }: Instance): boolean {
   return State?.Name !== 'terminated' && State?.Name !== 'shutting-down';
 }
 
-/** What a launch is to be given of the instance before it. Rejects with EC2's error. */
+/** Reads the settings that a launch carries over from the previous instance. Rejects with EC2's error. */
 export async function keptFor(
   ec2: EC2Client,
   previous: Instance | undefined,
@@ -47,7 +46,7 @@ export async function keptFor(
   return keptSettings(settings, templates.get(templateVersion), { rootGiB, instanceType });
 }
 
-/** GiB of an image's root volume; undefined where EC2 does not tell it. */
+/** The size of an image's root volume in GiB; undefined if EC2 does not report it. */
 async function rootSize(ec2: EC2Client, image: string): Promise<number | undefined> {
   for await (const { Images = [] } of paginateDescribeImages({ client: ec2 }, { ImageIds: [image] })) {
     for (const { BlockDeviceMappings = [], RootDeviceName } of Images) {
@@ -59,7 +58,7 @@ async function rootSize(ec2: EC2Client, image: string): Promise<number | undefin
 }
 
 /**
- * What somebody set on these instances and the ones after them will not have, by id. `template`: the launch template that they came
+ * The manual changes that the replacements of these instances will lack, by instance id. `template` is the launch template that they came
  * from. Rejects with EC2's error.
  */
 export async function lossesAhead(
@@ -73,9 +72,9 @@ export async function lossesAhead(
   }: {
     readonly instances: readonly string[];
     readonly template: string;
-    /** Of the machines to come, where it was asked for by name. */
+    /** The type of the replacements, if it was requested explicitly. */
     readonly instanceType?: string;
-    /** `yes`: launches ask for a public address, whatever a subnet gives. */
+    /** `yes`: launches request a public address, regardless of the subnet's default. */
     readonly publicAddresses?: 'yes' | 'no';
   },
 ): Promise<ReadonlyMap<string, readonly Loss[]>> {

@@ -5,7 +5,7 @@ import { protectionOf } from './protection.js';
 const answer = (attribute: string, value: string): string =>
   `<instanceId>i-1</instanceId><${attribute}><value>${value}</value></${attribute}>`;
 
-test('protection against termination and against being stopped is told; what may not be read is unknown', async () => {
+test('termination and stop protection are reported, and omitted if they cannot be read', async () => {
   const denied = { code: 'UnauthorizedOperation', status: 403 };
   const { parts } = scriptedParts({
     DescribeInstanceAttribute: [

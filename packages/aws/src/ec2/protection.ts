@@ -4,11 +4,11 @@ import {
   type EC2Client,
 } from '@aws-sdk/client-ec2';
 
-/** What EC2 refuses for an instance. What cannot be read, because nobody may or it is gone, is left out: unknown, and no reason to stop. */
+/** An instance's termination and stop protection. A value that cannot be read is omitted, and does not block a run. */
 export interface Protection {
-  /** To end it. */
+  /** Termination protection. */
   readonly protection?: 'on' | 'off';
-  /** To stop it, and with that to end it: EC2 user guide, "Enable stop protection for your EC2 instances". */
+  /** Stop protection, which also prevents termination (EC2 user guide, "Enable stop protection for your EC2 instances"). */
   readonly stopProtection?: 'on' | 'off';
 }
 

@@ -14,7 +14,7 @@ const effect = {
 } as const;
 const gateway = '<gatewayId>igw-1</gatewayId>';
 
-/** An account whose node has a machine with a public address. */
+/** An account in which a node's instance has a public address. */
 function account({ gives = 'false', owner = 'amazon', target = gateway, endpoints = '' } = {}) {
   const described = instanceAnswer()
     .replace('<instanceId>', '<subnetId>subnet-1</subnetId><vpcId>vpc-1</vpcId><instanceId>')
@@ -43,8 +43,8 @@ function account({ gives = 'false', owner = 'amazon', target = gateway, endpoint
   });
 }
 
-// Safety rule: without it a run halts with a machine that nobody reaches, and that cannot read its secrets.
-test('nothing is launched into a subnet that somebody made private while the machines need public addresses', async () => {
+// Safety rule: otherwise a run would halt with an instance that is unreachable and cannot read its secrets.
+test('nothing is launched into a subnet that has become private while instances need public addresses', async () => {
   const { parts, changes } = account();
   const outcome = await new Ec2Machines(parts).launch(effect, testCall);
   expect(outcome).toEqual({
@@ -64,12 +64,12 @@ test.each([
   ['the address is an Elastic IP address', { owner: '123456789012' }],
   ['a NAT gateway leads out', { target: '<natGatewayId>nat-1</natGatewayId>' }],
   ['there are endpoints of both services', { endpoints: endpointOf('ssm') + endpointOf('ec2') }],
-])('it is launched where %s', async (_, setup) => {
+])('the launch proceeds where %s', async (_, setup) => {
   const { parts } = account(setup);
   expect(await new Ec2Machines(parts).launch(effect, testCall)).toMatchObject({ kind: 'done' });
 });
 
-test('an endpoint of another service leads nowhere', async () => {
+test('an endpoint for another service does not count', async () => {
   const { parts } = account({ endpoints: endpointOf('s3') + endpointOf('ssm') });
   expect(await new Ec2Machines(parts).launch(effect, testCall)).toMatchObject({ kind: 'refused' });
 });
@@ -78,7 +78,7 @@ test('a plan names the public address that the next machine will not have', asyn
   const node = { name: 'consul-1', volumeId: 'vol-1', serviceAddress: '10.0.0.40' };
   const ahead = async (setup: Parameters<typeof account>[0]): Promise<unknown> => {
     const { parts } = account(setup);
-    // The script's first answer is that of a launch, which looks for its own token.
+    // Consume the first scripted response, which is meant for a launch's token lookup.
     await lossesAhead(parts.ec2Reads, [node], { instances: ['i-1'], template: 'lt-1' });
     return (await lossesAhead(parts.ec2Reads, [node], { instances: ['i-1'], template: 'lt-1' })).get('i-1');
   };

@@ -3,19 +3,18 @@ import type { Loss } from '@moult/rolling-upgrade';
 import { ifReadable, rawInstances } from './instance-settings.js';
 import { readVpcRoutes, subnetRoute } from './vpc-routes.js';
 
-/** A public address that EC2 gave an instance at its launch, and that the next one in its subnet does not get. */
+/** An automatically assigned public address that an instance's replacement would not get. */
 export interface AddressLost {
   readonly instance: string;
   readonly address: string;
   readonly subnet: string;
-  /** What else leads to AWS from the subnet: a NAT gateway, endpoints of the services that machines call. Null: nothing. */
+  /** The subnet's other route to AWS APIs, such as a NAT gateway or VPC endpoints; null if there is none. */
   readonly otherRoute: string | null;
 }
 
 /**
- * Whether the next machine in the place of this one lacks its public address, because somebody has made the subnet private. An
- * Elastic IP address is none that a subnet gives. Null too where the subnet may not be looked at.
- * https://docs.aws.amazon.com/vpc/latest/userguide/subnet-public-ip.html
+ * Detects that an instance's replacement would get no public address, because its subnet no longer assigns them. Null for an Elastic IP
+ * address, or if the subnet cannot be read. https://docs.aws.amazon.com/vpc/latest/userguide/subnet-public-ip.html
  */
 export async function addressLost(ec2: EC2Client, instance: Instance): Promise<AddressLost | null> {
   const { InstanceId = '', SubnetId: subnet, VpcId: vpc, NetworkInterfaces = [] } = instance;
@@ -28,7 +27,7 @@ export async function addressLost(ec2: EC2Client, instance: Instance): Promise<A
   return { instance: InstanceId, address, subnet, otherRoute: otherRoute ?? null };
 }
 
-/** The same of instances by their ids: those alone whose successors would reach nobody, and would be reached by nobody. */
+/** Finds the instances whose replacements would have neither a public address nor another route to AWS APIs. */
 export async function findLostAddresses(
   ec2: EC2Client,
   ids: readonly string[],
@@ -39,7 +38,7 @@ export async function findLostAddresses(
   return lost.flatMap((one) => (one === null || one.otherRoute !== null ? [] : [one]));
 }
 
-/** Why a machine is not launched, in a sentence that says what to do. Pure. */
+/** Explains why an instance is not launched, and how to fix it. Pure. */
 export function describeLostAddress({ instance, address, subnet }: AddressLost): string {
   return (
     `${instance} has the public address ${address}, and its subnet ${subnet}` +
@@ -48,7 +47,7 @@ export function describeLostAddress({ instance, address, subnet }: AddressLost):
   );
 }
 
-/** The same for a plan, where there is another way. Pure. */
+/** Describes the lost public address as a warning for a plan. Pure. */
 export function addressLoss({ address, subnet, otherRoute }: AddressLost): Loss {
   return {
     what: 'the public address',
@@ -65,7 +64,7 @@ async function givesAddresses(ec2: EC2Client, subnet: string): Promise<boolean |
   return undefined;
 }
 
-/** What machines of any service may call when they start. */
+/** The AWS APIs that any service's instances may call at boot. */
 const called = ['ec2', 'ssm'] as const;
 
 async function outwardRoute(

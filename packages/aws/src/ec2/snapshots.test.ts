@@ -41,7 +41,7 @@ test('the snapshot that exists for this volume and plan is found', async () => {
   expect(changes()).toEqual([]);
 });
 
-test('a new one is taken where that is asked for, and found by its token', async () => {
+test('a new snapshot is taken on request, and found by its token', async () => {
   const { attachments, calls, changes } = over({ DescribeSnapshots: [none], CreateSnapshot: [created] });
   const again = { ...effect, per: 'attempt' } as const;
   expect(await attachments.snapshot(again, testCall)).toMatchObject({ result: { snapshot: 'snap-2' } });
@@ -57,15 +57,15 @@ test('a snapshot that failed does not count', async () => {
   });
 });
 
-test('asked twice before any look shows it, one snapshot is taken', async () => {
+test('two calls before the snapshot is listed take only one', async () => {
   const { attachments, changes } = over({ DescribeSnapshots: [none], CreateSnapshot: [created] });
   const first = await attachments.snapshot(effect, testCall);
   expect(await attachments.snapshot(effect, testCall)).toEqual(first);
   expect(changes()).toEqual(['CreateSnapshot']);
 });
 
-// Safety rule: without the settling time, a lost answer and a stale look make two snapshots.
-test('after a lost answer nothing new is taken until the first would have become visible', async () => {
+// Safety rule: without the settling time, a lost response and a stale listing would create two snapshots.
+test('after a lost response, no snapshot is taken until the first would have become visible', async () => {
   let now = 0;
   const lost = Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' });
   const script = { DescribeSnapshots: [none, none, seen('pending')], CreateSnapshot: [lost, created] };
@@ -81,7 +81,7 @@ test('after a lost answer nothing new is taken until the first would have become
   expect(changes()).toEqual(['CreateSnapshot']);
 });
 
-test('after a lost answer that was never carried out, one is taken when that is certain', async () => {
+test('after a lost request, a snapshot is taken once the settling time has passed', async () => {
   let now = 0;
   const lost = Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' });
   const { attachments } = over({ DescribeSnapshots: [none], CreateSnapshot: [lost, created] }, () => now);

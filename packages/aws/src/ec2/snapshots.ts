@@ -19,20 +19,20 @@ import type { Ec2Parts } from './machines.js';
 import { tagKeys, tagOf, toTags } from './tags.js';
 
 /**
- * After a call whose answer was lost, so long (ms) nothing new is made: CreateSnapshot takes no idempotency token, and
- * what it made may not be visible yet. Reads of EC2 lag by seconds; this is several times that.
+ * How long (ms) to wait after a lost response before calling CreateSnapshot again. It has no idempotency token, and the first snapshot may
+ * not be listed yet. This is several times the usual lag of EC2 reads.
  */
 const settleMs = 15_000;
 
 /** How snapshots are taken. */
 export interface SnapshotSettings {
-  /** How long a snapshot is spared from pruning, counted from the moment it is taken. */
+  /** How long (ms) after it is taken a snapshot is protected from pruning. */
   readonly keepSnapshotsMs: number;
-  /** What one snapshot of a volume is enough for. Default: a plan. */
+  /** Whether a volume gets one snapshot per plan (default) or one per attempt. */
   readonly per?: 'plan' | 'attempt';
 }
 
-/** A volume, and what is said of its snapshot. */
+/** The volume to snapshot, and the values for the snapshot's tags. */
 interface Taken {
   readonly volume: string;
   readonly plan: string;
@@ -46,9 +46,9 @@ interface Taken {
 export class Snapshots {
   readonly #parts: Ec2Parts;
   readonly #settings: SnapshotSettings;
-  /** What this process made, by volume and plan; visible here before it is in any look. */
+  /** The snapshots that this process has taken, by volume and plan, because EC2 may not list them yet. */
   readonly #made = new Map<string, string>();
-  /** When a call was made of which nobody knows what came. */
+  /** The time of each call whose outcome is unknown. */
   readonly #unknownSince = new Map<string, number>();
 
   constructor(parts: Ec2Parts, settings: SnapshotSettings) {
@@ -62,7 +62,7 @@ export class Snapshots {
     return this.#take({ volume, plan, node, part: 'data', tags: {}, per: per ?? this.#settings.per }, call);
   }
 
-  /** The same of the root volume of an instance. */
+  /** Finds the snapshot of an instance's root volume, or takes it. */
   takeRoot(
     { volume, plan, instance }: EffectOf<'snapshot-root'>,
     node: string,
@@ -122,12 +122,12 @@ export class Snapshots {
 const snapshotSchema = z.object({
   SnapshotId: z.string(),
   VolumeId: z.string(),
-  // "recoverable" and "recovering": in the recycle bin, and so not to be relied upon.
+  // "recoverable" and "recovering" snapshots are in the Recycle Bin, and count as failed.
   State: z.enum(['pending', 'completed', 'error', 'recoverable', 'recovering']),
   Tags: z.array(z.object({ Key: z.string(), Value: z.string().default('') })).default([]),
 });
 
-/** Every snapshot of our own account that the filters name and that carries a plan, all pages. */
+/** Describes the account's snapshots that match the filters and have a plan tag, across all pages. */
 export async function describeSnapshots(
   ec2: EC2Client,
   filters: Filter[],

@@ -29,7 +29,7 @@ test('an instance of another environment is not stopped', async () => {
   expect(changes()).toEqual([]);
 });
 
-test('nothing is stopped after the lease has ended', async () => {
+test('nothing is stopped after the lease has expired', async () => {
   const { parts, changes } = scriptedParts(
     { DescribeInstances: [instanceAnswer()], StopInstances: [''] },
     () => 60_000,

@@ -5,13 +5,13 @@ import { foreignOwner } from './cluster.js';
 import { describeInstance } from './instance.js';
 import type { Ec2Parts } from './machines.js';
 
-/** Stops an instance of the cluster as an operating system stops, never by force. Done when it is on its way. */
+/** Stops one of the cluster's instances with a clean shutdown, never by force. Done once it is stopping. */
 export async function stop(parts: Ec2Parts, effect: EffectOf<'stop-instance'>, call: Call): Promise<Outcome> {
   const { ec2, ec2Reads, site, now } = parts;
   const seen = await describeInstance(ec2Reads, effect.instance);
   const refusal = foreignOwner(site, seen);
   if (refusal !== null) return refusal;
-  // A stale "running" is harmless: stopping what is stopped changes nothing.
+  // A stale "running" is harmless, because stopping a stopped instance changes nothing.
   if (seen.state !== 'running' && seen.state !== 'pending') return done();
   await ec2.send(fenced(new StopInstancesCommand({ InstanceIds: [seen.id] }), call, now));
   return done();

@@ -1,65 +1,65 @@
 import type { Tag } from '@aws-sdk/client-ec2';
 
 /**
- * Tag keys that mean something to Moult. No slash and no space in them: EC2 shows only such keys in the instance
- * metadata (AWS, "Work with instance tags in instance metadata").
+ * Moult's tag keys. They contain no slash or space, because EC2 exposes only such keys in the instance metadata (AWS, "Work with instance
+ * tags in instance metadata").
  */
 export const tagKeys = {
   environment: 'moult:environment',
   cluster: 'moult:cluster',
-  /** Which release made the thing: `infra-v1`. */
+  /** The release that created the resource, such as `infra-v1`. */
   release: 'moult:release',
-  /** ISO 8601, on everything of a throwaway environment: after it a sweep may remove the thing. */
+  /** On every resource of a temporary environment: the time (ISO 8601) after which `sweep` may delete it. */
   expires: 'moult:expires',
   node: 'moult:node',
-  /** On an instance: the version of the launch template it was launched from, which DescribeInstances does not tell. */
+  /** On an instance: the launch template version that it was launched from, which DescribeInstances does not report. */
   templateVersion: 'moult:template-version',
-  /** The idempotency token of the call that made the thing. */
+  /** The idempotency token of the call that created the resource. */
   token: 'moult:token',
   plan: 'moult:plan',
-  /** On a snapshot of a root volume: the instance that it was the root of. */
+  /** On a snapshot of a root volume: the instance that the volume belonged to. */
   instance: 'moult:instance',
   /** On an image: its name, its version, and how far it has been promoted. */
   image: 'moult:image',
   version: 'moult:version',
   status: 'moult:status',
-  /** On an image: what it was made of, `consul=debian:1.8.7:SHA256`, with commas in between. */
+  /** On an image: its comma-separated sources, such as `consul=debian:1.8.7:SHA256`. */
   sources: 'moult:sources',
   vpcBlocks: 'moult:vpc-blocks',
-  /** On an image, ISO 8601: when a build found it again and had it count as new. */
+  /** On an image: when a build last reused it (ISO 8601), which ranks it as new. */
   found: 'moult:found',
-  /** On an instance: the volume its image is to mount, by id. */
+  /** On an instance: the id of the volume that its image must mount. */
   volume: 'moult:volume',
-  /** On an instance: the node's service address, and those of all nodes, with commas in between. */
+  /** On an instance: the node's service address, and the comma-separated addresses of all nodes. */
   serviceAddress: 'moult:service-address',
   peers: 'moult:peers',
   /** On the security group of an isolated cluster's VPC endpoints: their services. */
   endpoints: 'moult:endpoints',
   /** On an instance: how many nodes the cluster has. */
   servers: 'moult:servers',
-  /** On an instance: the one volume that may be formatted by it, if it is blank. */
+  /** On an instance: the one volume that it may format, if that is blank. */
   initialise: 'moult:initialise',
-  /** On a volume, once it holds data; from then on nobody formats it. */
+  /** On a volume that holds data, which must never be formatted again. */
   initialised: 'moult:initialised',
   /** On a data volume: `VOLUME RELEASE IMAGE VERSION` of the last instance that it was attached to. */
   lastUse: 'moult:last-use',
   /** On a data volume: the ids of all volumes while the first creation is unfinished, and then `done`. */
   founding: 'moult:founding',
-  /** On a data volume: the VPC block its node lives in. */
+  /** On a data volume: the CIDR block of its node's VPC. */
   block: 'moult:block',
-  /** On a data volume of a cluster in a VPC of others: the subnet of its node. Its address is there too. */
+  /** On a data volume of a cluster in an existing VPC: its node's subnet. The volume also has the service address tag. */
   subnet: 'moult:subnet',
   /** On a snapshot: the ID of the backup that it belongs to. */
   backup: 'moult:backup',
   /** On a temporary volume: the instance that reads a backup from it. */
   sourceFor: 'moult:source-for',
-  /** ISO 8601; before it a snapshot or an image is not to be pruned. */
+  /** On a snapshot or image: the time (ISO 8601) before which it must not be pruned. */
   keepUntil: 'moult:keep-until',
 } as const;
 
 /**
- * Whether an instance runs an agent through which applications use Consul. The image of such a machine reads its settings from the same tags
- * as a server's, the cluster's name among them; it is a machine of the application all the same, and of no node.
+ * Whether an instance runs a Consul client agent. It has the same tags as a server, including the cluster's name, but belongs to an
+ * application and is not a node.
  */
 export function isClientAgent(tags: readonly Tag[] | undefined): boolean {
   return tagOf(tags, 'consul-type') === 'client';

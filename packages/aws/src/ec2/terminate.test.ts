@@ -6,8 +6,8 @@ import { Ec2Machines } from './machines.js';
 const effect = { kind: 'terminate', instance: 'i-1' } as const;
 const changed = '<return>true</return>';
 
-// Safety rule: taking `atStake` out of terminate.ts makes this test and the next two fail.
-test('an instance that would take a data volume along is not ended', async () => {
+// Safety rule: terminating an instance must never delete a data volume. This test and the next two cover it.
+test('an instance that would delete a data volume is not terminated', async () => {
   const { parts, changes } = scriptedParts({
     DescribeInstances: [instanceAnswer({ data: 'true' })],
     ModifyInstanceAttribute: [changed],
@@ -20,7 +20,7 @@ test('an instance that would take a data volume along is not ended', async () =>
   expect(changes()).toEqual(['ModifyInstanceAttribute']);
 });
 
-test('when the volume may not be told to stay, the instance is not ended either', async () => {
+test('if DeleteOnTermination cannot be cleared, the instance is not terminated', async () => {
   const { parts, changes } = scriptedParts({
     DescribeInstances: [instanceAnswer({ data: 'true' })],
     ModifyInstanceAttribute: [{ code: 'UnauthorizedOperation', status: 403 }],
@@ -30,7 +30,7 @@ test('when the volume may not be told to stay, the instance is not ended either'
   expect(changes()).toEqual(['ModifyInstanceAttribute']);
 });
 
-test('it is ended once a second look shows that the volume stays', async () => {
+test('it is terminated once a second description shows that the volume is kept', async () => {
   const { parts, calls, changes } = scriptedParts({
     DescribeInstances: [instanceAnswer({ data: 'true' }), instanceAnswer({ data: 'false' })],
     ModifyInstanceAttribute: [changed],
@@ -44,7 +44,7 @@ test('it is ended once a second look shows that the volume stays', async () => {
   });
 });
 
-test('the root volume may go with its instance', async () => {
+test('the root volume may be deleted with its instance', async () => {
   const { parts, changes } = scriptedParts({
     DescribeInstances: [instanceAnswer()],
     TerminateInstances: [''],
@@ -60,33 +60,33 @@ const second = (tags: Readonly<Record<string, string>>) => ({
   ModifyInstanceAttribute: [changed],
   TerminateInstances: [''],
 });
-/** A cluster whose data volume is another one than the instance's second. */
+/** A cluster in which the instance's second volume is not the node's data volume. */
 const elsewhere = {
   ...testSite,
   nodes: testSite.nodes.map((node) => ({ ...node, volumeId: 'vol-9' })),
 };
 
-test('a second volume that the launch made of the image ends with its instance', async () => {
+test('a second volume that came from the image is deleted with its instance', async () => {
   const { parts, changes } = scriptedParts(second(launched));
   const machines = new Ec2Machines({ ...parts, site: elsewhere });
   expect(await machines.terminate(effect, testCall)).toMatchObject({ kind: 'done' });
   expect(changes()).toEqual(['TerminateInstances']);
 });
 
-// Safety rule: without the comparison of tokens in terminate.ts somebody's data would be deleted.
+// Safety rule: without comparing launch tokens, a user's own volume would be deleted.
 test.each([
   ['somebody attached', {}],
   ['another launch made', { ...launched, 'moult:token': 'launch-0' }],
   ['holds the data of a node', { ...launched, 'moult:node': 'consul-2' }],
-])('a second volume that %s is told to stay', async (_whose, tags) => {
+])('a second volume that %s is kept', async (_whose, tags) => {
   const { parts, changes } = scriptedParts(second(tags));
   const machines = new Ec2Machines({ ...parts, site: elsewhere });
   expect(await machines.terminate(effect, testCall)).toMatchObject({ kind: 'done' });
   expect(changes()).toEqual(['ModifyInstanceAttribute', 'TerminateInstances']);
 });
 
-// Safety rule: taking `foreignOwner` out of terminate.ts makes these two fail.
-test('an instance of another cluster is not ended', async () => {
+// Safety rule: only the cluster's own instances are terminated.
+test('an instance of another cluster is not terminated', async () => {
   const tags = { 'moult:environment': 'prod', 'moult:cluster': 'consul' };
   const { parts, changes } = scriptedParts({ DescribeInstances: [instanceAnswer({ tags })] });
   expect(await new Ec2Machines(parts).terminate(effect, testCall)).toEqual({
@@ -96,13 +96,13 @@ test('an instance of another cluster is not ended', async () => {
   expect(changes()).toEqual([]);
 });
 
-test('an instance whose tags are not visible yet is not ended yet', async () => {
+test('an instance whose tags are not visible yet is not terminated yet', async () => {
   const { parts, changes } = scriptedParts({ DescribeInstances: [instanceAnswer({ tags: {} })] });
   expect(await new Ec2Machines(parts).terminate(effect, testCall)).toMatchObject({ kind: 'again' });
   expect(changes()).toEqual([]);
 });
 
-test.each(['terminated', 'shutting-down'])('an instance that is %s is done with', async (state) => {
+test.each(['terminated', 'shutting-down'])('an instance that is %s needs no call', async (state) => {
   const { parts, changes } = scriptedParts({ DescribeInstances: [instanceAnswer({ state })] });
   expect(await new Ec2Machines(parts).terminate(effect, testCall)).toMatchObject({ kind: 'done' });
   expect(changes()).toEqual([]);
@@ -113,8 +113,8 @@ test('an instance that EC2 does not show yet is looked for again', async () => {
   expect(await new Ec2Machines(parts).terminate(effect, testCall)).toMatchObject({ kind: 'again' });
 });
 
-// Safety rule: without it the address is anybody's as soon as the instance has ended.
-test('in a VPC of others the address of a node is taken back before its instance ends', async () => {
+// Safety rule: otherwise any resource in the VPC could take the address once the instance is terminated.
+test('in an existing VPC, a node’s address is parked before its instance is terminated', async () => {
   const network = { publicAddresses: 'no', holders: { 'us-east-1a': 'eni-holder' } } as const;
   const { parts, calls, changes } = scriptedParts({
     DescribeInstances: [instanceAnswer({ addresses: ['10.0.0.40', '10.0.0.16'] })],
@@ -140,7 +140,7 @@ const isProtected = (stop: string) => ({
   TerminateInstances: [{ code: 'OperationNotPermitted' }],
 });
 
-test('a protected instance is not ended, and the one that has its node’s data now is protected likewise', async () => {
+test('a protected instance is not terminated, and its replacement gets the same protection', async () => {
   const DescribeVolumes = [volumeAnswer({ state: 'attached', instance: 'i-2' })];
   const { parts, calls, changes } = scriptedParts({ ...isProtected('true'), DescribeVolumes });
   expect(await new Ec2Machines(parts).terminate(effect, testCall)).toMatchObject({ kind: 'refused' });
@@ -156,7 +156,7 @@ test('a protected instance is not ended, and the one that has its node’s data 
   });
 });
 
-test('an instance that has its node’s data still protects no other', async () => {
+test('protection is not copied while the instance still has its node’s data', async () => {
   const DescribeVolumes = [volumeAnswer({ state: 'attached' })];
   const { parts, changes } = scriptedParts({ ...isProtected('false'), DescribeVolumes });
   await new Ec2Machines(parts).terminate(effect, testCall);

@@ -13,9 +13,8 @@ import { tagKeys, tagOf } from './tags.js';
 import { describeVolumes } from './volume.js';
 
 /**
- * Ends an instance of the cluster for good. Any volume that EC2 would delete with it is told to stay, but for those that its own
- * launch made of the image; and the instance is only ended when a later look shows that nothing else would go: what was asked for
- * is no proof.
+ * Terminates one of the cluster's instances. It first clears DeleteOnTermination on every additional volume, except those that came from
+ * the image, and terminates only after a new description confirms that.
  */
 export async function terminate(
   parts: Ec2Parts,
@@ -32,7 +31,7 @@ export async function terminate(
   if (stakes.length > 0) {
     await ec2.send(fenced(keep(seen.id, stakes), call, now));
     const after = atStake(await describeInstance(ec2Reads, seen.id), launched);
-    // The look may be older than the change; the run asks again.
+    // The description may predate the change, so the run retries.
     if (after.length > 0) {
       const volumes = after.map(({ volume }) => volume).join(', ');
       return { kind: 'again', because: `${volumes} would still end with ${seen.id}.` };
@@ -45,8 +44,8 @@ export async function terminate(
 }
 
 /**
- * In a VPC of others an address is anybody's once its machine has ended: what the instance still has of a node goes to the interface that
- * holds it until the next machine is there.
+ * In an existing VPC, a terminated instance's addresses become free for any resource. So a service address that it still has is moved to
+ * the holder interface until the next instance exists.
  */
 async function takeAddressBack(
   { ec2, site, now }: Ec2Parts,
@@ -64,8 +63,8 @@ async function takeAddressBack(
 type Device = InstanceFacts['data'][number];
 
 /**
- * Volumes that came with the instance, as its image says, and hold nothing that is to outlive it: they bear the token of its launch.
- * What anybody attached later does not, whatever else is on it, and a node's data volume is never among them.
+ * The disposable volumes that came from the instance's image, recognized by the launch's token tag. Volumes that were attached later lack
+ * it, and a node's data volume is never included.
  */
 async function launchedWith(
   { ec2Reads, site }: Ec2Parts,
@@ -83,7 +82,7 @@ async function launchedWith(
   return new Set(own.map(({ id }) => id));
 }
 
-/** Volumes that the end of the instance would delete and should not, or of which that is not known. */
+/** The volumes that terminating the instance would, or might, wrongly delete. */
 function atStake({ data }: InstanceFacts, launched: ReadonlySet<string>): readonly Device[] {
   return data.filter((one) => one.endsWithInstance !== 'no' && !launched.has(one.volume));
 }

@@ -22,7 +22,7 @@ const volumeSchema = z.object({
   Tags: z.array(z.object({ Key: z.string(), Value: z.string().default('') })).default([]),
 });
 
-/** A volume as EC2 describes it, read through a schema. */
+/** The validated description of an EBS volume. */
 export interface VolumeFacts {
   readonly id: string;
   readonly zone: string;
@@ -36,7 +36,7 @@ export interface VolumeFacts {
   readonly tags: readonly Tag[];
 }
 
-/** Reads one volume out of an answer of EC2. Throws an Error that names the field that is missing. */
+/** Parses one volume from an EC2 response. Throws an Error that names any missing field. */
 function parseVolume(raw: unknown): VolumeFacts {
   const parsed = volumeSchema.safeParse(raw);
   if (!parsed.success)
@@ -51,12 +51,12 @@ function parseVolume(raw: unknown): VolumeFacts {
   };
   const held = Attachments.find((one) => one.State !== 'detached');
   if (held === undefined) return { ...facts, attachment: { kind: 'free' } };
-  // "busy": the guest still has it mounted, so the detaching that was asked for has not ended.
+  // "busy" means that the volume is still mounted, so the requested detach has not finished.
   const kind = held.State === 'attached' || held.State === 'attaching' ? held.State : 'detaching';
   return { ...facts, attachment: { kind, instance: held.InstanceId } };
 }
 
-/** Every volume a description filters, all pages. */
+/** Describes all volumes that match the filters, across all pages. */
 export async function describeVolumes(
   ec2: EC2Client,
   which: Pick<DescribeVolumesCommandInput, 'Filters'>,
@@ -68,7 +68,7 @@ export async function describeVolumes(
   return found;
 }
 
-/** One volume, by a filter: an unknown id is then no error but nothing. Rejects with `InvalidVolume.NotFound`. */
+/** Describes one volume. Rejects with `InvalidVolume.NotFound` if it is not visible. */
 export async function describeVolume(ec2: EC2Client, id: string): Promise<VolumeFacts> {
   const [one] = await describeVolumes(ec2, { Filters: [{ Name: 'volume-id', Values: [id] }] });
   if (one !== undefined) return one;

@@ -8,7 +8,7 @@ const main = (route: object): VpcRoutes['tables'] => [
 ];
 const none = new Set<string>();
 
-test('a gateway to the internet serves machines with a public address alone, and a NAT gateway all', () => {
+test('an internet gateway serves only instances with a public address, and a NAT gateway serves all', () => {
   const internet = { tables: main({ GatewayId: 'igw-1' }), endpoints: none };
   expect(subnetRoute(internet, 'subnet-1', machines)).toEqual({ kind: 'none', missing: ['ec2', 'ssm'] });
   expect(subnetRoute(internet, 'subnet-1', { ...machines, publicAddress: 'yes' })).toEqual({
@@ -25,7 +25,7 @@ test.each([
   ['a virtual private gateway', { GatewayId: 'vgw-1' }, 'vgw-1'],
   ['an instance', { InstanceId: 'i-1' }, 'i-1'],
   ['what EC2 will have next year', {}, 'another network'],
-])('a default route to %s is a way', (_, route, says) => {
+])('a default route to %s counts', (_, route, says) => {
   const ways = { tables: main(route), endpoints: none };
   expect(subnetRoute(ways, 'subnet-1', machines)).toEqual({
     kind: 'way',
@@ -33,7 +33,7 @@ test.each([
   });
 });
 
-test('a route to a part of other networks may lead to endpoints there; one inside the VPC or to S3 does not', () => {
+test('a route to another network may reach endpoints there; one inside the VPC or to S3 does not', () => {
   const inside = [
     { DestinationCidrBlock: '10.0.0.0/16', GatewayId: 'local' },
     { DestinationPrefixListId: 'pl-1', GatewayId: 'vpce-1' },
@@ -50,14 +50,14 @@ test('a route to a part of other networks may lead to endpoints there; one insid
   expect(from([...inside, central])).toEqual({ kind: 'none', missing, through: 'tgw-1' });
 });
 
-// Safety rule: without it an endpoint of S3 passes for a way to the secrets.
+// Safety rule: otherwise an S3 endpoint would count as access to SSM.
 test('an endpoint counts for its own service only', () => {
   const ways = { tables: [], endpoints: new Set(['s3', 'ssm']) };
   expect(subnetRoute(ways, 'subnet-1', machines)).toEqual({ kind: 'none', missing: ['ec2'] });
   expect(subnetRoute(ways, 'subnet-1', { ...machines, call: ['ssm'] })).toMatchObject({ kind: 'way' });
 });
 
-test('endpoints are known by their services; one without private DNS, or that is not there yet, is none', async () => {
+test('endpoints are matched by service; one without private DNS or not yet available does not count', async () => {
   const endpoint = (service: string, state = 'available', dns = 'true') =>
     `<item><serviceName>com.amazonaws.eu-central-1.${service}</serviceName><vpcEndpointType>Interface</vpcEndpointType>
     <state>${state}</state><privateDnsEnabled>${dns}</privateDnsEnabled></item>`;
@@ -76,7 +76,7 @@ test('endpoints are known by their services; one without private DNS, or that is
   expect(subnetRoute(ways, 'subnet-1', machines)).toEqual({ kind: 'none', missing: ['ec2'] });
 });
 
-test('who may not list endpoints takes any for the right one', async () => {
+test('if endpoints cannot be listed, any endpoint is assumed to be the right one', async () => {
   const item = '<item><description>VPC Endpoint Interface vpce-1</description></item>';
   const { ec2 } = scriptedEc2({
     DescribeRouteTables: ['<routeTableSet/>'],
@@ -89,7 +89,7 @@ test('who may not list endpoints takes any for the right one', async () => {
   });
 });
 
-test('an endpoint without private DNS may be reached by names of the owner’s own', () => {
+test('an endpoint without private DNS may be reachable through the owner’s own DNS records', () => {
   const ways = { tables: [], endpoints: new Set(['ssm']), nameless: new Set(['ec2']) };
   const through = 'endpoints without private DNS';
   expect(subnetRoute(ways, 'subnet-1', machines)).toEqual({ kind: 'none', missing: ['ec2'], through });

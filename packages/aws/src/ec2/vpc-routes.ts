@@ -9,24 +9,24 @@ import {
 } from '@aws-sdk/client-ec2';
 import { ifReadable } from './instance-settings.js';
 
-/** A service of AWS that machines call when they start: `ssm` for their secrets, `ec2` for their peers. */
+/** An AWS API that instances call at boot: `ssm` for their secrets, `ec2` for their peers. */
 export type CalledService = 'ec2' | 'ssm';
 
-/** What of a VPC leads to AWS. */
+/** A VPC's route tables and endpoints, which determine its access to AWS APIs. */
 export interface VpcRoutes {
   readonly tables: readonly RouteTable[];
   /**
-   * Services that have an endpoint in the VPC. Where endpoints may not be listed, `one` says whether there is any, whatever it is for:
-   * then it is taken for the right one.
+   * The services that have a VPC endpoint. If listing endpoints is denied, `one` describes any endpoint interface that exists, which is
+   * then assumed to be the right one.
    */
   readonly endpoints: ReadonlySet<string> | { readonly one: string | null };
-  /** Services with an endpoint that has no private DNS: only names that somebody has made themselves lead there. */
+  /** The services whose endpoint has no private DNS, and is reachable only through the owner's own DNS records. */
   readonly nameless?: ReadonlySet<string>;
 }
 
 /**
- * Where a subnet leads, or the services that nothing is known to lead to. `through`: what may lead there, because another network or
- * names of the owner's own have endpoints.
+ * A subnet's route to AWS APIs, or the APIs without a known route. `through` names something that might still provide one, such as another
+ * network or custom DNS.
  */
 export type SubnetRoute =
   | { readonly kind: 'way'; readonly says: string }
@@ -42,7 +42,7 @@ export async function readVpcRoutes(ec2: EC2Client, vpc: string): Promise<VpcRou
   return { tables, ...(found ?? { endpoints: { one: await anyEndpoint(ec2, vpc) } }) };
 }
 
-/** Services by the last part of their names: `com.amazonaws.eu-central-1.ssm`. */
+/** The services that have endpoints, by the last part of a name such as `com.amazonaws.eu-central-1.ssm`. */
 async function endpointsOf(
   ec2: EC2Client,
   vpc: string,
@@ -54,7 +54,7 @@ async function endpointsOf(
   const usable = found.filter(
     ({ State, VpcEndpointType }) => State?.toLowerCase() === 'available' && VpcEndpointType === 'Interface',
   );
-  // Without private DNS the usual name of the service still leads out of the VPC.
+  // Without private DNS, the service's usual host name still resolves to a public address.
   const services = (dns: 'named' | 'nameless'): ReadonlySet<string> =>
     new Set(
       usable
@@ -73,8 +73,8 @@ async function anyEndpoint(ec2: EC2Client, vpc: string): Promise<string | null> 
 }
 
 /**
- * Where machines in a subnet reach services of AWS. An internet gateway serves machines with a public address only; whatever else a
- * default route leads to serves all. Pure.
+ * Determines how instances in a subnet reach AWS APIs. An internet gateway serves only instances with a public address; any other default
+ * route is assumed to serve all. Pure.
  */
 export function subnetRoute(
   ways: VpcRoutes,
@@ -105,14 +105,14 @@ function endpointsFor(
     : { kind: 'none', missing };
 }
 
-/** Where a default route leads, whatever that is; undefined for an internet gateway that does not serve these machines. */
+/** A route's target; undefined for an internet gateway if the instances have no public address. */
 function targetOf(route: Route, publicAddress: 'yes' | 'no'): string | undefined {
   if (route.GatewayId?.startsWith('igw-') === true && publicAddress === 'no') return undefined;
   const known = targets.map((key) => route[key]).find((target) => target !== undefined);
   return known ?? 'another network';
 }
 
-/** EC2 names an instance beside its network interface. */
+/** The target fields of a route, in order of precedence. EC2 reports both the interface and the instance of an appliance. */
 const targets = [
   'GatewayId',
   'NatGatewayId',
@@ -125,7 +125,10 @@ const targets = [
   'InstanceId',
 ] as const;
 
-/** What leads to a part of other networks, where endpoints for all VPCs of a company may be. Those of S3 and DynamoDB are routes, too. */
+/**
+ * The target of a route to another network, which may host a company's shared endpoints. Routes to S3 and DynamoDB gateway endpoints are
+ * excluded.
+ */
 function otherNetwork(routes: readonly Route[], publicAddress: 'yes' | 'no'): string | undefined {
   return routes
     .filter(({ GatewayId, DestinationIpv6CidrBlock }) => {
@@ -136,7 +139,7 @@ function otherNetwork(routes: readonly Route[], publicAddress: 'yes' | 'no'): st
     .find((target) => target !== undefined);
 }
 
-/** The table of a subnet is the one that it is associated with, else the main one of its VPC. */
+/** A subnet's route table: the associated one, or else the VPC's main one. */
 function tableOf(tables: readonly RouteTable[], subnet: string): RouteTable | undefined {
   return (
     tables.find(({ Associations = [] }) => Associations.some(({ SubnetId }) => SubnetId === subnet)) ??

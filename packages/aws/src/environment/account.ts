@@ -1,13 +1,13 @@
 import { GetCallerIdentityCommand, type STSClient } from '@aws-sdk/client-sts';
 
-/** Whose credentials these are. */
+/** The account and principal of the credentials in use. */
 export interface CallerIdentity {
-  /** Twelve digits. */
+  /** The twelve-digit account id. */
   readonly account: string;
   readonly arn: string;
 }
 
-/** Asks AWS who is calling: the first call of a command, so that bad credentials are said before anything is done. */
+/** Calls STS GetCallerIdentity. Commands do this first, so that bad credentials are reported before anything is changed. */
 export async function callerIdentity(sts: STSClient): Promise<CallerIdentity> {
   const { Account: account = '', Arn: arn = '' } = await sts.send(new GetCallerIdentityCommand({}));
   return { account, arn };

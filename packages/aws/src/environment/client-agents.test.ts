@@ -8,7 +8,7 @@ import { listResources } from './resources.js';
 
 const tags = { 'moult:environment': 'test', 'moult:cluster': 'consul', 'moult:node': 'app-1' };
 
-/** An account with one instance, which has the cluster's tags, and no more. */
+/** An account whose only resource is an instance with the cluster's tags. */
 const accountWith = (type: 'client' | 'server', more: Readonly<Record<string, string>> = {}) => {
   const instance = instanceAnswer({ tags: { ...tags, ...more, 'consul-type': type } });
   const card = `<networkInterfaceSet><item><networkInterfaceId>eni-1</networkInterfaceId>
@@ -24,8 +24,8 @@ const accountWith = (type: 'client' | 'server', more: Readonly<Record<string, st
 
 const ids = (found: readonly { readonly id: string }[]): readonly string[] => found.map(({ id }) => id);
 
-// Safety rule: a machine of an application would be replaced as a node, or ended with the cluster.
-test('a machine whose agent is for an application is no node, whatever tags it has', async () => {
+// Safety rule: otherwise an application's instance would be replaced as a node, or terminated with the cluster.
+test('an instance with a client agent is not a node, whatever its tags', async () => {
   const [member, application] = [accountWith('server'), accountWith('client')];
   expect(ids(await clusterInstances(member, testSite))).toEqual(['i-1']);
   expect(ids(await clusterInstances(application, testSite))).toEqual([]);
@@ -35,7 +35,7 @@ test('a machine whose agent is for an application is no node, whatever tags it h
   expect(ids(await listResources(application, 'test'))).toEqual([]);
 });
 
-test('it keeps the VPC of its cluster in use, and is named before that is destroyed', async () => {
+test('it keeps its cluster’s VPC in use, and is reported before that is destroyed', async () => {
   const owner = { ...testSite, own: new Set<string>() };
   expect(await foreignResourcesInVpc(accountWith('server'), 'vpc-1', owner)).toEqual([]);
   expect(await foreignResourcesInVpc(accountWith('client'), 'vpc-1', owner)).toEqual([
@@ -43,7 +43,7 @@ test('it keeps the VPC of its cluster in use, and is named before that is destro
   ]);
 });
 
-test('one that was made for a while may be swept', async () => {
+test('a temporary one may be swept', async () => {
   const ec2 = accountWith('client', { 'moult:expires': '2026-01-01T00:00:00Z' });
   expect(ids(await listResources(ec2, 'test'))).toEqual(['i-1']);
 });

@@ -3,14 +3,14 @@ import { ownerFilters } from '../ec2/cluster.js';
 import { describeInstances, type InstanceFacts } from '../ec2/instance.js';
 import { isClientAgent, tagKeys, tagOf } from '../ec2/tags.js';
 
-/** An instance of a cluster, with what its tags say of it. */
+/** An instance of a cluster, with the node and template version from its tags. */
 export interface ClusterInstance extends InstanceFacts {
   readonly node: string | undefined;
-  /** Version of the launch template it came from; 0 when nobody knows. */
+  /** The launch template version that it came from; 0 if unknown. */
   readonly templateVersion: number;
 }
 
-/** Every instance of a cluster that has not ended; machines of applications with a client agent are none of them. */
+/** A cluster's instances that are not terminated, excluding application instances with a client agent. */
 export async function clusterInstances(
   ec2: EC2Client,
   of: { readonly environment: string; readonly cluster: string },

@@ -12,7 +12,7 @@ import { ifReadable } from '../ec2/instance-settings.js';
 import { isClientAgent, tagKeys, tagOf } from '../ec2/tags.js';
 import { interfaceName } from './subnets.js';
 
-/** Whose a VPC is, and what is known to be its cluster's own whatever tags it has lost. */
+/** The cluster that owns a VPC. `own` has the ids of resources that belong to it even if they have lost their tags. */
 export interface VpcOwner {
   readonly environment: string;
   readonly cluster: string;
@@ -20,9 +20,8 @@ export interface VpcOwner {
 }
 
 /**
- * What others have put into the VPC of a cluster, a name each: while it is there, AWS deletes neither its subnet nor the VPC. What may
- * not be listed is left out.
- * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DeleteVpc.html
+ * Names the resources in a cluster's VPC that do not belong to the cluster, and that block deleting its subnets or the VPC. Resources that
+ * cannot be listed are omitted. https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DeleteVpc.html
  */
 export async function foreignResourcesInVpc(
   ec2: EC2Client,
@@ -38,9 +37,8 @@ export async function foreignResourcesInVpc(
 }
 
 /**
- * What others use of a cluster's security groups, a name each: AWS deletes no group that an interface has, or that a rule of another
- * group names. What may not be listed is left out.
- * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DeleteSecurityGroup.html
+ * Names the foreign interfaces and groups that use a cluster's security groups, which blocks deleting them. Resources that cannot be listed
+ * are omitted. https://docs.aws.amazon.com/AWSEC2/latest/APIReference/API_DeleteSecurityGroup.html
  */
 export async function foreignUsersOfGroups(
   ec2: EC2Client,
@@ -58,7 +56,7 @@ export async function foreignUsersOfGroups(
 }
 
 async function interfaces(ec2: EC2Client, which: Inside, owner: VpcOwner): Promise<readonly string[]> {
-  // Those that are ending too: their interfaces are shown until they have ended.
+  // Include terminating instances, whose interfaces are listed until they are gone.
   const instances = await describeInstances(ec2, { Filters: ownerFilters(owner) });
   const members = instances.filter(({ tags }) => !isClientAgent(tags));
   const machines = new Set(members.map(({ id }) => id));
@@ -68,7 +66,7 @@ async function interfaces(ec2: EC2Client, which: Inside, owner: VpcOwner): Promi
   return names;
 }
 
-/** Whether an interface goes with the cluster's machines: somebody may have attached one that outlives them. */
+/** Whether an interface is deleted along with the cluster. A manually attached one may outlive its instance. */
 function endsWith(
   { Attachment, TagSet }: NetworkInterface,
   machines: ReadonlySet<string>,
@@ -87,7 +85,7 @@ async function subnets(ec2: EC2Client, vpc: string, owner: VpcOwner): Promise<re
   return names;
 }
 
-/** The default one goes with its VPC. */
+/** Names the foreign security groups. The default group is deleted with its VPC. */
 async function securityGroups(ec2: EC2Client, which: Inside, owner: VpcOwner): Promise<readonly string[]> {
   const names: string[] = [];
   for await (const { SecurityGroups = [] } of paginateDescribeSecurityGroups({ client: ec2 }, which))

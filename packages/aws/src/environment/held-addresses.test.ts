@@ -22,7 +22,7 @@ const withHolder = (tags: Readonly<Record<string, string>>) =>
 const over = (answer: string) =>
   scriptedEc2({ DescribeNetworkInterfaces: [answer], AssignPrivateIpAddresses: [''] });
 
-test('an address that nobody has is held, and taken from nobody', async () => {
+test('a free address is held, without reassignment', async () => {
   const { ec2, calls } = over('<networkInterfaceSet/>');
   expect(await holdAddresses(ec2, site)).toEqual([]);
   const sent = Object.fromEntries(calls[1] ?? []);
@@ -30,14 +30,14 @@ test('an address that nobody has is held, and taken from nobody', async () => {
   expect(sent).not.toHaveProperty('AllowReassignment');
 });
 
-test('an address that a machine of the cluster has stays there', async () => {
+test('an address on one of the cluster’s instances stays there', async () => {
   const { ec2, changes } = over(withHolder(ours));
   expect(await holdAddresses(ec2, site)).toEqual([]);
   expect(changes()).toEqual([]);
 });
 
-// Safety rule: without the comparison of tags somebody's machine would lose its address.
-test('an address that somebody else has is left there, and told with its name', async () => {
+// Safety rule: without comparing tags, an unrelated instance would lose its address.
+test('an address on a foreign interface is left there, and the interface is named', async () => {
   const { ec2, changes } = over(withHolder({ Name: 'theirs' }));
   expect(await holdAddresses(ec2, site)).toEqual([
     { node: 'consul-1', address: '10.0.0.16', by: 'network interface eni-9 (of instance i-9)' },
@@ -64,7 +64,7 @@ const three: ClusterSite = {
   network: { publicAddresses: 'no', holders: { a: 'eni-a', b: 'eni-b' } },
 };
 
-/** An address that an interface of the cluster has, unless it is said to be of somebody else. */
+/** An address in use, by default on one of the cluster's interfaces. */
 const use = (address: string, subnet: string, more: Partial<AddressUse> = {}): AddressUse => ({
   address,
   subnet,
@@ -95,9 +95,9 @@ test('free ones go to the interface of their zone, in one call for each', () => 
   });
 });
 
-// Safety rule: both tags say whose an address is; another cluster of the same environment is somebody else.
+// Safety rule: both tags determine ownership; another cluster in the same environment is foreign.
 test.each([{ environment: 'other' }, { cluster: 'etcd' }, { environment: undefined, cluster: undefined }])(
-  'an address of $environment/$cluster is taken, and goes to nobody',
+  'an address of $environment/$cluster is reported as taken, and is not moved',
   (whose) => {
     const [first, second, third] = all;
     expect(judgeAddresses(three, [first, { ...second, ...whose }, third])).toEqual({
@@ -113,6 +113,6 @@ test('the same address in another subnet is another one', () => {
   expect([free, taken]).toEqual([new Map([['eni-a', ['10.0.0.16']]]), []]);
 });
 
-test('where the cluster has its own VPC, nobody else could have them', () => {
+test('in the cluster’s own VPC, no address needs to be held', () => {
   expect(judgeAddresses({ ...testSite, nodes: three.nodes }, [])).toEqual({ free: new Map(), taken: [] });
 });

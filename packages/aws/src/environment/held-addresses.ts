@@ -2,22 +2,22 @@ import { AssignPrivateIpAddressesCommand, type EC2Client } from '@aws-sdk/client
 import type { ClusterSite } from '../ec2/cluster.js';
 import { addressesIn, type AddressUse } from './subnets.js';
 
-/** A service address that somebody else has. */
+/** A service address that is in use by a foreign network interface. */
 export interface AddressTaken {
   readonly node: string;
   readonly address: string;
-  /** The interface that has it, in words. */
+  /** A description of that interface. */
   readonly by: string;
 }
 
-/** What is to be done about the service addresses of a cluster. */
+/** The service addresses of a cluster that are free or taken by others. */
 export interface AddressesSeen {
-  /** Addresses that nobody has, by the interface that is to hold them. */
+  /** The unused addresses, by the interface that should hold them. */
   readonly free: ReadonlyMap<string, readonly string[]>;
   readonly taken: readonly AddressTaken[];
 }
 
-/** Judges who has the service addresses of a cluster in a VPC of others: its machines, its own interfaces, or somebody else. Pure. */
+/** Classifies the service addresses of a cluster in an existing VPC: free, in use by the cluster, or taken by others. Pure. */
 export function judgeAddresses(site: ClusterSite, uses: readonly AddressUse[]): AddressesSeen {
   const free = new Map<string, string[]>();
   const taken: AddressTaken[] = [];
@@ -34,8 +34,8 @@ export function judgeAddresses(site: ClusterSite, uses: readonly AddressUse[]): 
 }
 
 /**
- * Gives the service addresses that nobody has to the interfaces that hold them. An address that somebody else has is left there, and told.
- * Rejects with EC2's error, also when somebody was faster.
+ * Assigns the free service addresses to their holder interfaces, and returns those that others have taken. Rejects with EC2's error, also
+ * if an address is taken concurrently.
  */
 export async function holdAddresses(ec2: EC2Client, site: ClusterSite): Promise<readonly AddressTaken[]> {
   const subnets = [...new Set(site.nodes.map(({ subnetId }) => subnetId))];

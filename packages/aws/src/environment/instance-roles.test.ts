@@ -2,7 +2,7 @@ import { IAMClient } from '@aws-sdk/client-iam';
 import { expect, test } from 'vitest';
 import { listInstanceRoles, removeInstanceProfile, removeInstanceRole } from './instance-roles.js';
 
-/** An account with one profile that holds these roles, or with none (null); remembers what was sent. */
+/** An account with one instance profile that has these roles, or without a profile (null). It records the calls. */
 function account(roles: readonly string[] | null): { readonly iam: IAMClient; readonly sent: string[] } {
   const sent: string[] = [];
   const send = (command: object): Promise<object> => {
@@ -22,13 +22,13 @@ test.each<[string, readonly string[] | null, readonly string[]]>([
   ['whole', ['dev-consul'], ['RemoveRoleFromInstanceProfile', 'DeleteInstanceProfile']],
   ['half made', [], ['DeleteInstanceProfile']],
   ['not there', null, ['DeleteInstanceProfile']],
-])('a profile that is %s is asked for nothing that it does not have', async (_, roles, changes) => {
+])('removing a profile that is %s makes no unnecessary call', async (_, roles, changes) => {
   const { iam, sent } = account(roles);
   await removeInstanceProfile(iam, 'dev-consul');
   expect(sent).toEqual(changes);
 });
 
-/** An account as IAM tells of it: its lists name roles and profiles, and leave their tags out. */
+/** An account whose listings of roles and profiles omit the tags, as IAM's do. */
 function listing(roles: readonly string[], profiles: readonly string[]): IAMClient {
   const expires = [{ Key: 'moult:expires', Value: '2026-01-01T00:00:00Z' }];
   const Path = '/moult/test-1/consul/';
@@ -41,7 +41,7 @@ function listing(roles: readonly string[], profiles: readonly string[]): IAMClie
     GetInstanceProfileCommand: { InstanceProfile: { Tags: expires } },
   };
   const iam = new IAMClient({ region: 'us-east-1' });
-  // Whoever pages through a list wants a client of the very class.
+  // The SDK's paginators require an instance of the client class.
   iam.send = (command: object) => Promise.resolve(answers[command.constructor.name] ?? {});
   return iam;
 }
@@ -50,7 +50,7 @@ test.each<[string, readonly string[], readonly string[]]>([
   ['both', ['test-1-consul'], ['test-1-consul']],
   ['a role without its profile', ['test-1-consul'], []],
   ['a profile without its role', [], ['test-1-consul']],
-])('of %s the end is known, so that a sweep finds it', async (_, roles, profiles) => {
+])('the expiry of %s is read, so that a sweep finds it', async (_, roles, profiles) => {
   expect(await listInstanceRoles(listing(roles, profiles))).toEqual([
     {
       name: 'test-1-consul',
@@ -72,7 +72,7 @@ test.each([
     'us-gov-west-1',
   ],
   ['nothing', '/moult/prod/consul/', undefined, null],
-])('in which region a role is used is said by %s', async (_, Path, Resource, region) => {
+])('a role’s region is read from %s', async (_, Path, Resource, region) => {
   const iam = new IAMClient({ region: 'us-east-1' });
   const answers: Readonly<Record<string, object>> = {
     ListRolesCommand: { Roles: [{ RoleName: 'prod-consul', Path }] },
@@ -84,7 +84,7 @@ test.each([
   expect(await listInstanceRoles(iam)).toMatchObject([{ name: 'prod-consul', region }]);
 });
 
-test('what others have attached to a role is taken off before it is deleted', async () => {
+test('policies that others have attached are detached before a role is deleted', async () => {
   const sent: string[] = [];
   const iam = new IAMClient({ region: 'us-east-1' });
   iam.send = (command: object) => {

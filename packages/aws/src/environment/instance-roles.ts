@@ -17,23 +17,23 @@ import {
 } from '@aws-sdk/client-iam';
 import { tagKeys } from '../ec2/tags.js';
 
-/** The role and the instance profile of one cluster; both bear one name, below a path that says whose they are. */
+/** A cluster's IAM role and instance profile. They share a name, and their path identifies the cluster. */
 export interface InstanceRoleFound {
   readonly name: string;
   readonly environment: string;
   readonly cluster: string;
-  /** Where its cluster lives: IAM is one for all regions. Null when neither its path nor its policy says so. */
+  /** The cluster's region, since IAM is global. Null if neither the path nor the policy reveals it. */
   readonly region: string | null;
   readonly expires: string | undefined;
 }
 
-/** Where the roles of clusters live: IAM finds by path, and not by tag. */
+/** The IAM path of all cluster roles, because IAM lists by path and not by tag. */
 const rolePath = '/moult/';
 
 /**
- * Every role or profile of a cluster; a killed run may have left one without the other. Lists of IAM leave the tags out
- * (https://docs.aws.amazon.com/IAM/latest/APIReference/API_ListInstanceProfiles.html), so each is asked for its own: one
- * whose end nobody reads would never be swept.
+ * Lists the roles and instance profiles of all clusters; a killed run may have left one without the other. IAM listings omit tags
+ * (https://docs.aws.amazon.com/IAM/latest/APIReference/API_ListInstanceProfiles.html), so each is read separately for the expiry that
+ * `sweep` needs.
  */
 export async function listInstanceRoles(iam: IAMClient): Promise<readonly InstanceRoleFound[]> {
   const found = new Map<string, InstanceRoleFound>();
@@ -49,7 +49,7 @@ export async function listInstanceRoles(iam: IAMClient): Promise<readonly Instan
   }
   for await (const { InstanceProfiles = [] } of paginateListInstanceProfiles({ client: iam }, below)) {
     for (const { InstanceProfileName = '', Path } of InstanceProfiles) {
-      // A role of the same name has the same tags, and was asked.
+      // A role with the same name has the same tags, and has already been read.
       if (found.has(InstanceProfileName)) continue;
       const tags = await tagsOfProfile(iam, InstanceProfileName);
       found.set(InstanceProfileName, roleFound(InstanceProfileName, Path, tags));
@@ -58,7 +58,7 @@ export async function listInstanceRoles(iam: IAMClient): Promise<readonly Instan
   return [...found.values()];
 }
 
-/** One that is gone since the list was read has no tags. */
+/** A profile's tags; empty if it has been deleted since it was listed. */
 async function tagsOfProfile(iam: IAMClient, InstanceProfileName: string): Promise<readonly Tag[]> {
   const tags: Tag[] = [];
   const read = async (): Promise<void> => {
@@ -72,8 +72,8 @@ async function tagsOfProfile(iam: IAMClient, InstanceProfileName: string): Promi
 const below = { PathPrefix: rolePath };
 
 /**
- * The region of a role whose path does not name it, by the parameters that its own policy lets it read. Null when there is no
- * such policy, or nobody may read it.
+ * Derives a role's region from the SSM parameter ARNs in its inline policy, for paths without one. Null if the policy is missing or
+ * unreadable.
  */
 async function regionByPolicy(iam: IAMClient, name: string): Promise<string | null> {
   try {
@@ -85,7 +85,7 @@ async function regionByPolicy(iam: IAMClient, name: string): Promise<string | nu
   }
 }
 
-/** `/moult/prod/consul/eu-central-1/` belongs to the cluster consul of prod there; older ones do not say where. */
+/** Parses a role's path, such as `/moult/prod/consul/eu-central-1/`. Older paths have no region. */
 function roleFound(name: string, path = '', tags: readonly Tag[] = []): InstanceRoleFound {
   const [, , environment = '', cluster = '', region = ''] = path.split('/');
   return {
@@ -97,7 +97,7 @@ function roleFound(name: string, path = '', tags: readonly Tag[] = []): Instance
   };
 }
 
-/** Takes off a role what others have attached to it: with that IAM lets nobody delete it. */
+/** Detaches a role's managed policies, because IAM refuses to delete a role that has any. */
 export async function detachPolicies(iam: IAMClient, RoleName: string): Promise<void> {
   const detach = async (): Promise<void> => {
     for await (const page of paginateListAttachedRolePolicies({ client: iam }, { RoleName })) {
@@ -108,7 +108,7 @@ export async function detachPolicies(iam: IAMClient, RoleName: string): Promise<
   await unlessGone(detach());
 }
 
-/** Removes profile, policies and role of one name; what is gone already is no error. */
+/** Deletes the instance profile, policies and role with this name. Idempotent. */
 export async function removeInstanceRole(iam: IAMClient, name: string): Promise<void> {
   await removeInstanceProfile(iam, name);
   await detachPolicies(iam, name);
@@ -116,7 +116,7 @@ export async function removeInstanceRole(iam: IAMClient, name: string): Promise<
   await unlessGone(iam.send(new DeleteRoleCommand({ RoleName: name })));
 }
 
-/** Removes the profile alone; its role stays. One that was half made holds no role yet. */
+/** Deletes only the instance profile, and keeps its role. A partly created profile may have no role. */
 export async function removeInstanceProfile(iam: IAMClient, name: string): Promise<void> {
   for (const RoleName of await rolesIn(iam, name)) {
     const ids = { InstanceProfileName: name, RoleName };

@@ -6,7 +6,7 @@ import {
 } from '@aws-sdk/client-ec2';
 import { toTags } from '../ec2/tags.js';
 
-/** A key pair of EC2; its public key as one `authorized_keys` line where EC2 tells it. */
+/** An EC2 key pair, with its public key as an `authorized_keys` line if EC2 reports it. */
 export interface KeyPairFound {
   readonly name: string;
   readonly publicKey: string | null;
@@ -24,7 +24,7 @@ export async function findKeyPair(ec2: EC2Client, name: string): Promise<KeyPair
   }
 }
 
-/** Gives EC2 a public key under a name, tagged with its owner. */
+/** Imports a public key as a tagged EC2 key pair. */
 export async function importKeyPair(
   ec2: EC2Client,
   key: { readonly name: string; readonly publicKey: string; readonly tags: Readonly<Record<string, string>> },
@@ -33,7 +33,7 @@ export async function importKeyPair(
     new ImportKeyPairCommand({
       KeyName: key.name,
       PublicKeyMaterial: Buffer.from(key.publicKey),
-      // EC2 takes no list of tags that is empty.
+      // EC2 rejects an empty list of tags.
       ...(Object.keys(key.tags).length === 0
         ? {}
         : { TagSpecifications: [{ ResourceType: 'key-pair', Tags: toTags(key.tags) }] }),
@@ -41,7 +41,7 @@ export async function importKeyPair(
   );
 }
 
-/** Removes a key pair; one that is gone already is no error, to EC2 either. */
+/** Deletes a key pair. Idempotent. */
 export async function deleteKeyPair(ec2: EC2Client, name: string): Promise<void> {
   await ec2.send(new DeleteKeyPairCommand({ KeyName: name }));
 }

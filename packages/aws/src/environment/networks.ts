@@ -1,16 +1,16 @@
 import { DescribeAvailabilityZonesCommand, paginateDescribeVpcs, type EC2Client } from '@aws-sdk/client-ec2';
 import { tagKeys, tagOf } from '../ec2/tags.js';
 
-/** A VPC and whose it is, as far as its tags say. */
+/** A VPC, and the cluster that its tags name. */
 export interface VpcFound {
   readonly id: string;
-  /** Every block of it, `10.77.0.0/16`. */
+  /** All its CIDR blocks, such as `10.77.0.0/16`. */
   readonly blocks: readonly string[];
   /** The account that owns it, which differs for a shared VPC. */
   readonly owner?: string | undefined;
   readonly environment: string | undefined;
   readonly cluster: string | undefined;
-  /** ISO 8601; absent on what is to last. */
+  /** The expiry (ISO 8601) of a temporary environment. */
   readonly expires: string | undefined;
 }
 
@@ -33,7 +33,7 @@ export async function listVpcs(ec2: EC2Client): Promise<readonly VpcFound[]> {
   return found;
 }
 
-/** Zones that take new instances, sorted. */
+/** The region's available availability zones, sorted. */
 export async function availableZones(ec2: EC2Client): Promise<readonly string[]> {
   const Filters = [
     { Name: 'state', Values: ['available'] },

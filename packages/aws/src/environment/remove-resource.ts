@@ -28,15 +28,15 @@ import { describeInstances } from '../ec2/instance.js';
 import { deleteKeyPair } from './key-pairs.js';
 import type { Resource, ResourceKind } from './resources.js';
 
-/** What holds a thing is being removed too; an instance takes a minute to end, and EC2 shows it later still. */
+/** Dependent resources may still be being deleted: an instance takes a minute to terminate, and EC2 reports that later still. */
 const patience = { everyMs: 1_000, deadlineMs: 180_000 };
 
 /** An interface endpoint takes minutes to delete. This is the timeout of Terraform's provider (ms). */
 const endpointMs = 600_000;
 
 /**
- * Removes one thing and waits until EC2 has done it. Gone already is done. Rejects with `DeadlinePassed`, which names the
- * thing and what EC2 said last, or with an error that no waiting cures.
+ * Deletes a resource and waits until it is gone. Idempotent. Rejects with a permanent error, or with `DeadlinePassed`, which names the
+ * resource and EC2's last response.
  */
 export async function removeResource(
   ec2: EC2Client,
@@ -85,7 +85,7 @@ function isNotFound(error: unknown): boolean {
   return error instanceof Error && /NotFound/.test(error.name);
 }
 
-/** Asks for the removal; false while it is under way. */
+/** Requests a deletion, and resolves to false while it is in progress. */
 type Remover = (ec2: EC2Client, id: string) => Promise<boolean>;
 
 const removers: Readonly<Record<ResourceKind, Remover>> = {
@@ -149,7 +149,7 @@ async function removeEndpoint(ec2: EC2Client, id: string): Promise<boolean> {
   }
 }
 
-/** A removal of one call. */
+/** A remover for resources that are deleted by a single call. */
 function sent(remove: (ec2: EC2Client, id: string) => Promise<unknown>): Remover {
   return async (ec2, id) => {
     await remove(ec2, id);

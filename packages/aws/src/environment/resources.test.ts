@@ -8,10 +8,10 @@ const volumeOf = (environment: string) => ({
   Tags: [{ Key: tagKeys.environment, Value: environment }],
 });
 
-// Safety rule: a sweep removes what is listed for the name that it found in a tag.
-test('an environment whose tag says "*" has its own things, and not those of every other', async () => {
+// Safety rule: a sweep deletes everything that is listed for an environment name taken from a tag.
+test('an environment named "*" lists only its own resources', async () => {
   const ec2 = new EC2Client({ region: 'eu-west-1' });
-  // What EC2 answers to a filter with that value.
+  // EC2 treats that filter value as a wildcard, and returns everything.
   const all = { Volumes: [volumeOf('prod'), volumeOf('*')] };
   vi.spyOn(ec2, 'send').mockImplementation(() => Promise.resolve(all) as never);
   expect((await listResources(ec2, '*')).map(({ id }) => id)).toEqual(['vol-of-*']);

@@ -19,7 +19,7 @@ import {
 import { ownerFilters } from '../ec2/cluster.js';
 import { isClientAgent, tagKeys, tagOf } from '../ec2/tags.js';
 
-/** Kinds of things of EC2 that an environment is made of, in an order in which they can be removed. */
+/** The kinds of EC2 resource in an environment, in an order in which they can be deleted. */
 export const resourceKinds = [
   'instance',
   'network-interface',
@@ -37,13 +37,13 @@ export const resourceKinds = [
 /** One of {@link resourceKinds}. */
 export type ResourceKind = (typeof resourceKinds)[number];
 
-/** A thing that carries the tags of an environment. */
+/** A resource that has an environment's tags. */
 export interface Resource {
   readonly kind: ResourceKind;
   readonly id: string;
   readonly environment: string;
   readonly cluster: string | undefined;
-  /** ISO 8601; absent on what is to last. */
+  /** The expiry (ISO 8601) of a temporary environment. */
   readonly expires: string | undefined;
   readonly node: string | undefined;
   /** On a security group: the IDs of the VPC endpoints that are removed with it. */
@@ -52,13 +52,13 @@ export interface Resource {
   readonly backup?: true;
   /** On a volume: whether it holds data. */
   readonly initialised: boolean;
-  /** On a data volume: the VPC block its node lives in. */
+  /** On a data volume: the CIDR block of its node's VPC. */
   readonly block: string | undefined;
-  /** The same of a cluster in a VPC of others: where its node lives, and under which address. */
+  /** On a data volume of a cluster in an existing VPC: its node's subnet and service address. */
   readonly place?: { readonly subnet: string; readonly address: string };
 }
 
-/** Everything that carries the tag of one environment, or of any (`null`). Terminated instances and lasting backups are left out. */
+/** Lists the resources tagged with one environment, or with any (`null`). Terminated instances and backups without an expiry are omitted. */
 export async function listResources(
   ec2: EC2Client,
   environment: string | null,
@@ -70,7 +70,7 @@ export async function listResources(
   ];
   const found = await Promise.all(Object.values(readers).map((read) => read(ec2, Filters)));
   const order = new Map(resourceKinds.map((kind, at) => [kind, at]));
-  // EC2 reads `*` and `?` in a filter as wildcards, and what is listed here may be removed.
+  // Compare exactly: EC2 treats `*` and `?` in a filter as wildcards, and the listed resources may be deleted.
   const own = found.flat().filter((one) => environment === null || one.environment === environment);
   return own.sort((one, other) => (order.get(one.kind) ?? 0) - (order.get(other.kind) ?? 0));
 }
@@ -87,7 +87,7 @@ const readers: Readonly<Record<ResourceKind, Reader>> = {
     }
     return things;
   },
-  // Those of instances go with them.
+  // Only detached interfaces are listed, because attached ones are deleted with their instance.
   'network-interface': async (client, Filters) => {
     const things: Resource[] = [];
     for await (const page of paginateDescribeNetworkInterfaces({ client }, { Filters })) {
@@ -186,7 +186,7 @@ async function endpointsOf(
   return ids;
 }
 
-/** An application's machine stays when its cluster goes, unless its own tag says that it may go. */
+/** Whether an instance is deleted with the environment. An application's client instance is kept unless it has an expiry tag. */
 function isOwn(tags: readonly Tag[] | undefined): boolean {
   return !isClientAgent(tags) || tagOf(tags, tagKeys.expires) !== undefined;
 }

@@ -7,7 +7,7 @@ import {
 } from '@aws-sdk/client-ec2';
 import { tagKeys, tagOf } from '../ec2/tags.js';
 
-/** A subnet, whoever made it. */
+/** A subnet, whether or not Moult created it. */
 export interface SubnetFound {
   readonly id: string;
   readonly vpc: string;
@@ -19,7 +19,7 @@ export interface SubnetFound {
 /** Subnets by their ids, in this order; those that do not exist are left out. */
 export async function findSubnets(ec2: EC2Client, ids: readonly string[]): Promise<readonly SubnetFound[]> {
   const found: SubnetFound[] = [];
-  // By a filter: an unknown id is then no error.
+  // Use a filter, so that an unknown id causes no error.
   const which = { Filters: [{ Name: 'subnet-id', Values: [...ids] }] };
   for await (const { Subnets = [] } of paginateDescribeSubnets({ client: ec2 }, which))
     for (const { SubnetId = '', VpcId = '', AvailabilityZone = '', CidrBlock = '' } of Subnets)
@@ -33,9 +33,9 @@ export interface AddressUse {
   readonly subnet: string;
   /** Id of the interface. */
   readonly interface: string;
-  /** The interface in words: `network interface eni-1 (of instance i-1)`. */
+  /** A description of the interface: `network interface eni-1 (of instance i-1)`. */
   readonly says: string;
-  /** Whose the interface is by its tags. */
+  /** The interface's environment and cluster tags. */
   readonly environment: string | undefined;
   readonly cluster: string | undefined;
 }
@@ -70,7 +70,7 @@ function usesOf(one: NetworkInterface): readonly AddressUse[] {
   );
 }
 
-/** An interface as a person finds it: by whose it is. */
+/** Describes a network interface by its id and its instance or description. */
 export function interfaceName({
   NetworkInterfaceId = '',
   Attachment,
@@ -81,7 +81,7 @@ export function interfaceName({
   return `network interface ${NetworkInterfaceId}${what === '' ? '' : ` (${what})`}`;
 }
 
-/** Blocks of a subnet that somebody has set aside. */
+/** A subnet's CIDR reservations. */
 export async function reservedBlocks(ec2: EC2Client, SubnetId: string): Promise<readonly string[]> {
   const { SubnetIpv4CidrReservations = [] } = await ec2.send(
     new GetSubnetCidrReservationsCommand({ SubnetId }),

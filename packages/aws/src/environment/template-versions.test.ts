@@ -11,7 +11,7 @@ test('a template whose tags Terraform has written in another order is the same t
   expect(canonical(template('a', 'b', 'c'))).toBe(canonical(template('c', 'a', 'b')));
 });
 
-test('the order of fields is no difference, a field that was left out is none either', () => {
+test('field order and omitted fields make no difference', () => {
   expect(canonical({ b: 1, a: [{ d: 2, c: 3 }] })).toBe(
     canonical({ a: [{ c: 3, d: 2 }], b: 1, e: undefined }),
   );

@@ -1,6 +1,6 @@
 import { paginateDescribeLaunchTemplateVersions, type EC2Client } from '@aws-sdk/client-ec2';
 
-/** One version of a launch template; `content` is equal exactly when two versions launch the same. */
+/** One version of a launch template. Two versions have equal `content` exactly if they launch identical instances. */
 export interface TemplateVersion {
   readonly version: number;
   readonly content: string;
@@ -19,8 +19,8 @@ export async function templateVersions(ec2: EC2Client, id: string): Promise<read
 }
 
 /**
- * The same text for the same meaning: fields by name, and lists in one order. Terraform writes a template's tags in another
- * order each time, and no list of a template means anything by its order. Pure.
+ * Serializes a value with sorted fields and lists. Terraform writes a template's tags in a different order each time, and no list in a
+ * template is order-sensitive. Pure.
  */
 export function canonical(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonical).sort().join(',')}]`;

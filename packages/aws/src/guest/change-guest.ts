@@ -6,17 +6,17 @@ import { SshFailed } from '../ssh/ssh-failed.js';
 import { queryGuest, type GuestQuery } from './query-guest.js';
 import { guestAnswerSchema } from './protocol.js';
 
-/** A script gives up after about 14 s; what is left of the engine's `callMs` (20 s) belongs to the way there. */
+/** A script gives up after about 14 s. The rest of the engine's `callMs` (20 s) is for connecting. */
 const askMs = 16_000;
 
-/** The way into one machine. */
+/** The SSH connection to one instance. */
 interface Way {
   open(): Promise<SshSession>;
   /** Forgets a session that no longer works. */
   drop(): void;
 }
 
-/** Has a machine carry out a script that changes something, while the lease lasts. Every failure is an outcome; nothing is thrown. */
+/** Runs a mutating script on an instance, unless the lease has expired. Failures are returned as outcomes, never thrown. */
 export async function changeGuest(
   way: Way,
   what: Pick<GuestQuery<unknown>, 'script' | 'arguments'>,

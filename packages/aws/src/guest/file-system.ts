@@ -21,7 +21,7 @@ export function fileSystemSize(session: SshSession): Promise<FileSystemSize | nu
   return queryGuest(session, query);
 }
 
-/** Growing by terabytes takes minutes. */
+/** The timeout for growing a file system, which takes minutes for terabytes. */
 const growMs = 600_000;
 
 /**

@@ -40,12 +40,12 @@ test('a service is stopped by a script that root reads from its standard input',
   expect(doors.commands).toEqual(["sudo -n sh -s -- 'consul'"]);
 });
 
-test.each(['again', 'refused'])('the machine’s own "%s" is passed on with its words', async (kind) => {
+test.each(['again', 'refused'])('the script’s outcome "%s" is passed on with its message', async (kind) => {
   const { guests } = over({ kind, because: 'consul is still deactivating' });
   expect(await guests.stopService(stop, testCall)).toEqual({ kind, because: 'consul is still deactivating' });
 });
 
-test('a machine that does not let anybody in has done nothing', async () => {
+test('a failed SSH login has no effect, and is retried', async () => {
   const { guests } = over(new Error('i-1 accepts no SSH login yet'));
   expect(await guests.stopService(stop, testCall)).toEqual({
     kind: 'again',
@@ -53,7 +53,7 @@ test('a machine that does not let anybody in has done nothing', async () => {
   });
 });
 
-test('a key that nobody can log in with ends the step at once', async () => {
+test('a rejected SSH key fails the step immediately', async () => {
   const unusable = new SshFailed('authentication', 'this is a public key', { repeating: 'is-useless' });
   expect(await over(unusable).guests.stopService(stop, testCall)).toEqual({
     kind: 'refused',
@@ -67,7 +67,7 @@ test.each([
   { ended: { kind: 'exited', code: 127 } },
   { kind: 'perhaps' },
 ] as const)(
-  'an answer that is none leaves the outcome unknown, and the session is not used again: %j',
+  'an invalid response leaves the outcome unknown, and the session is dropped: %j',
   async (answer) => {
     const { guests, doors } = over(answer);
     expect(await guests.stopService(stop, testCall)).toMatchObject({ kind: 'unknown' });
@@ -75,7 +75,7 @@ test.each([
   },
 );
 
-test('nothing is asked of a machine after the lease has ended', async () => {
+test('no script runs after the lease has expired', async () => {
   const { guests, doors } = over({ kind: 'done' }, {}, () => testCall.notAfter);
   expect(await guests.stopService(stop, testCall)).toMatchObject({ kind: 'again' });
   expect(doors.commands).toEqual([]);
@@ -95,7 +95,7 @@ test('a volume that was never initialised may be formatted, and is noted as init
   ]);
 });
 
-// Safety rule: the tag of a volume decides, whatever was asked for. Without it a disk could be formatted twice.
+// Safety rule: the volume's tag overrides the request, or a disk could be formatted twice.
 test('a volume that was initialised is never formatted again, even when asked', async () => {
   const { guests, doors, changes } = over({ kind: 'done' }, { DescribeVolumes: [used] });
   expect(await guests.mount(mount, testCall)).toMatchObject({ kind: 'done' });
@@ -103,7 +103,7 @@ test('a volume that was initialised is never formatted again, even when asked', 
   expect(changes()).toEqual(['DeleteTags', 'CreateTags']);
 });
 
-test('a volume that is not to be formatted takes the permission away from the machine first', async () => {
+test('if a volume must not be formatted, the instance’s permission is removed first', async () => {
   const { guests, changes, calls } = over({ kind: 'refused', because: 'blank' });
   expect(await guests.mount({ ...mount, format: 'never' }, testCall)).toMatchObject({ kind: 'refused' });
   expect(changes()).toEqual(['DeleteTags']);
@@ -122,7 +122,7 @@ test('a node of another cluster is not mounted here', async () => {
   expect(doors.commands).toEqual([]);
 });
 
-test('a service that founds a cluster is started with the permission to, and the volume noted as used first', async () => {
+test('a service that bootstraps a cluster gets the permission, after its volume is tagged as initialised', async () => {
   const { guests, doors, calls } = over({ kind: 'done' });
   expect(await guests.startService(start, testCall)).toMatchObject({ kind: 'done' });
   expect(doors.commands).toEqual(["sudo -n sh -s -- 'consul' 'form' '10.0.0.16'"]);
@@ -130,8 +130,8 @@ test('a service that founds a cluster is started with the permission to, and the
   expect(tagged.map((one) => one.get('Tag.1.Key'))).toEqual(['moult:initialised', 'moult:initialise']);
 });
 
-// Safety rule: a second cluster must not be born; without this the permission of a first mount would still stand.
-test('a service that comes back is started only without the permission to found a cluster', async () => {
+// Safety rule: the permission from the first mount would otherwise remain, and could bootstrap a second cluster.
+test('a rejoining service is started only without the permission to bootstrap', async () => {
   const { guests, doors, changes } = over({ kind: 'done' });
   expect(await guests.startService({ ...start, mode: 'rejoin' }, testCall)).toMatchObject({ kind: 'done' });
   expect(doors.commands).toEqual(["sudo -n sh -s -- 'consul' 'rejoin' '10.0.0.16'"]);
@@ -148,12 +148,12 @@ test('a machine of another cluster gets no permission', async () => {
   expect(doors.commands).toEqual([]);
 });
 
-test('a service is named like a systemd unit, or the adapter is not made', () => {
+test('the adapter rejects a service name that is not a valid systemd unit name', () => {
   const { parts } = scriptedParts({});
   expect(() => new SshGuests(parts, fakeSshPool({}), 'consul; reboot')).toThrow('name of a systemd service');
 });
 
-test('when a new cluster stands, its machines lose the permission to format and to found', async () => {
+test('once a new cluster is up, its instances lose the permission to format and to bootstrap', async () => {
   const { parts, calls } = over({ kind: 'done' });
   await withdrawInitialise(parts, ['i-1', 'i-2'], testCall);
   await withdrawInitialise(parts, [], testCall);

@@ -20,22 +20,22 @@ import { readFilesScript, resetDataScript } from './scripts/reset-data.js';
 import { startServiceScript } from './scripts/start-service.js';
 import { stopServiceScript } from './scripts/stop-service.js';
 
-/** Getting in is a matter of a second on a machine that runs; "again" is cheap otherwise. */
+/** An SSH login to a running instance takes about a second, and a timeout only causes a retry. */
 const openMs = 4_000;
 
-/** What the sessions come from. */
+/** Provides SSH sessions to instances. */
 export interface SessionSource {
   open(instance: string, limitMs: number): Promise<SshSession>;
   drop(instance: string): void;
 }
 
-/** The insides of machines, over SSH. Every failure is an outcome; nothing is thrown. */
+/** The `Guests` port over SSH, for instances of Moult's images. Failures are returned as outcomes, never thrown. */
 export class SshGuests implements Guests {
   readonly #parts: Ec2Parts;
   readonly #sshPool: SessionSource;
   readonly #service: string;
 
-  /** `service`: the name of its systemd unit, without `.service`. Throws when that is none. */
+  /** `service` is the name of the systemd unit, without `.service`. Throws if it is invalid. */
   constructor(parts: Ec2Parts, sshPool: SessionSource, service: string) {
     this.#parts = parts;
     this.#sshPool = sshPool;
@@ -78,7 +78,7 @@ export class SshGuests implements Guests {
     const node = this.#parts.site.nodes.find((one) => one.name === name);
     if (node === undefined) return { kind: 'refused', because: `${name} is not a node of this cluster.` };
     try {
-      // Here as well: a run killed between formatting and noting it finds the volume mounted and skips that step.
+      // Tag the volume here too: a run killed between formatting and tagging finds it mounted, and skips the mount step.
       await noteInitialised(this.#parts, node.volumeId, call);
       const tag = { instance, volume: mode === 'form' ? node.volumeId : null };
       const refusal = await setInitialise(this.#parts, tag, call);
@@ -119,7 +119,7 @@ export class SshGuests implements Guests {
     return this.#ask(instance, { script: resetDataScript, arguments: words }, call);
   }
 
-  /** The tag alone allows formatting; whether the disk is blank as well is for the machine to see. */
+  /** Whether the volume's tag allows formatting. The instance additionally checks that the disk is blank. */
   async #isBlank(volume: string): Promise<boolean> {
     const { tags } = await describeVolume(this.#parts.ec2Reads, volume);
     return tagOf(tags, tagKeys.initialised) === undefined;

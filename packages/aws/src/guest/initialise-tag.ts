@@ -7,9 +7,9 @@ import type { Ec2Parts } from '../ec2/machines.js';
 import { tagKeys, tagOf } from '../ec2/tags.js';
 
 /**
- * Sets or removes the instance tag that lets a machine format a volume and found a cluster: `volume` names the one
- * volume, null removes it. Gives an outcome only when it must not be done. That the machine sees it so is checked on the
- * machine itself, since the tag may be changed here and not be visible there yet.
+ * Sets or removes the instance tag that permits formatting a volume and bootstrapping a cluster. `volume` names that volume; null removes
+ * the tag. Returns an outcome only on refusal. The instance's scripts verify the tag themselves, because a change reaches the metadata
+ * late.
  */
 export async function setInitialise(
   parts: Ec2Parts,
@@ -23,7 +23,7 @@ export async function setInitialise(
   const current = tagOf(seen.tags, tagKeys.initialise);
   const Resources = [seen.id];
   if (what.volume === null) {
-    // Removed even if a look shows none: the look may be older than the tag.
+    // Delete the tag even if it is not listed, because the description may be stale.
     await ec2.send(
       fenced(new DeleteTagsCommand({ Resources, Tags: [{ Key: tagKeys.initialise }] }), call, now),
     );
@@ -34,16 +34,13 @@ export async function setInitialise(
   return null;
 }
 
-/** Notes on a volume that it holds data: from now on no machine is allowed to format it. */
+/** Tags a volume as holding data, after which no instance may format it. */
 export async function noteInitialised(parts: Ec2Parts, volume: string, call: Call): Promise<void> {
   const Tags = [{ Key: tagKeys.initialised, Value: 'yes' }];
   await parts.ec2.send(fenced(new CreateTagsCommand({ Resources: [volume], Tags }), call, parts.now));
 }
 
-/**
- * Takes the permission to format and to found a cluster off instances, for when a new cluster stands. Rejects with EC2's
- * error; doing it again is harmless.
- */
+/** Removes the permission to format and bootstrap from instances, once a new cluster is up. Idempotent. Rejects with EC2's error. */
 export async function withdrawInitialise(
   parts: Pick<Ec2Parts, 'ec2' | 'now'>,
   instances: readonly string[],

@@ -2,22 +2,22 @@ import type { DisksSeen, Outcome, ServiceCrash } from '@moult/rolling-upgrade';
 import { z } from 'zod';
 
 /**
- * What every image must offer so that its machines can be spoken to. Verbs travel as shell scripts over SSH and run as
- * root (`sudo -n sh`); the image holds only what they stand on, so a released image need not change when a verb does.
+ * The mount point of the data volume. Moult sends its operations as shell scripts over SSH and runs them as root (`sudo -n sh`), so they
+ * can change without rebuilding images. Every image must provide:
  *
- * - `jq`, `curl`, `ip`, systemd;
- * - `SERVICE.service`: the service; SIGTERM ends it, and nothing but an operator or the image itself starts it;
- * - `moult-data.service`: started, it mounts the volume of the instance tag `moult:volume` at {@link dataPath}; it formats
- *   only what is blank *and* named in the tag `moult:initialise`; stopped, it unmounts;
- * - `/usr/lib/moult/boot-test`: exits 0 when this machine is fit to take over a node;
- * - `identity` on the volume: lines `environment=`, `cluster=`, `node=`, checked before it is used.
+ * - `jq`, `curl`, `ip` and systemd;
+ * - `SERVICE.service`, which stops on SIGTERM and is started only by an operator or the image itself;
+ * - `moult-data.service`, which mounts the volume in the instance tag `moult:volume` at this path, and unmounts it when stopped. It formats
+ * only a blank volume that is also named in the tag `moult:initialise`;
+ * - `/usr/lib/moult/boot-test`, which exits with 0 if the instance can take over a node;
+ * - a file `identity` on the volume, with the lines `environment=`, `cluster=` and `node=`, which is checked before use.
  */
 export const dataPath = '/var/lib/moult/data';
 
-/** What a machine says of itself. */
+/** The status that an instance reports about itself. */
 export interface GuestStatus {
   readonly imageTest: 'running' | 'passed' | 'failed';
-  /** `stopped` only when no process of the service is left: this fences the old holder of a volume. */
+  /** `stopped` only if no process of the service is left, because fencing the old instance depends on it. */
   readonly service: 'running' | 'stopped';
   readonly volume:
     | { readonly kind: 'unmounted' }
@@ -26,14 +26,14 @@ export interface GuestStatus {
         readonly environment: string;
         readonly cluster: string;
         readonly node: string;
-        /** The service's user has another number here than where the data was written. Absent: the data is its own. */
+        /** Present if the data is owned by a different user id than the service's user has on this instance. */
         readonly data?: 'of-another-user';
         /** Present if the service is not running and its data directory has no file. */
         readonly empty?: true;
       };
-  /** `local-ipv4s` of the instance's own metadata service, read now, that are also on its interface. */
+  /** The addresses that are both in the instance metadata (`local-ipv4s`) and configured on its interface. */
   readonly addresses: readonly string[];
-  /** What the machine tells of its disks; absent where it cannot. */
+  /** Disk usage, if the instance can report it. */
   readonly disks?: DisksSeen;
   /** Present while systemd waits to restart the service. */
   readonly crash?: ServiceCrash;
@@ -49,7 +49,7 @@ export const crashSchema: z.ZodType<ServiceCrash> = z.object({
   log: z.string(),
 });
 
-/** Reads what the status script prints. An identity file without a line for something gives an empty text. */
+/** Validates the output of the status script. A missing line in the identity file gives an empty string. */
 export const guestStatusSchema: z.ZodType<GuestStatus> = z.object({
   imageTest: z.enum(['running', 'passed', 'failed']),
   service: z.enum(['running', 'stopped']),
@@ -65,13 +65,13 @@ export const guestStatusSchema: z.ZodType<GuestStatus> = z.object({
     }),
   ]),
   addresses: z.array(z.ipv4()),
-  // A figure that cannot be read is unknown; a machine is not silent for want of it.
+  // Invalid disk figures are dropped, so that they do not make the instance count as unreachable.
   disks: z.object({ root: disk.exactOptional(), data: disk.exactOptional() }).catch({}).exactOptional(),
   crash: crashSchema.exactOptional(),
   killed: z.literal(true).exactOptional(),
 });
 
-/** Reads what a changing script prints: what came of it, and why; of a success, what an operator has to know (`says`). */
+/** Validates the output of a mutating script: its outcome and reason. A success may carry a note for the operator (`says`). */
 export const guestAnswerSchema: z.ZodType<Exclude<Outcome, { kind: 'unknown' }>> = z.union([
   z
     .object({ kind: z.literal('done'), because: z.string().min(1).max(2000).exactOptional() })
@@ -81,7 +81,7 @@ export const guestAnswerSchema: z.ZodType<Exclude<Outcome, { kind: 'unknown' }>>
   z.object({ kind: z.enum(['again', 'refused']), because: z.string().min(1).max(2000) }),
 ]);
 
-/** A service is named as its systemd unit is, without `.service`. */
+/** Validates a service name, which is its systemd unit without `.service`. */
 export const serviceName: z.ZodType<string> = z
   .string()
   .regex(/^[a-z][a-z0-9-]{0,63}$/, 'must be the name of a systemd service without .service');

@@ -3,7 +3,7 @@ import type { z } from 'zod';
 import type { SshSession } from '../ssh/session.js';
 import { quoted } from '../ssh/upload.js';
 
-/** A script for a machine and what it is called with; nothing secret, since arguments show in its process list. */
+/** A script to run on an instance. The arguments must contain no secret, because they appear in the process list. */
 export interface GuestQuery<Answer> {
   readonly script: string;
   readonly arguments: readonly string[];
@@ -22,8 +22,8 @@ export async function runScript(session: SshSession, script: NodeScript): Promis
 }
 
 /**
- * Runs a script as root and reads what it prints. Throws an Error with the machine's own words when there was no proper
- * answer: then nobody knows how far the script came.
+ * Runs a script as root and validates its JSON output. Throws an Error that quotes the instance if there is no valid output; the script may
+ * then have run partly.
  */
 export async function queryGuest<Answer>(session: SshSession, question: GuestQuery<Answer>): Promise<Answer> {
   const { script, schema, deadlineMs } = question;

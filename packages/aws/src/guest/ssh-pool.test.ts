@@ -51,7 +51,7 @@ test('a machine’s keys are read from its console once, pinned, and its session
   expect(calls.filter((one) => one.get('Action') === 'GetConsoleOutput')).toHaveLength(1);
 });
 
-test('a session that has ended is not given to anybody: the next caller gets another', async () => {
+test('a closed session is replaced for the next caller', async () => {
   await using server = await startServer(hello);
   await using all = doorsTo(server, [consoleOf(server)]);
   const first = await all.doors.open('i-1', 5_000);
@@ -61,8 +61,8 @@ test('a session that has ended is not given to anybody: the next caller gets ano
   expect((await second.exec('hi', { deadlineMs: 5_000 })).stdout).toBe('hello');
 });
 
-// Safety rule: nobody takes a member for silent because the way there ends its connections.
-test('where no connection lasts another one is there before its end, and the old one keeps what it carries', async () => {
+// Safety rule: a member must not appear unreachable only because a tunnel limits the lifetime of connections.
+test('a session with a limited lifetime is replaced in time, and the old one keeps its channels', async () => {
   await using server = await startServer(hello);
   await using all = doorsTo(server, [consoleOf(server)], new MemoryS3(), 1_000);
   const first = await all.doors.open('i-1', 5_000);
@@ -72,7 +72,7 @@ test('where no connection lasts another one is there before its end, and the old
   expect((await first.exec('hi', { deadlineMs: 5_000 })).stdout).toBe('hello');
 });
 
-test('months later, with the console long overwritten, the pinned keys still open the door', async () => {
+test('pinned keys still work after the console output has been overwritten', async () => {
   await using server = await startServer(hello);
   const first = doorsTo(server, [consoleOf(server)]);
   await first.doors.open('i-1', 5_000);
@@ -83,8 +83,8 @@ test('months later, with the console long overwritten, the pinned keys still ope
   expect(calls.map((one) => one.get('Action'))).toEqual(['DescribeInstances']);
 });
 
-// Safety rule: what stands at the address must be the instance itself.
-test('a machine that shows another key than the pinned one is not let near a login', async () => {
+// Safety rule: the host at the address must be the instance itself.
+test('no login is attempted on a host whose key differs from the pinned one', async () => {
   await using machine = await startServer(hello);
   await using impostor = await startServer(hello);
   await using all = doorsTo(impostor, [consoleOf(machine)]);
@@ -93,14 +93,14 @@ test('a machine that shows another key than the pinned one is not let near a log
   expect(impostor.logins()).toBe(0);
 });
 
-test('a console that shows no keys yet does not hold anybody up', async () => {
+test('a console without keys does not block the caller', async () => {
   await using server = await startServer(hello);
   await using all = doorsTo(server, ['<output></output>']);
   const { doors } = all;
   await expect(doors.open('i-1', 100)).rejects.toThrow('i-1 accepts no SSH login yet');
 });
 
-test('whoever cannot wait for a login is told what became of the one before', async () => {
+test('a caller that times out gets the error of the previous login', async () => {
   await using server = await startServer(hello);
   const auth = { kind: 'key', privateKey: newLoginKey('stranger').privateKey } as const;
   const target = { ...server.target, auth };
@@ -111,7 +111,7 @@ test('whoever cannot wait for a login is told what became of the one before', as
   );
 });
 
-test('of two runners that pin at once the first word holds', async () => {
+test('if two runners pin keys at once, the first wins', async () => {
   await using one = await startServer(hello);
   await using other = await startServer(hello);
   const pins = new S3Pins(new MemoryS3().client(), place);
@@ -125,7 +125,7 @@ test.each([
   ['another instance', '{"instance":"i-2","hostKeys":["ssh-ed25519 AAAA"]}'],
   ['nothing', '{"instance":"i-1","hostKeys":[]}'],
   ['something that is no key', '{"instance":"i-1","hostKeys":["hello"]}'],
-])('a pin that is about %s opens nothing', async (_what, body) => {
+])('a pin for %s is rejected', async (_what, body) => {
   const store = new MemoryS3();
   store.objects.set('pins/test/i-1.json', { body, etag: '"x"', at: store.now });
   await expect(new S3Pins(store.client(), place).keysOf('i-1')).rejects.toThrow(

@@ -8,10 +8,10 @@ import type { HostKey } from '../ssh/host-key.js';
 import type { SshSession, SshTarget } from '../ssh/session.js';
 import { withTimeout } from '../wait/with-timeout.js';
 
-/** Who logs in, and by which way. */
+/** The SSH user, credentials and route. */
 export type SshLogin = Pick<SshTarget, 'auth' | 'directly' | 'lastsMs' | 'through' | 'user'>;
 
-/** How machines are reached. */
+/** The options of {@link SshPool}. */
 export interface SshPoolOptions {
   readonly ec2Reads: EC2Client;
   readonly pins: Pins;
@@ -24,20 +24,20 @@ export interface SshPoolOptions {
   readonly open?: typeof connect;
 }
 
-/** A booting machine shows its host keys within this (ms), or the next look starts over. */
+/** How long (ms) to wait for a booting instance to print its host keys, before the next query starts over. */
 const consoleMs = 60_000;
 
-/** A connection that will end by itself is replaced after this part of its time: what it still carries has the rest. */
+/** A connection with a limited lifetime is replaced after this fraction of it. Its open channels can use the remainder. */
 const partOfLife = 0.75;
 
-/** One SSH session per machine, opened when first needed, kept while it works. */
+/** One SSH session per instance, opened on first use and kept while it works. */
 export class SshPool implements AsyncDisposable {
   readonly #parts: SshPoolOptions;
   readonly #sessions = new Map<string, Promise<SshSession>>();
   readonly #keys = new Map<string, readonly HostKey[]>();
-  /** Why the last try failed: a refusal may take longer than anybody waits for a session. */
+  /** The last login error by instance, because a login may fail only after its caller has timed out. */
   readonly #refusals = new Map<string, string>();
-  /** Sessions that another has taken the place of: they end by themselves, with whatever they still carry. */
+  /** Superseded sessions, which stay open for their remaining channels until they expire. */
   readonly #replaced = new Set<Promise<SshSession>>();
   readonly #closing = new AbortController();
 
@@ -46,8 +46,8 @@ export class SshPool implements AsyncDisposable {
   }
 
   /**
-   * A session, if there is one within `limitMs`; opening goes on behind and the next caller finds it. Rejects with the
-   * reason. Every session is to a machine whose host key was pinned.
+   * Returns a session, or rejects after `limitMs` while the login continues in the background for the next caller. Every session is
+   * verified against a pinned host key.
    */
   async open(instance: string, limitMs: number): Promise<SshSession> {
     const opening = this.#sessions.get(instance) ?? this.#start(instance);
@@ -61,7 +61,7 @@ export class SshPool implements AsyncDisposable {
     close(session);
   }
 
-  /** Closes every session but those to the machines named. */
+  /** Closes all sessions except those to these instances. */
   keepOnly(instances: readonly string[]): void {
     const kept = new Set(instances);
     for (const instance of [...this.#sessions.keys()]) if (!kept.has(instance)) this.drop(instance);
@@ -79,11 +79,11 @@ export class SshPool implements AsyncDisposable {
   #start(instance: string): Promise<SshSession> {
     const opening = this.#connect(instance);
     this.#sessions.set(instance, opening);
-    // Nobody may be waiting any more when it fails; the next caller tries anew.
+    // Handle a failure here, because no caller may be waiting any more. The next caller retries.
     opening.then(
       ({ over }) => {
         this.#refusals.delete(instance);
-        // Whoever comes next gets a session that works.
+        // Forget a closed session, so that the next caller gets a new one.
         void over?.then(() => this.#forget(instance, opening));
         this.#renewInTime(instance, opening);
       },
@@ -100,7 +100,7 @@ export class SshPool implements AsyncDisposable {
     if (this.#sessions.get(instance) === session) this.#sessions.delete(instance);
   }
 
-  /** Nobody finds a machine silent only because the way there lets no connection last. */
+  /** Replaces a session before its lifetime ends, so that the instance never appears unreachable. */
   #renewInTime(instance: string, session: Promise<SshSession>): void {
     const { lastsMs } = this.#parts.login;
     if (lastsMs === undefined) return;
@@ -118,7 +118,7 @@ export class SshPool implements AsyncDisposable {
           void over?.then(() => this.#forget(instance, next));
           this.#renewInTime(instance, next);
         },
-        // The old one works for a while, and whoever comes after its end opens another.
+        // The old session works for a while yet, and the next caller after that opens a new one.
         () => undefined,
       );
     }, lastsMs * partOfLife).unref();
@@ -138,7 +138,7 @@ export class SshPool implements AsyncDisposable {
     if (host === undefined) throw new Error(`${instance} has no address yet`);
     const hostKeys = this.#keys.get(instance) ?? (await this.#keysOf(instance));
     const session = await open({ name: instance, host, port, ...login, hostKeys }, { signal });
-    // Kept once they have proved right: what a console shows may be of the system before.
+    // Cache the keys only after a successful login, because the console may show those of a previous system.
     this.#keys.set(instance, hostKeys);
     return session;
   }

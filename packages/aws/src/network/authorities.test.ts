@@ -13,19 +13,19 @@ afterAll(() => rm(join(path, '..'), { recursive: true, force: true }));
 test.each([
   ['with a byte-order mark', Buffer.from(`\ufeff${certificate}`)],
   ['by Windows PowerShell', Buffer.from(`\ufeff${certificate.replaceAll('\n', '\r\n')}`, 'utf16le')],
-])('a list of authorities saved %s is the same list', async (_how, bytes) => {
+])('a CA bundle saved %s is read the same', async (_how, bytes) => {
   await writeFile(path, bytes);
   expect(authoritiesOf({ AWS_CA_BUNDLE: path })).toEqual([...rootCertificates, certificate]);
 });
 
-test('a list of authorities is found whatever stands around its name', async () => {
+test('a CA bundle is found despite quotes or spaces around its path', async () => {
   await writeFile(path, certificate);
   for (const name of [`${path}\r`, ` ${path}`, `"${path}"`, `\ufeff${path}`]) {
     expect(authoritiesOf({ AWS_CA_BUNDLE: name })).toEqual([...rootCertificates, certificate]);
   }
 });
 
-test('a file that is no list of authorities is refused by the name of its variable, a long one before it is read', async () => {
+test('an invalid CA bundle is refused with the variable’s name, and an oversized one is not read', async () => {
   await writeFile(path, 'ssh-ed25519 AAAA');
   expect(() => authoritiesOf({ AWS_CA_BUNDLE: path })).toThrow(/^AWS_CA_BUNDLE names .*holds no certificate/);
   await truncate(path, 16 * 1024 * 1024 + 1);

@@ -3,13 +3,13 @@ import { rootCertificates } from 'node:tls';
 import { errorMessage, savedText } from '@moult/rolling-upgrade';
 import { type Environment, pathVariable } from './variables.js';
 
-/** Above the longest list of authorities that a company has (bytes): that of all browsers has a quarter of a megabyte. */
+/** The size limit of a CA bundle (bytes). The browsers' whole bundle has a quarter of a megabyte. */
 const longestBundle = 16 * 1024 * 1024;
 
 /**
- * Whose certificates count beside the usual ones: `AWS_CA_BUNDLE`, as the AWS CLI and Terraform read it. Node.js itself reads
- * `NODE_EXTRA_CA_CERTS`, and forgets it where others are given, so that one is among them. Undefined: Node's own.
- * Throws an Error that names the variable when its file cannot be read.
+ * The trusted CA certificates if `AWS_CA_BUNDLE` is set, as for the AWS CLI and Terraform; otherwise undefined. The list includes Node's
+ * own and `NODE_EXTRA_CA_CERTS`, which Node.js drops when CAs are passed explicitly. Throws an Error that names the variable if its file
+ * cannot be read.
  */
 export function authoritiesOf(environment: Environment): readonly string[] | undefined {
   const bundle = certificatesIn(environment, 'AWS_CA_BUNDLE');
@@ -17,7 +17,7 @@ export function authoritiesOf(environment: Environment): readonly string[] | und
   return [...rootCertificates, bundle, certificatesIn(environment, 'NODE_EXTRA_CA_CERTS') ?? []].flat();
 }
 
-/** The certificates in the file that a variable names, in PEM; undefined where it names none. Throws an Error that names the variable. */
+/** The PEM certificates in the file that a variable names; undefined if it is unset. Throws an Error that names the variable. */
 export function certificatesIn(environment: Environment, name: string): string | undefined {
   const path = pathVariable(environment, name);
   if (path === undefined) return undefined;

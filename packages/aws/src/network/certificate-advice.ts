@@ -1,5 +1,5 @@
 /**
- * What Node.js says of a certificate whose authority it does not know: usually a company's own, whose network opens every connection.
+ * Node's error codes for an unknown certificate authority, usually that of a corporate TLS-inspecting proxy.
  * https://nodejs.org/api/tls.html#x509-certificate-error-codes
  */
 const unknownAuthority: ReadonlySet<unknown> = new Set([
@@ -11,10 +11,10 @@ const unknownAuthority: ReadonlySet<unknown> = new Set([
   'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
 ]);
 
-/** Errors have few causes; one that is its own has no end. */
+/** The limit for following `cause`, which may be circular. */
 const deepest = 8;
 
-/** What to do about a certificate that was refused because its authority is unknown; null for any other error. Pure. */
+/** Advice for an error that was caused by an unknown certificate authority; null for any other error. Pure. */
 export function certificateAdvice(error: unknown): string | null {
   let cause = error;
   for (let depth = 0; depth < deepest && cause instanceof Error; depth += 1) {

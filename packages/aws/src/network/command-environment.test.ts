@@ -6,7 +6,7 @@ import { commandEnvironment } from './command-environment.js';
 
 afterEach(() => vi.unstubAllEnvs());
 
-test('a command puts right what the AWS SDK reads by itself, and leaves secrets of others to the letter', () => {
+test('variables that the AWS SDK reads are cleaned up, and all others are left unchanged', () => {
   vi.stubEnv('AWS_PROFILE', '"work"\r');
   vi.stubEnv('AWS_CONFIG_FILE', '/nowhere/config\r');
   vi.stubEnv('NPM_PASSWORD', ' "a" ');
@@ -34,7 +34,7 @@ ca_bundle=~/company ca.pem # of the proxy
 region = eu-central-1
 `;
 
-test('ca_bundle of the AWS configuration counts as AWS_CA_BUNDLE, which itself comes first', () => {
+test('ca_bundle of the AWS configuration applies unless AWS_CA_BUNDLE is set', () => {
   const home = mkdtempSync(join(tmpdir(), 'home-'));
   onTestFinished(() => rmSync(home, { recursive: true }));
   mkdirSync(join(home, '.aws'));

@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { savedText, savedValue } from '@moult/rolling-upgrade';
 import { type Environment, pathVariable, variable } from './variables.js';
 
-/** What Moult, the AWS SDK and the programs that both start read. Everything else, such as the secrets of an image, stays to the letter. */
+/** The variables that Moult, the AWS SDK and their child processes read. Others, such as an image's secrets, are never altered. */
 const read =
   /^(ENV|AWS_\w+|MOULT_\w+|(HTTPS?|ALL|NO)_PROXY|SSL_CERT_(FILE|DIR)|NODE_EXTRA_CA_CERTS|TF_(CLI_CONFIG_FILE|PLUGIN_CACHE_DIR|TOKEN_\w+)|SSH_AUTH_SOCK|DOCKER_\w+|APT_CONFIG|HOME|XDG_\w+)$/i;
 
 /**
- * The environment that a command works with. What it is given as the process's own is put right there too, because the AWS SDK reads that
- * one itself. `ca_bundle` of the AWS configuration becomes `AWS_CA_BUNDLE`, because neither that SDK nor Terraform reads it there.
+ * Cleans up a command's environment variables. If `given` is `process.env`, it is changed in place, because the AWS SDK reads it directly.
+ * The AWS configuration's `ca_bundle` becomes `AWS_CA_BUNDLE`, because neither the SDK nor Terraform reads that setting.
  */
 export function commandEnvironment(given: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const environment = withCaBundle(meantEnvironment(given));
@@ -20,7 +20,7 @@ export function commandEnvironment(given: NodeJS.ProcessEnv): NodeJS.ProcessEnv 
   return process.env;
 }
 
-/** An environment in which every variable that is read by a command has the value that was meant. */
+/** Removes stray quotes, spaces and carriage returns from the variables that commands read. */
 function meantEnvironment(environment: Environment): Record<string, string | undefined> {
   const meant = (name: string, value: string | undefined): string | undefined =>
     value === undefined || !read.test(name) ? value : savedValue(value, existsSync);
@@ -41,7 +41,7 @@ function withCaBundle(environment: Record<string, string | undefined>): Record<s
   return { ...environment, AWS_CA_BUNDLE: path };
 }
 
-/** Most people have no such file, and of one that cannot be read the AWS SDK tells when it needs it. */
+/** A file's text, or empty if it is missing or unreadable. The AWS SDK reports an unreadable one if it needs it. */
 function textOf(file: string): string {
   try {
     return savedText(readFileSync(file));

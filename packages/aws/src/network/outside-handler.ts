@@ -3,17 +3,17 @@ import type { Agent, Dispatcher } from 'undici';
 import type { Environment } from './variables.js';
 import { proxyAgent } from './proxy-agent.js';
 
-/** Headers that are between two machines, not for the service; they are not signed, and undici writes its own. */
+/** Hop-by-hop headers. They are not signed, and undici sets its own. */
 const ofTheConnection = /^(expect|connection|transfer-encoding)$/i;
 
-/** Sends what clients of the AWS SDK send by the proxy and with the certificate authorities that the environment names. */
+/** An AWS SDK request handler that uses the proxy and certificate authorities from the environment variables. */
 export class OutsideHandler {
   readonly metadata = { handlerProtocol: 'http/1.1' } as const;
   readonly #environment: Environment;
   readonly #requestMs: number;
   #agent: Promise<Agent> | undefined;
 
-  /** `requestMs`: so long may an answer take to begin, and between two parts of it. */
+  /** `requestMs` is the timeout for the response headers, and between two chunks of the body. */
   constructor(environment: Environment, requestMs: number) {
     this.#environment = environment;
     this.#requestMs = requestMs;
@@ -64,13 +64,13 @@ export class OutsideHandler {
   }
 }
 
-/** Whether a call is repeated is decided by these names. */
+/** Renames undici's errors, because the SDK decides by name whether to retry. */
 function asTheSdkKnowsIt(error: unknown, origin: string): unknown {
   if (!(error instanceof Error) || !('code' in error)) return error;
   if (/^UND_ERR_\w+_TIMEOUT$/.test(String(error.code))) {
     return Object.assign(new Error(`${origin} does not answer: ${error.message}`), { name: 'TimeoutError' });
   }
-  // An AbortError would look as if somebody had stopped the call.
+  // An AbortError would look as if the caller had cancelled the call.
   if (error.code === 'UND_ERR_ABORTED') {
     return Object.assign(new Error(`The proxy refuses the connection to ${origin}: ${error.message}`), {
       name: 'ProxyRefused',

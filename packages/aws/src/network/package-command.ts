@@ -1,6 +1,6 @@
 /**
- * How a command of another package is typed where this one was. `MOULT_COMMAND` is what started it: `npx moult`, which has all of them, or
- * `infra/run`, which has the releases and calls `infra-v2` by `v2`. Without it every package is asked for by its own name. Pure.
+ * The command line that runs another Moult package, in the style in which this one was started. `MOULT_COMMAND` is `npx moult`, which has
+ * all packages, or `infra/run`, which has the releases (`infra-v2` as `v2`). If it is unset, the package's own name is used. Pure.
  */
 export function packageCommand(
   name: string,

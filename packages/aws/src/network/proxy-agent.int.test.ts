@@ -21,7 +21,7 @@ const identity =
 
 afterEach(() => vi.unstubAllEnvs());
 
-test('calls of the SDK go by the proxy that the environment names, bodies and answers with them', async () => {
+test('SDK requests and responses go through the proxy from the environment', async () => {
   const stored: string[] = [];
   await using proxy = await startProxy((request, response) => {
     if (request.method !== 'PUT') {
@@ -44,7 +44,7 @@ test('calls of the SDK go by the proxy that the environment names, bodies and an
   expect(proxy.seen[1]).toContain('PUT http://cloud.test/state/a%20b');
 });
 
-test('a cloud on this machine is asked directly', async () => {
+test('a local cloud is called directly', async () => {
   await using proxy = await startProxy((_request, response) => response.end('from the proxy'));
   await using cloud = await startProxy((_request, response) => response.end(identity));
   vi.stubEnv('HTTP_PROXY', proxy.url);
@@ -54,7 +54,7 @@ test('a cloud on this machine is asked directly', async () => {
   expect(proxy.seen).toEqual([]);
 });
 
-test('a proxy that lets nobody through is what is told, and nothing was sent', async () => {
+test('a proxy’s refusal is reported, and nothing is sent', async () => {
   await using proxy = await startProxy((_request, response) => response.end());
   vi.stubEnv('HTTPS_PROXY', proxy.url);
   const clients = newClients({ endpoint: 'https://cloud.test', region: 'us-east-1', credentials });
@@ -63,7 +63,7 @@ test('a proxy that lets nobody through is what is told, and nothing was sent', a
   expect(failureOf(error).because).toMatch(/\bproxy\b.* https:\/\/cloud\.test/);
 });
 
-test('a tunnel ends at a server whose certificate an authority of AWS_CA_BUNDLE has signed, and no other', async () => {
+test('a tunnel accepts only a server certificate signed by a CA in AWS_CA_BUNDLE', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'moult-ca-'));
   const [key, cert] = [join(folder, 'key.pem'), join(folder, 'cert.pem')];
   const name = ['-subj', '/CN=cloud.test', '-addext', 'subjectAltName=DNS:cloud.test'];

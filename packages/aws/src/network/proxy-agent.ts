@@ -3,10 +3,10 @@ import { authoritiesOf } from './authorities.js';
 import { proxyFor } from './proxy-for.js';
 import { type Environment, variable } from './variables.js';
 
-/** A network that takes longer than this (ms) to connect is not there. */
+/** The connect timeout (ms), after which the network counts as unreachable. */
 const connectMs = 3_000;
 
-/** Whether the environment says anything about how others are reached: without it Node's own ways are taken. */
+/** Whether the environment sets a proxy or a CA bundle. If not, Node's default HTTP stack is used. */
 export function hasProxySettings(environment: Environment): boolean {
   return Object.keys(environment).some(
     (name) => /^((https?|all)_proxy|AWS_CA_BUNDLE)$/i.test(name) && variable(environment, name) !== undefined,
@@ -14,8 +14,8 @@ export function hasProxySettings(environment: Environment): boolean {
 }
 
 /**
- * Connections by the proxy and the certificate authorities that the environment names, each host by its own way. Loaded when it
- * is first needed: a command without a proxy starts the faster.
+ * An undici agent that applies the environment's proxy rules per host, and its certificate authorities. undici is loaded on demand, so that
+ * commands without a proxy start faster.
  */
 export async function proxyAgent(environment: Environment): Promise<Agent> {
   const { Agent, Pool, ProxyAgent } = await import('undici');
@@ -25,7 +25,7 @@ export async function proxyAgent(environment: Environment): Promise<Agent> {
     factory: (origin) => {
       const proxy = proxyFor(new URL(origin), environment);
       if (proxy === null) return new Pool(origin, { connect: { timeout: connectMs, ...tls } });
-      // A proxy for plain HTTP need not let anybody through to port 80.
+      // Do not tunnel plain HTTP, because proxies often deny CONNECT to port 80.
       return new ProxyAgent({ uri: proxy.href, proxyTunnel: false, requestTls: tls, proxyTls: tls });
     },
   });

@@ -1,17 +1,16 @@
 import { BlockList, isIP, isIPv4 } from 'node:net';
 import { type Environment, variable } from './variables.js';
 
-/** This machine, and the addresses that only its own link knows, such as EC2's metadata service: no proxy leads there. */
+/** Loopback and link-local addresses, such as EC2's metadata service, which are never proxied. */
 const near = new BlockList();
 near.addSubnet('127.0.0.0', 8, 'ipv4');
 near.addSubnet('169.254.0.0', 16, 'ipv4');
 near.addAddress('::1', 'ipv6');
 
 /**
- * The proxy by which a URL is reached, or null when it is reached directly: `HTTPS_PROXY`, `HTTP_PROXY` and `ALL_PROXY` without
- * the hosts of `NO_PROXY`, the lower-case name before the upper-case one, as the AWS CLI and curl read them. This machine itself,
- * and a local cloud on it with that, is never reached by a proxy. Throws an Error that names the variable when it holds no URL, or the
- * one of a proxy that does not speak HTTP. Pure.
+ * The proxy for a URL, or null for a direct connection. It reads `HTTPS_PROXY`, `HTTP_PROXY`, `ALL_PROXY` and `NO_PROXY`, lower-case names
+ * first, as the AWS CLI and curl do. Localhost, and thus a local cloud, is never proxied. Throws an Error that names the variable if it is
+ * not the URL of an HTTP proxy. Pure.
  */
 export function proxyFor(url: URL, environment: Environment): URL | null {
   const host = hostOf(url);

@@ -10,7 +10,7 @@ test.each([
   ['a byte-order mark', (value: string) => `\ufeff${value}`],
   ['double quotes', (value: string) => `"${value}"`],
   ['single quotes, and a line break', (value: string) => `'${value}'\r\n`],
-])('the value of a variable is what was meant, with %s around it', (_, as) => {
+])('a variable’s value is read without %s around it', (_, as) => {
   expect(variable({ A: as('http://proxy.example:3128') }, 'A')).toBe('http://proxy.example:3128');
   expect(pathVariable({ A: as('/etc/ssl/company ca.pem') }, 'A')).toBe('/etc/ssl/company ca.pem');
   expect(variable({ A: as('') }, 'A')).toBeUndefined();

@@ -27,7 +27,7 @@ function eyesOn(
   return { ...scripted, doors, observer };
 }
 
-/** Holds the first call back until it is let go. */
+/** Blocks the first call until `letGo` is called. */
 function holdFirst(ec2: { readonly config: { requestHandler: unknown } }): { letGo(): void } {
   const handler = ec2.config.requestHandler as { handle: (request: unknown) => Promise<unknown> };
   const handle = handler.handle.bind(handler);
@@ -45,7 +45,7 @@ function holdFirst(ec2: { readonly config: { requestHandler: unknown } }): { let
 const instance = async (answer: string) =>
   (await eyesOn({ DescribeInstances: [answer] }).observer.cloud('consul', ['vol-1'])).instances;
 
-test('a cluster is looked at in three calls, by its tags and the ids of its volumes', async () => {
+test('a cluster is observed in three calls, by its tags and volume ids', async () => {
   const { observer, calls } = eyesOn({});
   await observer.cloud('consul', ['vol-1', 'vol-2']);
   expect(calls.map((one) => one.get('Action')).sort()).toEqual([
@@ -66,7 +66,7 @@ test('pages are followed to the last', async () => {
   expect((await observer.cloud('consul', ['vol-1'])).instances).toHaveLength(3);
 });
 
-test('a cluster without volumes does not ask for all of the account', async () => {
+test('a cluster without volumes does not list all volumes of the account', async () => {
   const { observer, calls } = eyesOn({});
   await observer.cloud('consul', []);
   expect(calls.map((one) => one.get('Action'))).toEqual(['DescribeInstances']);
@@ -86,7 +86,7 @@ test('an instance without a node’s name is left out', async () => {
   expect(await instance(instanceAnswer({ tags }))).toEqual([]);
 });
 
-test('why an instance is in its state is told in EC2’s words, and left out where it gives none', async () => {
+test('EC2’s state reason is reported if there is one', async () => {
   const reason = 'Server.InternalError: Internal error on launch';
   const told = instanceAnswer({}).replace(
     '</instanceState>',
@@ -96,7 +96,7 @@ test('why an instance is in its state is told in EC2’s words, and left out whe
   expect((await instance(instanceAnswer({})))[0]).not.toHaveProperty('because');
 });
 
-test('what would end with an instance is told, and "unread" when EC2 does not say', async () => {
+test('volumes with DeleteOnTermination are reported, or "unread" if EC2 omits the flag', async () => {
   expect(await instance(instanceAnswer({ data: 'true' }))).toMatchObject([
     { deletesOnTermination: ['vol-1'] },
   ]);
@@ -139,14 +139,14 @@ test('snapshots without a plan are not the engine’s', async () => {
   ]);
 });
 
-test('an answer of EC2 that lacks what it always has is refused by name', async () => {
+test('an EC2 response that lacks a required field is rejected, naming it', async () => {
   const strange = instanceAnswer().replace('<name>running</name>', '<name>sleeping</name>');
   await expect(instance(strange)).rejects.toThrow(
     /EC2 returned an unexpected description of an instance: [\s\S]*State\.Name/,
   );
 });
 
-test('a cloud that cannot be asked is an error, not an empty cluster', async () => {
+test('an unreachable cloud is an error, not an empty cluster', async () => {
   const { observer } = eyesOn({ DescribeVolumes: [{ code: 'UnauthorizedOperation', status: 403 }] });
   await expect(observer.cloud('consul', ['vol-1'])).rejects.toMatchObject({ name: 'UnauthorizedOperation' });
   await expect(observer.cloud('etcd', [])).rejects.toThrow('This observer is for consul, not for etcd.');
@@ -159,7 +159,7 @@ const status = {
   addresses: ['10.0.0.40', '10.0.0.16'],
 };
 
-test('each machine speaks for itself, and a silent one says why', async () => {
+test('each instance is queried directly, and an unreachable one is reported with the reason', async () => {
   const { observer } = eyesOn({}, { 'i-1': status });
   expect(await observer.guests(['i-1', 'i-2'])).toEqual([
     {
@@ -175,7 +175,7 @@ test('each machine speaks for itself, and a silent one says why', async () => {
   ]);
 });
 
-test('a look keeps the doors to machines that live, asked or not, and closes all others', async () => {
+test('an observation keeps the sessions to running instances, and closes all others', async () => {
   const { observer, doors } = eyesOn({ DescribeInstances: [instanceAnswer({ tags: mine }), noInstance] });
   await observer.cloud('consul', ['vol-1']);
   await observer.guests([]);
@@ -183,7 +183,7 @@ test('a look keeps the doors to machines that live, asked or not, and closes all
   expect(doors.kept).toEqual([['i-1'], []]);
 });
 
-test('who asks at the same moment gets the same answer, and who asks later a new one', async () => {
+test('simultaneous callers share one response, and a later caller gets a new one', async () => {
   let now = 0;
   const { observer, calls } = eyesOn({}, {}, () => now);
   const [one, other] = await Promise.all([
@@ -200,7 +200,7 @@ test('who asks at the same moment gets the same answer, and who asks later a new
   expect(calls).toHaveLength(12);
 });
 
-test('a look that is overtaken by a later one ends as its own answer', async () => {
+test('an observation that finishes after a later one returns its own result', async () => {
   let now = 0;
   const { observer, parts } = eyesOn({}, {}, () => now);
   const late = holdFirst(parts.ec2Reads);
@@ -211,14 +211,14 @@ test('a look that is overtaken by a later one ends as its own answer', async () 
   expect((await early).instances).toEqual([]);
 });
 
-// Safety rule: the engine compares cluster and node; the environment has to be in one of them when it differs.
+// Safety rule: the engine compares only cluster and node, so a different environment must show in one of them.
 test('a volume of the same node in another environment does not look like ours', async () => {
   const volume = { ...status.volume, environment: 'prod' };
   const { observer } = eyesOn({}, { 'i-1': { ...status, volume } });
   expect(await observer.guests(['i-1'])).toMatchObject([{ answer: { volume: { cluster: 'prod/consul' } } }]);
 });
 
-test('a machine that answers strangely is silent, and its session is not used again', async () => {
+test('an instance with an invalid response counts as unreachable, and its session is dropped', async () => {
   const { observer, doors } = eyesOn({}, { 'i-1': { ...status, service: 'dunno' } });
   const [seen] = await observer.guests(['i-1']);
   expect(seen?.answer).toMatchObject({ kind: 'silent' });
@@ -226,7 +226,7 @@ test('a machine that answers strangely is silent, and its session is not used ag
   expect(doors.dropped).toEqual(['i-1']);
 });
 
-/** A cluster in which a look is about some of the nodes. */
+/** A cluster that is large enough for observations to cover only some nodes. */
 const large: ClusterSite = {
   ...testSite,
   nodes: testSite.nodes.flatMap((node) =>
@@ -241,7 +241,7 @@ const large: ClusterSite = {
 const sentTo = (calls: readonly URLSearchParams[], action: string): readonly string[] =>
   calls.filter((one) => one.get('Action') === action).flatMap((one) => [...one.values()]);
 
-test('a look at some nodes of a large cluster is about their instances, and closes doors to those that are gone', async () => {
+test('a partial observation of a large cluster covers those nodes, and closes sessions to terminated instances', async () => {
   const gone = instanceAnswer({ tags: mine, state: 'terminated' });
   const script = { DescribeInstances: [instanceAnswer({ tags: mine }), gone] };
   const { observer, calls, doors } = eyesOn(script, {}, () => 42, large);
@@ -253,7 +253,7 @@ test('a look at some nodes of a large cluster is about their instances, and clos
   expect(doors.kept).toEqual([]);
 });
 
-test('a small cluster is looked at as a whole, whatever the look is about', async () => {
+test('a small cluster is always observed as a whole', async () => {
   const { observer, calls, doors } = eyesOn({ DescribeVolumes: [volumeAnswer({ state: 'attached' })] });
   expect((await observer.cloud('consul', [], ['consul-2'])).volumes).toEqual([]);
   expect(sentTo(calls, 'DescribeInstances')).not.toContain('tag:moult:node');
@@ -262,10 +262,10 @@ test('a small cluster is looked at as a whole, whatever the look is about', asyn
   expect(calls).toHaveLength(2);
 });
 
-describe('where a member runs', () => {
+describe('a member’s instance', () => {
   const attached = volumeAnswer({ state: 'attached' });
 
-  test('is told by the look that is on its way', async () => {
+  test('is taken from the observation in flight', async () => {
     const { observer, calls } = eyesOn({ DescribeVolumes: [attached] });
     const [, instance] = await Promise.all([
       observer.cloud('consul', ['vol-1']),
@@ -275,7 +275,7 @@ describe('where a member runs', () => {
     expect(calls).toHaveLength(3);
   });
 
-  test('is asked for again when it was seen too long ago', async () => {
+  test('is queried again if the cached one is too old', async () => {
     let now = 0;
     const moved = volumeAnswer({ state: 'attached', instance: 'i-2' });
     const { observer, calls } = eyesOn({ DescribeVolumes: [attached, moved] }, {}, () => now);
@@ -287,7 +287,7 @@ describe('where a member runs', () => {
     expect(calls).toHaveLength(6);
   });
 
-  test('is nowhere while its volume is on its way, and a cloud that cannot be asked is told', async () => {
+  test('is unknown while its volume is moving, and a cloud error is reported', async () => {
     const { observer } = eyesOn({ DescribeVolumes: [volumeAnswer({ state: 'attaching' })] });
     await expect(observer.instanceOf('consul-1')).rejects.toThrow(
       'the volume of consul-1 is attached to no instance',

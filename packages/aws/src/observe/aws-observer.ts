@@ -16,26 +16,26 @@ import { lookAtCloud } from './cloud.js';
 import { CredentialsWatch } from './credentials-expiry.js';
 import { VolumePlaces } from './volume-places.js';
 
-/** One machine that hangs must not make the look at all others older than the engine's `freshMs` (5 s). */
+/** Short timeouts, so that one hung instance cannot make the whole observation older than the engine's `freshMs` (5 s). */
 const openMs = 1_500;
 const statusMs = 2_500;
 
-/** Whoever asks within so long (ms) of another's question, while it is still on its way, gets that one's answer. */
+/** A caller shares an identical query that is still in flight and began at most this long ago (ms). */
 const sameMomentMs = 50;
 
 /**
- * How long a member is sought where its volume was seen (ms). Each look of a run shows the volumes that it moves. Whoever moves another by
- * hand has stopped its member first: until this time is over, that member is silent, and a run waits.
+ * How long (ms) a volume's attachment is cached to locate its member. A run observes the volumes that it moves every time. If another
+ * volume is moved manually, its member appears unreachable for up to this long, and the run waits.
  */
 const placeMs = 60_000;
 
 /**
- * A cluster of so many nodes, which is as many as Moult's own commands create, is always looked at as a whole. That takes no more calls;
- * sessions to any machine that is gone are closed at once, and where all members run is known from the same moment.
+ * Clusters up to this size, the largest that Moult's commands create, are always observed as a whole. That costs no extra calls, closes
+ * sessions to terminated instances promptly, and locates all members at the same moment.
  */
 const smallCluster = 5;
 
-/** What looking needs. */
+/** The options of {@link AwsObserver}. */
 export interface AwsObserverOptions {
   readonly ec2Reads: EC2Client;
   readonly site: ClusterSite;
@@ -45,7 +45,7 @@ export interface AwsObserverOptions {
   readonly now: () => number;
 }
 
-/** Sees one cluster: its cloud through EC2, its machines each by asking it. */
+/** Observes one cluster: its resources through EC2, and each instance's status over SSH. */
 export class AwsObserver implements Observer {
   readonly #parts: AwsObserverOptions;
   readonly #credentials: CredentialsWatch;
@@ -63,8 +63,8 @@ export class AwsObserver implements Observer {
   }
 
   /**
-   * Rejects when EC2 cannot be asked: an observation with holes in it would look like a cluster without instances.
-   * A run and the way to its members ask the same at the same moment: then EC2 is asked once.
+   * Rejects if an EC2 call fails, because a partial observation would look like a cluster without instances. Simultaneous identical
+   * queries, such as the run's and its member connections', share one set of calls.
    */
   async cloud(cluster: string, volumes: readonly string[], nodes?: readonly string[]): Promise<CloudSeen> {
     const { site, now } = this.#parts;
@@ -83,7 +83,7 @@ export class AwsObserver implements Observer {
     }
   }
 
-  /** Another look may have begun meanwhile, and ended before this one: then nothing is on its way any more. */
+  /** Clears the query in flight, unless a newer one has replaced it. */
   #forget(seen: Promise<CloudSeen>): void {
     if (this.#asking?.seen === seen) this.#asking = undefined;
   }
@@ -105,8 +105,8 @@ export class AwsObserver implements Observer {
   }
 
   /**
-   * Volumes beside those that a look is about, because whoever reaches members has to know where their volumes are: all of a small cluster.
-   * Of a large one each has its turn twice in the time for which its place counts, so nobody has to ask for it.
+   * The additional volumes to describe, so that connections to members know where each volume is attached. For a small cluster that is all
+   * of them. In a large one, each is refreshed twice per `placeMs`, so that no separate call is needed.
    */
   #placesInTurn(volumes: readonly string[], at: number): readonly string[] {
     const { size } = this.#volumes;
@@ -117,14 +117,14 @@ export class AwsObserver implements Observer {
   }
 
   /**
-   * The instance that has the volume of a node: its member runs there and nowhere else. Looks that are made anyway tell it at no cost.
-   * Rejects while no instance has the volume. `withinMs`: how long ago that may have been seen.
+   * The instance that has a node's volume, and thus runs its member. It reuses observations up to `withinMs` old. Rejects while the volume
+   * is not attached.
    */
   async instanceOf(node: string, withinMs: number = placeMs): Promise<string> {
     const { now, site } = this.#parts;
     const volume = this.#volumes.get(node) ?? '';
     const at = now();
-    // Why that look fails is told to whoever began it.
+    // That query's error is reported to its own caller.
     if (this.#asking !== undefined && at - this.#asking.at <= sameMomentMs)
       await this.#asking.seen.catch(() => undefined);
     if (this.#places.seenAt(volume) < at - withinMs) {
@@ -137,7 +137,7 @@ export class AwsObserver implements Observer {
     return instance;
   }
 
-  /** Every machine is asked at the same time; one that does not answer is silent, with the reason. */
+  /** Queries all instances in parallel. An unreachable one is reported as `silent`, with the reason. */
   guests(instances: readonly string[]): Promise<readonly GuestSeen[]> {
     return Promise.all(instances.map((instance) => this.#guest(instance)));
   }
@@ -167,7 +167,7 @@ export class AwsObserver implements Observer {
   #seen({ volume, ...rest }: GuestStatus) {
     if (volume.kind === 'unmounted') return { ...rest, volume };
     const { environment, ...named } = volume;
-    // Another environment's volume of the same cluster and node must not look like ours.
+    // A volume with the same cluster and node names from another environment must not match.
     const isOurs = environment === this.#parts.site.environment;
     return {
       ...rest,

@@ -8,19 +8,19 @@ import { isClientAgent, tagKeys, tagOf } from '../ec2/tags.js';
 import { describeVolumes, type VolumeFacts } from '../ec2/volume.js';
 import { parseVolumeUse } from '../ec2/volume-tags.js';
 
-/** What a look at a cloud is about. */
+/** The resources that an observation of the cloud covers. */
 export interface CloudAsked {
-  /** Ids of data volumes. Their snapshots are told too. */
+  /** The ids of the data volumes to describe, along with their snapshots. */
   readonly volumes: readonly string[];
   /** Ids of more data volumes, without their snapshots. */
   readonly beside?: readonly string[];
-  /** The nodes whose instances are told. Absent: all. */
+  /** The nodes whose instances are described. Default: all. */
   readonly nodes?: readonly string[] | undefined;
 }
 
 /**
- * Looks at a whole cluster in three calls made at once (more only when a page or a filter is full), whatever its size: a call per
- * instance and second is how an account gets throttled.
+ * Observes a cluster of any size in three parallel calls (more only if a page or filter is full). One call per instance and second would
+ * get the account throttled.
  */
 export async function lookAtCloud(
   ec2: EC2Client,
@@ -44,7 +44,7 @@ export async function lookAtCloud(
   };
 }
 
-/** An instance without a node's name is nobody's embodiment, or its tags are not visible yet. */
+/** Converts an instance for the engine. One without a node tag is skipped: it is not a node's, or its tags are not visible yet. */
 function instanceSeen(facts: InstanceFacts): InstanceSeen[] {
   const { id, image, state, because, zone, data, tags } = facts;
   const node = tagOf(tags, tagKeys.node);
@@ -56,13 +56,13 @@ function instanceSeen(facts: InstanceFacts): InstanceSeen[] {
   return [{ id, node, image, templateVersion: versionOf(facts), zone, state, ...why, deletesOnTermination }];
 }
 
-/** The template version the instance was launched from; 0, which no template has, when nobody knows. */
+/** The template version that the instance was launched from; 0 if unknown. */
 function versionOf({ tags }: InstanceFacts): number {
   const own = tagOf(tags, tagKeys.templateVersion) ?? tagOf(tags, 'aws:ec2launchtemplate:version') ?? '';
   return /^[1-9]\d{0,8}$/.test(own) ? Number(own) : 0;
 }
 
-/** A volume with its history: the tag alone decides, and an unclear one counts as initialised, so nobody formats it. */
+/** Converts a volume for the engine. The initialised tag counts whatever its value, so that a doubtful volume is never formatted. */
 function volumeSeen({ id, zone, attachment, snapshot, tags }: VolumeFacts): VolumeSeen {
   const history = tagOf(tags, tagKeys.initialised) === undefined ? 'blank' : 'initialised';
   const use = parseVolumeUse(id, tagOf(tags, tagKeys.lastUse));

@@ -4,7 +4,7 @@ import { CredentialsWatch, credentialsExpiry } from './credentials-expiry.js';
 
 const minute = 60_000;
 
-/** Credentials that end so many milliseconds after each time they are fetched. */
+/** Credentials that expire `lifeMs` after each fetch. */
 function watch(lifeMs: number | null, now: () => number) {
   let fetched = 0;
   const credentials = () => {
@@ -16,11 +16,11 @@ function watch(lifeMs: number | null, now: () => number) {
   return { watch: new CredentialsWatch(ec2, now), fetched: () => fetched };
 }
 
-test('keys of a user never end', async () => {
+test('an IAM user’s keys never expire', async () => {
   expect(await watch(null, () => Date.now()).watch.end()).toBe('never');
 });
 
-test('credentials that last are asked for once', async () => {
+test('long-lived credentials are fetched once', async () => {
   const now = Date.now();
   const seen = watch(60 * minute, () => now);
   expect(await seen.watch.end()).toBe(now + 60 * minute);
@@ -28,7 +28,7 @@ test('credentials that last are asked for once', async () => {
   expect(seen.fetched()).toBe(1);
 });
 
-test('credentials that come near their end are renewed in good time', async () => {
+test('credentials are refreshed well before they expire', async () => {
   let now = Date.now();
   const seen = watch(60 * minute, () => now);
   await seen.watch.end();
@@ -37,7 +37,7 @@ test('credentials that come near their end are renewed in good time', async () =
   expect(seen.fetched()).toBe(2);
 });
 
-test('credentials that cannot be renewed are not asked for with every look', async () => {
+test('credentials that cannot be refreshed are not fetched for every observation', async () => {
   const end = Date.now() + 10 * minute;
   let now = end - 10 * minute;
   let fetched = 0;
@@ -58,7 +58,7 @@ test.each([
   ['a session that lasts', () => 61, 'never'],
   ['a session that its source renews', (fetched: number) => 30 + fetched, 'never'],
   ['a session that nobody renews', () => 30, 30],
-] as const)('the end that counts of %s', async (_whose, minutes, end) => {
+] as const)('the effective expiry of %s', async (_whose, minutes, end) => {
   const now = Date.now();
   let fetched = 0;
   const credentials = () => {
@@ -79,7 +79,7 @@ const ofLogin = (end: number) => ({
   $source: { CREDENTIALS_PROFILE_LOGIN: 'AC', CREDENTIALS_LOGIN: 'AD' } as const,
 });
 
-test('credentials of aws login do not count as ending, until their renewal has failed', async () => {
+test('aws login credentials do not count as expiring until their refresh has failed', async () => {
   const start = Date.now();
   const end = start + 15 * minute;
   const ec2 = new EC2Client({ region: 'us-east-1', credentials: () => Promise.resolve(ofLogin(end)) });
@@ -93,7 +93,7 @@ test('credentials of aws login do not count as ending, until their renewal has f
   expect(await seenAt(end - 4 * minute)).toEqual([end, end]);
 });
 
-test('a role that is assumed for a quarter of an hour each time does not count as ending once it was assumed anew', async () => {
+test('a role with 15-minute sessions does not count as expiring once it has been assumed again', async () => {
   const started = Date.now();
   let now = started;
   const seen = watch(15 * minute, () => now);

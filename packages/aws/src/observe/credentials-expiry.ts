@@ -1,24 +1,24 @@
 import type { EC2Client } from '@aws-sdk/client-ec2';
 
 /**
- * Below this much life (ms) new credentials are asked for: the SDK itself renews in the last five minutes only, and the
- * engine starts no step that the credentials might not outlive.
+ * Refresh credentials with less than this lifetime left (ms). The SDK does so only in the last five minutes, and the engine starts no step
+ * that might outlast them.
  */
 const renewBelowMs = 20 * 60_000;
 
 /**
- * Credentials of `aws login` live 15 minutes, and the SDK renews them in the last five: with more than that left they do not count as
- * ending. With less, their renewal has failed. How long the login itself lasts (up to 12 hours) nothing says.
+ * `aws login` credentials last 15 minutes, and the SDK refreshes them in the last five. So they count as expiring only with less than that
+ * left, which means that the refresh failed. The end of the login session itself (up to 12 hours) is not exposed.
  * https://docs.aws.amazon.com/sdkref/latest/guide/feature-login-credentials.html
  */
 const loginRenewsBelowMs = 5 * 60_000;
 
-/** Asking for new credentials may call a role service or start a program; at most this often (ms). */
+/** The minimum interval between refreshes (ms), because each may call STS or start a process. */
 const renewEveryMs = 60_000;
 
 /**
- * When the credentials in use end for good, milliseconds since the epoch: `never` for those that do not, last for `neededMs`, or
- * come from a source that has newer ones. Rejects when there are no credentials at all.
+ * When the credentials finally expire (ms since the epoch). `never` if they do not expire, last for `neededMs`, or can be refreshed.
+ * Rejects if there are no credentials.
  */
 export async function credentialsExpiry(
   { config: { credentials } }: Pick<EC2Client, 'config'>,
@@ -26,28 +26,28 @@ export async function credentialsExpiry(
 ): Promise<number | 'never'> {
   const end = endOf(await credentials(), now);
   if (end === 'never' || end - now >= neededMs) return 'never';
-  // A source that cannot renew may say so by an error: then what there is counts.
+  // A source that cannot refresh may throw, and then the current credentials apply.
   const renewed = await credentials({ forceRefresh: true }).catch(() => null);
   const next = renewed === null ? end : endOf(renewed, now);
   return next === 'never' || next > end ? 'never' : end;
 }
 
-/** Credentials with the SDK's own mark of where they come from. */
+/** Credentials with the SDK's marker of their source. */
 type Credentials = Awaited<ReturnType<EC2Client['config']['credentials']>> & { readonly $source?: object };
 
-/** When these very credentials end, `never` where there is no end or their source is known to renew them in time. Pure. */
+/** When these credentials expire; `never` if they do not, or if their source is known to refresh them in time. Pure. */
 function endOf({ expiration, $source = {} }: Credentials, now: number): number | 'never' {
   const end = expiration?.getTime() ?? Infinity;
   const isRenewed = 'CREDENTIALS_LOGIN' in $source && end - now > loginRenewsBelowMs;
   return end === Infinity || isRenewed ? 'never' : end;
 }
 
-/** Tells when the credentials in use end, renewing them in time where their source can. */
+/** Tracks when the credentials expire, and refreshes them early if their source allows it. */
 export class CredentialsWatch {
   readonly #ec2: EC2Client;
   readonly #now: () => number;
   #askedAt = -Infinity;
-  /** Whether the source had newer credentials when it was last asked. */
+  /** Whether the last refresh returned newer credentials. */
   #renews = false;
 
   constructor(ec2: EC2Client, now: () => number) {
@@ -66,7 +66,7 @@ export class CredentialsWatch {
     this.#renews = false;
     const next = endOf(await credentials({ forceRefresh: true }), now);
     this.#renews = next === 'never' || next > end;
-    // A role that is assumed for a quarter of an hour is assumed anew as often as it is needed.
+    // A role with short sessions, such as 15 minutes, is assumed again whenever needed.
     return next !== 'never' && this.#renews && next - now < renewBelowMs ? 'never' : next;
   }
 }

@@ -4,7 +4,7 @@ import { VolumePlaces } from './volume-places.js';
 const attached = (id: string, instance: string) =>
   ({ id, attachment: { kind: 'attached', instance } }) as const;
 
-test('volumes are looked at in turn: those first that nobody looked at for the longest time', () => {
+test('volumes are refreshed in rotation, least recently observed first', () => {
   const places = new VolumePlaces(['a', 'b', 'c', 'd']);
   places.note(['a', 'b'], [attached('a', 'i-1')], 1);
   expect(places.longestUnseen(3, ['c'])).toEqual(['d', 'a', 'b']);
@@ -16,7 +16,7 @@ test('volumes are looked at in turn: those first that nobody looked at for the l
   ]);
 });
 
-test('a look that was overtaken by a later one does not undo what that has shown', () => {
+test('an older observation does not overwrite a newer one', () => {
   const places = new VolumePlaces(['a']);
   places.note(['a'], [attached('a', 'i-2')], 2);
   places.note(['a'], [attached('a', 'i-1')], 1);

@@ -1,22 +1,22 @@
 import type { VolumeSeen } from '@moult/rolling-upgrade';
 
 interface Place {
-  /** When it was asked for, by the run's clock. */
+  /** When the volume was last queried, on the run's clock. */
   readonly at: number;
-  /** The instance that has the volume; null: none, or the volume is not visible. */
+  /** The instance that has the volume; null if it is detached or not visible. */
   readonly instance: string | null;
 }
 
-/** Where the data volumes of a cluster were attached when they were last looked at. */
+/** A cache of the instance that each of a cluster's data volumes is attached to. */
 export class VolumePlaces {
-  /** Those that were not looked at for the longest time come first. */
+  /** Ordered from the least to the most recently observed. */
   readonly #places: Map<string, Place>;
 
   constructor(volumes: readonly string[]) {
     this.#places = new Map(volumes.map((id) => [id, { at: -Infinity, instance: null }]));
   }
 
-  /** Notes what a look at these volumes has shown, unless a later one has shown more. */
+  /** Records an observation of these volumes, unless a newer one is already recorded. */
   note(asked: readonly string[], found: readonly Pick<VolumeSeen, 'id' | 'attachment'>[], at: number): void {
     const seen = new Map(found.map(({ id, attachment }) => [id, attachment]));
     for (const id of asked) {
@@ -29,7 +29,7 @@ export class VolumePlaces {
     }
   }
 
-  /** So many volumes, those first that were not looked at for the longest time, and none of these. */
+  /** The `count` least recently observed volumes, excluding those in `without`. */
   longestUnseen(count: number, without: readonly string[]): readonly string[] {
     const others: string[] = [];
     for (const id of this.#places.keys()) {
@@ -39,12 +39,12 @@ export class VolumePlaces {
     return others;
   }
 
-  /** When somebody last asked for a volume. */
+  /** When a volume was last queried. */
   seenAt(volume: string): number {
     return this.#places.get(volume)?.at ?? -Infinity;
   }
 
-  /** The instance that had a volume then. */
+  /** The instance that a volume was last seen attached to. */
   instanceWith(volume: string): string | null {
     return this.#places.get(volume)?.instance ?? null;
   }

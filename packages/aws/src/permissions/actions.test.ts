@@ -7,7 +7,7 @@ import { environmentActions, retagActions } from './environment-actions.js';
 
 const sources = join(import.meta.dirname, '..');
 
-/** Commands and paginators that the package's own sources name, tests and their support left out. */
+/** The SDK commands and paginators that this package's sources use, excluding tests and test support. */
 function commandsInSources(whose: 'adopted' | 'own'): ReadonlySet<string> {
   const files = readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter(
     (file) =>

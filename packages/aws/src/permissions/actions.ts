@@ -1,38 +1,38 @@
-/** One IAM action that this package needs, and what for. */
+/** An IAM action that this package needs, and the SDK commands that need it. */
 export interface NeededAction {
   readonly action: string;
-  /** The client and command that need it; several may stand for one action. */
+  /** The SDK commands; several may map to one action. */
   readonly commands: readonly string[];
   readonly on: Limit;
 }
 
-/** What the resource of an action is limited to in a policy. */
+/** How a policy restricts the resources of an action. */
 export type Limit =
   /** AWS has no resource-level permission for the action. */
   | 'any'
   | 'owned by tag'
-  /** Something new, which must be tagged as it is made. */
+  /** A new resource, which must be tagged at creation. */
   | 'made with its tags'
-  /** The same, in or of something that is owned by tag. */
+  /** A new resource that is tagged at creation, in or from a resource with the cluster's tags. */
   | 'made inside its own'
   | 'state bucket'
   | 'secrets of the cluster'
   | 'roles of the cluster'
-  /** Read only, of every cluster: IAM lists by path, and whose a role is, its tags say. */
+  /** Read-only access to the roles of all clusters, because IAM lists by path and only the tags identify the cluster. */
   | 'roles below /moult/'
   | 'launch template and its parts'
   | 'roles that EC2 is given'
-  /** Only for a cluster in a VPC of others: see `network-actions.ts`. */
+  /** Only for a cluster in an existing VPC; see `network-actions.ts`. */
   | 'in a VPC of others'
-  /** A question that a preflight does without where it is denied: a managed policy has no room for more. */
+  /** An optional preflight read that is skipped if denied, because a managed policy has no room for it. */
   | 'asked where allowed'
-  /** Called by this package, but not for a cluster that is to last on AWS. */
+  /** Called by this package, but never for a permanent cluster on AWS. */
   | 'not for an operator';
 
 /**
- * Everything an operator's credentials must be allowed for a roll, and nothing else: a test compares the list with
- * the commands in the sources, another with the calls a cloud has seen. `ec2:CreateTags` is needed by what tags at
- * creation (RunInstances, CreateSnapshot) as well, and `iam:PassRole` by a template that names an instance profile.
+ * The IAM actions that an operator needs for a rolling upgrade. One test compares the list with the commands in the sources, and another
+ * with the calls that the local cloud has received. Tagging at creation (RunInstances, CreateSnapshot) also needs `ec2:CreateTags`, and a
+ * template with an instance profile needs `iam:PassRole`.
  * https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazonec2.html
  */
 export const neededActions: readonly NeededAction[] = [

@@ -1,17 +1,16 @@
 import type { Conditions, PolicyDocument, Statement } from './policy-document.js';
 
-/** One question to IAM. A call that touches several resources is allowed when each of them is. */
+/** A request to evaluate against a policy. A call that touches several resources is allowed only if each of them is. */
 export interface Asked {
   readonly action: string;
-  /** An ARN; `*` where AWS limits the action to nothing. */
+  /** An ARN, or `*` for an action without resource-level permissions. */
   readonly resource: string;
-  /** What AWS knows of the call and of the resource, by condition key: `aws:ResourceTag/moult:cluster`. */
+  /** The request context by condition key, such as `aws:ResourceTag/moult:cluster`. */
   readonly context?: Readonly<Record<string, string>>;
 }
 
 /**
- * Whether a policy of ours allows it, as IAM would say where no other policy has a word in it. Knows what our policies are
- * made of and no more. Pure.
+ * Whether a policy allows a request, assuming that no other policy applies. It supports only the features that Moult's policies use. Pure.
  * https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_evaluation-logic.html
  */
 export function allows({ Statement }: PolicyDocument, asked: Asked): boolean {
@@ -27,7 +26,7 @@ function covers({ Action, Resource, Condition = {} }: Statement, asked: Asked): 
   );
 }
 
-/** A key that the request does not have equals nothing. Commas separate the values of a multivalued key. */
+/** Evaluates conditions. A missing key equals no value, and commas separate the values of a multivalued key. */
 function holds(
   { StringEquals = {}, 'ForAllValues:StringEquals': allAmong = {}, Null = {} }: Conditions,
   context: Readonly<Record<string, string>>,
@@ -41,7 +40,7 @@ function holds(
   );
 }
 
-/** `*` stands for any characters, slashes and colons among them. */
+/** Matches an IAM pattern, in which `*` matches any characters, including slashes and colons. */
 function isLike(pattern: string, text: string): boolean {
   const parts = pattern.split('*').map((part) => part.replaceAll(/[\\^$.+?()[\]{}|]/g, '\\$&'));
   return new RegExp(`^${parts.join('.*')}$`).test(text);

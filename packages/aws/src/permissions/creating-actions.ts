@@ -1,4 +1,4 @@
-/** Actions that make something of EC2, and the resource types of what they make. */
+/** A group of EC2 actions that create resources, and the types of those resources. */
 export interface CreatingActions {
   readonly Sid: string;
   readonly actions: readonly string[];
@@ -6,8 +6,8 @@ export interface CreatingActions {
 }
 
 /**
- * Whatever is new must be given its owner's tags. Two groups, because some actions use what others make: in one with
- * CreateVolume, CreateSnapshot might take a volume of somebody else's for a new one. No action uses what its own group makes.
+ * The actions that may create resources only with the cluster's tags. There are two groups, so that no action uses a resource type that its
+ * own group creates. In one statement with CreateVolume, for example, CreateSnapshot could use any existing volume.
  * https://docs.aws.amazon.com/service-authorization/latest/reference/list_amazonec2.html
  */
 export const creatingActions: readonly CreatingActions[] = [

@@ -1,8 +1,8 @@
 import type { NeededAction } from './actions.js';
 
 /**
- * What the commands around the engine need besides: to find what an environment is made of, to take it down, and to clear
- * what a killed run left. The same test compares this list with the sources.
+ * The additional actions for listing an environment's resources, destroying it, and cleaning up after a killed run. A test compares this
+ * list with the sources.
  */
 export const environmentActions: readonly NeededAction[] = [
   // A volume is created from the cluster's own snapshot. The VPC is only a dry run: Terraform creates it.
@@ -54,7 +54,7 @@ export const environmentActions: readonly NeededAction[] = [
   { action: 'ec2:DescribeSecurityGroupRules', commands: ['paginateDescribeSecurityGroupRules'], on: 'any' },
   { action: 'ec2:DescribeSecurityGroups', commands: ['paginateDescribeSecurityGroups'], on: 'any' },
   { action: 'ec2:DescribeSubnets', commands: ['paginateDescribeSubnets'], on: 'any' },
-  // Who may not ask takes any endpoint for the right one.
+  // If this is denied, any VPC endpoint is assumed to be the right one.
   {
     action: 'ec2:DescribeVpcEndpoints',
     commands: ['DescribeVpcEndpointsCommand', 'paginateDescribeVpcEndpoints'],

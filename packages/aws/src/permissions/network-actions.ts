@@ -1,13 +1,13 @@
 import type { NeededAction } from './actions.js';
 
-/** What a cluster in a VPC of others needs beyond the rest: network interfaces that hold the addresses of its nodes. */
+/** The additional actions for a cluster in an existing VPC, mainly for the network interfaces that hold its service addresses. */
 export const guestActions: readonly Pick<NeededAction, 'action' | 'on'>[] = [
   { action: 'ec2:CreateNetworkInterface', on: 'made inside its own' },
   { action: 'ec2:DeleteNetworkInterface', on: 'owned by tag' },
   { action: 'ec2:DescribeVpcEndpoints', on: 'any' },
 ];
 
-/** What only a cluster with a VPC of its own needs: there is no room in a managed policy for both. */
+/** The actions that only a cluster with its own VPC needs. A managed policy has no room for both sets. */
 export const ownVpcActions: ReadonlySet<string> = new Set([
   'ec2:AssociateRouteTable',
   'ec2:AttachInternetGateway',
@@ -30,20 +30,20 @@ export const ownVpcActions: ReadonlySet<string> = new Set([
   'ec2:ModifySubnetAttribute',
 ]);
 
-/** What is done in subnets and a VPC of others, which have no tags of the cluster; none of it changes them. */
+/** The actions that use an existing VPC and its subnets, which lack the cluster's tags. None of them changes those resources. */
 export const insideOthers: readonly string[] = [
   'ec2:CreateNetworkInterface',
   'ec2:CreateSecurityGroup',
   'ec2:RunInstances',
 ];
 
-/** What changes subnets of others: only where addresses are to be reserved in them. */
+/** The actions that change existing subnets, granted only if addresses are to be reserved in them. */
 export const reservationActions = {
   create: 'ec2:CreateSubnetCidrReservation',
   delete: 'ec2:DeleteSubnetCidrReservation',
 } as const;
 
-/** What Terraform needs for records in one hosted zone, and to see that they are there. */
+/** The actions that Terraform needs to create and verify records in one hosted zone. */
 export const recordActions: readonly string[] = [
   'route53:ChangeResourceRecordSets',
   'route53:GetChange',

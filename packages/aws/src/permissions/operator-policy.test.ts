@@ -36,7 +36,7 @@ function mayOn(action: string, resource: string, context: Context = {}): boolean
   return allows(policy, { action, resource, context });
 }
 
-/** The same of a thing of EC2. */
+/** Whether the policy allows an action on an EC2 resource of this type. */
 function may(action: string, type: string, context: Context = {}): boolean {
   const account = type === 'image' || type === 'snapshot' ? '' : scope.account;
   return mayOn(`ec2:${action}`, `arn:aws:ec2:eu-central-1:${account}:${type}/x-1`, context);
@@ -53,8 +53,8 @@ test('the policy covers backups and their keys', () => {
   expect(mayOn('s3:PutObject', 'arn:aws:s3:::moult-state/moult/prod/consul/backups/1/data-0')).toBe(true);
 });
 
-describe('what is there already', () => {
-  // Safety rule: taking the condition off the statement `Own` makes all of these fail.
+describe('existing resources', () => {
+  // Safety rule: the tag condition of the statement `Own` protects other clusters' resources.
   test.each([
     ['TerminateInstances', 'instance'],
     ['StopInstances', 'instance'],
@@ -70,12 +70,12 @@ describe('what is there already', () => {
     ['CreateTags', 'volume'],
     ['CreateTags', 'instance'],
     ['DeleteTags', 'volume'],
-  ])('%s on %s: its own alone', (action, type) => {
+  ])('%s on %s: only the cluster’s own', (action, type) => {
     expect(may(action, type, own)).toBe(true);
     for (const [whose, context] of foreign) expect(may(action, type, context), whose).toBe(false);
   });
 
-  // Safety rule: with all makers in one group, what is used passes for what is made.
+  // Safety rule: with all creating actions in one statement, request tags would also authorize using existing resources.
   test.each([
     ['CreateSnapshot', 'volume'],
     ['CreateSubnet', 'vpc'],
@@ -85,7 +85,7 @@ describe('what is there already', () => {
     ['RunInstances', 'security-group'],
     ['RunInstances', 'launch-template'],
     ['AuthorizeSecurityGroupIngress', 'security-group'],
-  ])('%s uses a %s of its own alone, whatever tags it gives to what it makes', (action, type) => {
+  ])('%s uses only the cluster’s own %s, whatever tags the request has', (action, type) => {
     expect(may(action, type, { ...own, ...ownNew })).toBe(true);
     for (const [whose, context] of foreign) {
       expect(may(action, type, { ...context, ...ownNew }), whose).toBe(false);
@@ -93,12 +93,12 @@ describe('what is there already', () => {
   });
 });
 
-describe('what is new', () => {
+describe('new resources', () => {
   const made = creatingActions.flatMap(({ actions, things }) =>
     actions.map((action) => ({ action, things })),
   );
 
-  test('it is made with the tags of the cluster or not at all', () => {
+  test('they are created only with the cluster’s tags', () => {
     for (const { action, things } of made) {
       const name = action.slice('ec2:'.length);
       expect(things.some((type) => may(name, type, ownNew))).toBe(true);
@@ -109,7 +109,7 @@ describe('what is new', () => {
     }
   });
 
-  test('the groups know every action that makes something', () => {
+  test('the groups cover every creating action', () => {
     const all = [...neededActions, ...environmentActions, ...stackActions];
     const listed = all.filter(({ on }) => on === 'made with its tags' || on === 'made inside its own');
     expect(new Set(made.map(({ action }) => action))).toEqual(
@@ -117,12 +117,12 @@ describe('what is new', () => {
     );
   });
 
-  test('tags are given while it is made, and not to what is there', () => {
+  test('tags may be added at creation, but not to existing resources', () => {
     expect(may('CreateTags', 'volume', { ...ownNew, 'ec2:CreateAction': 'CreateVolume' })).toBe(true);
     expect(may('CreateTags', 'volume', ownNew)).toBe(false);
   });
 
-  test('a machine runs an image of the service and opens to the operator’s key', () => {
+  test('an instance may use only the service’s image and the operator’s key pair', () => {
     const image = (name: string): Context => ({ 'aws:ResourceTag/moult:image': name });
     expect(may('RunInstances', 'image', image('consul'))).toBe(true);
     expect(may('RunInstances', 'image', image('etcd'))).toBe(false);
@@ -133,14 +133,14 @@ describe('what is new', () => {
   });
 });
 
-describe('in a VPC of others', () => {
+describe('in an existing VPC', () => {
   const network = { vpc: 'vpc-1', subnets: ['subnet-1', 'subnet-2', 'subnet-3'] };
   const guest = operatorPolicy({ ...scope, network, hostedZone: 'Z1' });
   const can = (action: string, thing: string, context: Context = {}): boolean =>
     allows(guest, { action, resource: `arn:aws:ec2:eu-central-1:123456789012:${thing}`, context });
 
-  // Safety rule: an operator of one cluster must not be able to change what others stand on.
-  test('machines are put into its subnets, and nothing of the VPC may be changed or removed', () => {
+  // Safety rule: the operator of one cluster must not be able to change shared infrastructure.
+  test('instances may be launched into its subnets, and nothing in the VPC may be changed or deleted', () => {
     expect(can('ec2:RunInstances', 'subnet/subnet-1')).toBe(true);
     expect(can('ec2:RunInstances', 'subnet/subnet-9')).toBe(false);
     expect(can('ec2:CreateSecurityGroup', 'vpc/vpc-1')).toBe(true);
@@ -150,7 +150,7 @@ describe('in a VPC of others', () => {
     expect(actions.filter((one) => changing.test(one))).toEqual([]);
   });
 
-  // Safety rule: without the flag, the owner's subnets stay as they are whatever an operator types.
+  // Safety rule: without the flag, no command can change the owner's subnets.
   test('addresses may be reserved in its subnets only where that was asked for', () => {
     const reserving = { ...network, reservedAddresses: 'yes' } as const;
     const allowed = (one: PolicyScope['network'], action: string, id: string): boolean => {
@@ -169,7 +169,7 @@ describe('in a VPC of others', () => {
     expect(allowed(reserving, 'ec2:CreateSubnetCidrReservation', 'subnet-9')).toBe(false);
   });
 
-  test('an interface that holds addresses is made with the tags of the cluster, and removed by them', () => {
+  test('a holder interface is created with the cluster’s tags, and deleted by them', () => {
     expect(can('ec2:CreateNetworkInterface', 'network-interface/x', ownNew)).toBe(true);
     expect(can('ec2:CreateNetworkInterface', 'network-interface/x')).toBe(false);
     expect(can('ec2:CreateNetworkInterface', 'security-group/x', own)).toBe(true);
@@ -218,7 +218,7 @@ test('records and secrets are those of the cluster', () => {
   expect(mayOn('ssm:PutParameter', secret('moult/prod/etcd-access/root-password'))).toBe(false);
 });
 
-test('no action is a wildcard, and of those on a star one changes something: EC2 limits it to nothing', () => {
+test('no action is a wildcard, and the only mutating action on * has no resource-level permissions', () => {
   const actions = policy.Statement.flatMap(({ Action }) => Action);
   expect(actions.filter((action) => action.includes('*'))).toEqual([]);
   const anywhere = policy.Statement.filter(({ Resource }) => Resource.includes('*'));
@@ -228,7 +228,7 @@ test('no action is a wildcard, and of those on a star one changes something: EC2
   expect(changing).toEqual(['ec2:DeleteSubnetCidrReservation']);
 });
 
-test('an action has one limit, whoever needs it', () => {
+test('each action has one resource limit in all lists', () => {
   const limits = new Map<string, Set<string>>();
   for (const { action, on } of [...neededActions, ...environmentActions, ...stackActions])
     limits.set(action, (limits.get(action) ?? new Set()).add(on));
@@ -244,7 +244,7 @@ test('it fits into one managed policy with ordinary names', () => {
     expect(JSON.stringify(one).length).toBeLessThanOrEqual(6_144);
 });
 
-test('what an operator may do does not change unseen', async () => {
+test('the policy matches its golden file', async () => {
   const text = `${JSON.stringify(policy, undefined, 2)}\n`;
   await expect(text).toMatchFileSnapshot('__golden__/operator-policy.json');
 });

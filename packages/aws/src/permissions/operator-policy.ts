@@ -23,7 +23,7 @@ export interface PolicyScope {
   readonly environment: string;
   readonly cluster: string;
   readonly stateBucket: string;
-  /** Name of the images that its machines run: the value of their tag `moult:image`. */
+  /** The name of the cluster's images: the value of their tag `moult:image`. */
   readonly image: string;
   /** Name of the EC2 key pair. */
   readonly keyPair: string;
@@ -34,7 +34,7 @@ export interface PolicyScope {
     /** `yes`: addresses may be reserved in the subnets, which changes them. */
     readonly reservedAddresses?: 'yes' | 'no';
   };
-  /** Id of the hosted zone that leads to the cluster. */
+  /** The id of the Route 53 hosted zone for the cluster's DNS records. */
   readonly hostedZone?: string;
   /** Set if upgrades check CloudWatch alarms. */
   readonly readsAlarms?: true;
@@ -44,7 +44,7 @@ export interface PolicyScope {
 
 /** The least-privilege policy to create, upgrade and destroy a cluster: the actions that are called, on the cluster's own resources. Pure. */
 export function operatorPolicy(scope: PolicyScope): PolicyDocument {
-  // Short names: a managed policy has room for 6,144 characters, and the names of a cluster may be long.
+  // Statement ids are short, because a managed policy is limited to 6,144 characters and cluster names may be long.
   const Statement = [
     // AWS cannot restrict the deletion of a reservation to a subnet.
     allow(

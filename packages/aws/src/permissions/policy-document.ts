@@ -1,7 +1,4 @@
-/**
- * A policy of IAM as far as ours go: everything is allowed by a statement or not at all.
- * https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements.html
- */
+/** An IAM policy document with `Allow` statements only. https://docs.aws.amazon.com/IAM/latest/UserGuide/reference_policies_elements.html */
 export interface PolicyDocument {
   readonly Version: '2012-10-17';
   readonly Statement: readonly Statement[];
@@ -17,7 +14,7 @@ export interface Statement {
   readonly Condition?: Conditions;
 }
 
-/** By operator and key; all of them must hold. */
+/** A statement's conditions, by operator and key. All of them must hold. */
 export interface Conditions {
   readonly StringEquals?: Readonly<Record<string, string>>;
   /** Every value of the key must be among these. */

@@ -1,8 +1,8 @@
 import type { Limit, NeededAction } from './actions.js';
 
 /**
- * What Terraform needs for the stack of a cluster beyond what this package calls itself: found by recording a cluster's life.
- * Never seen there are the two that tag a role and a profile; whoever makes them with tags must be allowed that as well.
+ * The additional actions that Terraform needs for a cluster's stack, found by recording a cluster's lifecycle. `iam:TagRole` and
+ * `iam:TagInstanceProfile` never appear as calls, but creating them with tags requires both.
  * https://docs.aws.amazon.com/IAM/latest/UserGuide/id_tags_roles.html
  */
 export const stackActions: readonly Pick<NeededAction, 'action' | 'on'>[] = [

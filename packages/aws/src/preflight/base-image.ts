@@ -3,17 +3,16 @@ import { type EC2Client, type Image, paginateDescribeImages } from '@aws-sdk/cli
 /** Debian's account, and Amazon's own images. https://wiki.debian.org/Cloud/AmazonEC2Image */
 const owners = ['136693071363', 'amazon'];
 
-/** An image that others are baked from. */
+/** A base image from which other images are built. */
 export interface BaseImageFound {
   readonly name: string;
-  /** Since when its owner advises against it (ISO 8601); null: not yet. It can be used all the same. */
+  /** When its owner deprecated it (ISO 8601), or null. A deprecated image can still be used. */
   readonly deprecated: string | null;
 }
 
 /**
- * The image that a build would begin with: the newest of a name pattern, a deprecated one only where there is no other. Debian's
- * older releases have no other. Null when this account sees none.
- * https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/ami-deprecate.html
+ * The base image that a build would use: the newest that matches a name pattern. A deprecated one is chosen only if there is no other, as
+ * for older Debian versions. Null if the account sees none. https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/ami-deprecate.html
  */
 export async function newestBase(ec2: EC2Client, name: string, now: Date): Promise<BaseImageFound | null> {
   const Filters = [

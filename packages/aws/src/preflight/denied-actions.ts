@@ -5,9 +5,8 @@ import type { PolicyDocument, Statement } from '../permissions/policy-document.j
 const parallelCalls = 4;
 
 /**
- * Which actions of a policy the policies of a principal do not allow, asked of IAM itself, sorted. The answer leaves out what
- * the session and the organisation forbid, and may name an action that is allowed on fewer resources than the policy does.
- * Rejects with IAM's error when the question is not allowed.
+ * The sorted actions of a policy that IAM's simulator denies to a principal. The result ignores session and organisation policies, and may
+ * list an action that is allowed on fewer resources. Rejects with IAM's error if the simulation is denied.
  * https://docs.aws.amazon.com/IAM/latest/APIReference/API_SimulatePrincipalPolicy.html
  */
 export async function deniedActions(
@@ -32,13 +31,13 @@ export async function deniedActions(
   return [...denied].sort();
 }
 
-/** A statement as a question: its resources, with the tags that its conditions ask for. */
+/** Converts a statement to simulator input: its resources, and the context that its conditions require. */
 function questionOf({ Resource, Condition = {} }: Statement): {
   readonly ResourceArns: string[];
   readonly ContextEntries: { ContextKeyName: string; ContextKeyValues: string[]; ContextKeyType: 'string' }[];
 } {
   const wanted = Object.entries(Condition.StringEquals ?? {});
-  // A key that must be there has any value.
+  // A key that only has to be present gets an arbitrary value.
   const present = Object.entries(Condition.Null ?? {}).filter(([, absent]) => absent === 'false');
   const context = [...wanted, ...present.map(([key]) => [key, 'any'] as const)];
   return {
@@ -51,7 +50,7 @@ function questionOf({ Resource, Condition = {} }: Statement): {
   };
 }
 
-/** The role behind a session: STS names it without its path, so IAM is asked for its full name. */
+/** The ARN of the role behind a session. STS omits the role's path, so it is read from IAM. */
 async function principalOf(iam: IAMClient, arn: string): Promise<string> {
   const [, role] = /:assumed-role\/([^/]+)\//.exec(arn) ?? [];
   if (role === undefined) return arn;

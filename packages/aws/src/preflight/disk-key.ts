@@ -6,22 +6,22 @@ import {
 import { ifReadable } from '../ec2/instance-settings.js';
 import type { PolicyDocument } from '../permissions/policy-document.js';
 
-/** A key of the account's own with which EC2 encrypts new disks. */
+/** A customer-managed KMS key that is the account's default for EBS encryption. */
 export interface DiskKey {
   readonly arn: string;
-  /** `all`: every new disk of the account. `asked`: those that are to be encrypted, as all of a cluster's are. */
+  /** `all`: it encrypts every new volume. `asked`: only those that request encryption, as all of a cluster's do. */
   readonly encrypts: 'all' | 'asked';
 }
 
 /**
- * The key that new disks are encrypted with where a launch names none; null when it is AWS's own, which everybody may use. Undefined
- * where that may not be asked: the operator's policy has no room for the question.
+ * The account's default KMS key for EBS. Null if it is the AWS-managed key, which needs no permissions. Undefined if the read is denied, as
+ * it is by the operator policy, which has no room for it.
  * https://docs.aws.amazon.com/cli/latest/reference/ec2/get-ebs-default-kms-key-id.html
  */
 export async function diskKey(ec2: EC2Client): Promise<DiskKey | null | undefined> {
   const [key, byDefault] = await Promise.all([
     ifReadable(ec2.send(new GetEbsDefaultKmsKeyIdCommand({}))),
-    // It tells whether images are concerned too, and is no reason to know nothing.
+    // This only determines whether images are affected too, so the key is reported even if it is denied.
     ifReadable(ec2.send(new GetEbsEncryptionByDefaultCommand({}))),
   ]);
   if (key === undefined) return undefined;
@@ -31,8 +31,8 @@ export async function diskKey(ec2: EC2Client): Promise<DiskKey | null | undefine
 }
 
 /**
- * What whoever starts machines must be allowed with that key: EC2 uses it in their name, and ends a machine whose disk it cannot
- * open. The operator's policy has no room for it. Pure.
+ * The permissions on that key which launching instances requires. EC2 uses the key as the caller, and terminates an instance whose volume
+ * it cannot decrypt. They do not fit into the operator policy. Pure.
  * https://docs.aws.amazon.com/ebs/latest/userguide/ebs-encryption-requirements.html
  */
 export function diskKeyPolicy(arn: string): PolicyDocument {

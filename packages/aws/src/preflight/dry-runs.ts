@@ -10,11 +10,11 @@ import {
 import { ownerTags } from '../ec2/cluster.js';
 import { toTags } from '../ec2/tags.js';
 
-/** What a command is going to make, as far as EC2 can be asked about it beforehand. */
+/** The resources that a command is about to create, as far as a dry run can check them. */
 export interface PlannedResources {
   readonly environment: string;
   readonly cluster: string;
-  /** New VPCs, and volumes in this zone; null: they are there. */
+  /** The number of new VPCs, and a zone for new volumes; null if the stack already exists. */
   readonly stack: { readonly vpcs: number; readonly zone: string } | null;
   readonly machine: {
     readonly imageId: string;
@@ -26,13 +26,13 @@ export interface PlannedResources {
       readonly template: string;
       readonly version: number;
       readonly subnetId: string;
-      /** Of a cluster in a VPC of others, whose launches describe their network interface. */
+      /** Set for a cluster in an existing VPC, whose launches describe their network interface. */
       readonly securityGroupId?: string;
     } | null;
   } | null;
 }
 
-/** A call that EC2 would refuse, and its words. */
+/** A call that EC2 would deny, and its error message. */
 export interface DeniedCall {
   readonly action: string;
   readonly because: string;
@@ -41,8 +41,8 @@ export interface DeniedCall {
 }
 
 /**
- * Asks EC2 whether it would allow the calls that make a cluster, by their `DryRun`: unlike a simulation its answer knows the rules of
- * the organisation too. Makes nothing. Rejects with EC2's error when it answers neither yes nor no.
+ * Checks with `DryRun` whether EC2 would allow the calls that create a cluster. Unlike IAM's simulator, this includes the organisation's
+ * policies. Creates nothing. Rejects with EC2's error if the result is inconclusive.
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/CommonParameters.html
  */
 export async function deniedCalls(ec2: EC2Client, made: PlannedResources): Promise<readonly DeniedCall[]> {
@@ -62,7 +62,7 @@ function vpcDenied(ec2: EC2Client, TagSpecifications: TagSpecification[]): Promi
   return whyNot('ec2:CreateVpc', () => ec2.send(command));
 }
 
-/** A data volume as the stack makes them. */
+/** Dry-runs the creation of a data volume like the stack's. */
 function volumeDenied(
   ec2: EC2Client,
   AvailabilityZone: string,
@@ -111,7 +111,7 @@ async function launchDenied(
   return denied.because.includes('explicit deny') ? { ...denied, standIn: true } : null;
 }
 
-/** As the launch itself says it. */
+/** The same network parameters as in a real launch. */
 function placeOf({
   subnetId: SubnetId,
   securityGroupId,
@@ -127,7 +127,7 @@ async function whyNot(action: string, call: () => Promise<unknown>): Promise<Den
   } catch (error) {
     if (!(error instanceof Error)) throw error;
     if (error.name === 'DryRunOperation') return null;
-    // What follows is for AWS's own decoder.
+    // Drop the encoded detail, which only AWS can decode.
     if (error.name === 'UnauthorizedOperation')
       return { action, because: error.message.replace(/\s*Encoded authorization failure message.*$/s, '') };
     throw error;

@@ -21,7 +21,7 @@ const policy = operatorPolicy({
   keyPair: 'operator',
 });
 
-/** A client that answers by the names of commands. */
+/** A client with scripted responses by command name. */
 function answering<Client extends { send: unknown }>(
   client: Client,
   answers: Readonly<Record<string, (input: never) => object>>,
@@ -34,7 +34,7 @@ function answering<Client extends { send: unknown }>(
   return client;
 }
 
-/** IAM, where a principal has one policy; remembers whom it was asked about. */
+/** A fake IAM simulator for a principal with one policy. It records the principals that were simulated. */
 function simulating(has: PolicyDocument, asked: unknown[] = []): IAMClient {
   return answering(new IAMClient({ region: 'us-east-1' }), {
     GetRoleCommand: () => ({ Role: { Arn: 'arn:aws:iam::123456789012:role/teams/ops' } }),
@@ -67,7 +67,7 @@ test('the operator policy is simulated one action per call, and its holder is de
   expect(await deniedActions(simulating(policy), { arn: user, policy })).toEqual([]);
 });
 
-test('what a principal lacks is named, once and sorted', async () => {
+test('missing permissions are listed once each, sorted', async () => {
   const Statement = policy.Statement.filter(
     ({ Action }) => !Action.includes('iam:PassRole') && !Action.includes('ssm:PutParameter'),
   );
@@ -78,7 +78,7 @@ test('what a principal lacks is named, once and sorted', async () => {
   expect(denied.filter((action) => action.startsWith('ec2:'))).toEqual([]);
 });
 
-test('a session is judged by its role, whose path only IAM knows; the root user is asked nothing', async () => {
+test('a session is simulated as its role, whose path comes from IAM; the root user is not simulated', async () => {
   const asked: unknown[] = [];
   const session = 'arn:aws:sts::123456789012:assumed-role/ops/ada';
   await deniedActions(simulating(policy, asked), { arn: session, policy });
@@ -116,7 +116,7 @@ test('quotas are compared with what runs: standard on-demand instances, and the 
   expect(await vpcQuota(quotas, ec2, '123456789012')).toMatchObject({ used: 1 });
 });
 
-test('a base is found as a build finds it: deprecated where there is no other, whoever of Debian and Amazon owns it', async () => {
+test('the base image is found as in a build: from Debian or Amazon, and deprecated only if there is no other', async () => {
   const image = (Name: string, CreationDate: string, DeprecationTime?: string): object => ({
     Name,
     CreationDate,
@@ -146,7 +146,7 @@ test('a base is found as a build finds it: deprecated where there is no other, w
   expect(await newestBase(seen([]), 'debian-11-*', now)).toBeNull();
 });
 
-test('the key of new disks is the account’s own, or that of AWS', async () => {
+test('the default EBS key is either customer-managed or AWS-managed', async () => {
   const account = (KmsKeyId: string, EbsEncryptionByDefault: boolean): EC2Client =>
     answering(new EC2Client({ region: 'us-east-1' }), {
       GetEbsDefaultKmsKeyIdCommand: () => ({ KmsKeyId }),
@@ -156,7 +156,7 @@ test('the key of new disks is the account’s own, or that of AWS', async () => 
   expect(await diskKey(account('alias/aws/ebs', true))).toBeNull();
   expect(await diskKey(account(arn, true))).toEqual({ arn, encrypts: 'all' });
   expect(await diskKey(account(arn, false))).toEqual({ arn, encrypts: 'asked' });
-  // The operator's policy says nothing of keys.
+  // The operator policy has no KMS permissions.
   const lacking = await deniedActions(simulating(policy), { arn: user, policy: diskKeyPolicy(arn) });
   expect(lacking).toContain('kms:CreateGrant');
 });
@@ -168,7 +168,7 @@ const forbidden = Object.assign(new Error(`${rule} Encoded authorization failure
 });
 const lacking = Object.assign(new Error('You are not authorized.'), { name: 'UnauthorizedOperation' });
 
-/** What EC2 denies when these calls are asked by `DryRun`, and how often it was asked for anything. */
+/** The calls that EC2 denies in dry runs, and the number of requests. */
 async function denied(
   answers: Readonly<Record<string, Error>>,
   from: { template: string; version: number; subnetId: string } | null = null,
@@ -190,8 +190,8 @@ async function denied(
   });
 }
 
-// Safety rule: without `DryRun` in each of them a preflight makes things.
-test('what the organisation forbids is known before anything is made, and nothing is made by asking', async () => {
+// Safety rule: without `DryRun` in every call, a preflight would create resources.
+test('an organisation’s denial is detected in advance, and the check creates nothing', async () => {
   expect(await denied({})).toEqual([]);
   expect(await denied({ CreateVpc: forbidden, RunInstances: forbidden })).toEqual([
     { action: 'ec2:CreateVpc', because: rule },
@@ -199,7 +199,7 @@ test('what the organisation forbids is known before anything is made, and nothin
   ]);
 });
 
-test('a launch that is allowed in the cluster’s own subnet alone is denied only where there is that subnet', async () => {
+test('a launch that is allowed only in the cluster’s subnet counts as denied only once that subnet exists', async () => {
   expect(await denied({ RunInstances: lacking })).toEqual([]);
   expect(
     await denied({ RunInstances: lacking }, { template: 'lt-1', version: 1, subnetId: 'subnet-1' }),

@@ -4,14 +4,14 @@ import { listVpcs } from '../environment/networks.js';
 
 /** A limit of the account in a region, and how much of it is used. */
 export interface Quota {
-  /** As AWS names it, so that it is found in the console. */
+  /** The quota's name in the AWS console. */
   readonly name: string;
   readonly limit: number;
   readonly used: number;
 }
 
 /**
- * Virtual processors of running on-demand instances of the standard families (A, C, D, H, I, M, R, T, Z).
+ * The vCPU quota for running on-demand instances of the standard families (A, C, D, H, I, M, R, T, Z).
  * https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/ec2-on-demand-instances.html#ec2-on-demand-instances-limits
  */
 export async function processorQuota(quotas: ServiceQuotasClient, ec2: EC2Client): Promise<Quota> {
@@ -29,7 +29,7 @@ export function isStandardType(instanceType: string): boolean {
   return /^([acdhimrtz]|im|is)\d/.test(instanceType);
 }
 
-/** What an instance counts against the quota: nothing when it is a spot one, or of another family. */
+/** The vCPUs that an instance counts against the quota; 0 for Spot instances and other families. */
 function processorsOf({ CpuOptions, InstanceType, InstanceLifecycle }: Instance): number {
   if (!isStandardType(InstanceType ?? '') || InstanceLifecycle !== undefined) return 0;
   return (CpuOptions?.CoreCount ?? 0) * (CpuOptions?.ThreadsPerCore ?? 1);

@@ -2,33 +2,33 @@ import { createHmac } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 
-/** Which process owns a thing that was made, or a lock: enough to prove later, on the same host, that it is dead. */
+/** The identity of the process that owns a resource or lock, sufficient to prove later on the same host that it is dead. */
 export interface Owner {
   readonly host: string;
-  /** Tells this host from another one of the same name; empty where it has no machine id. */
+  /** A hash of the machine id, which distinguishes hosts with the same name; empty if there is none. */
   readonly machine: string;
-  /** Changes with every boot of the host; empty where it cannot be read. */
+  /** The kernel's boot id; empty if it cannot be read. */
   readonly boot: string;
   readonly pid: number;
-  /** Kernel's start time of the process, so that a reused pid is not mistaken for the owner; empty likewise. */
+  /** The process's start time, so that a reused pid is not mistaken for the owner; empty if it cannot be read. */
   readonly started: string;
 }
 
-/** What an owner is known to be, seen from here. */
+/** Whether an owner is alive, as far as this host can tell. */
 export type OwnerState = 'alive' | 'dead' | 'unknown';
 
-/** Number of the namespace in which a kernel begins: `PROC_PID_INIT_INO` in its `proc_ns.h`. */
+/** The inode number of the initial PID namespace: `PROC_PID_INIT_INO` in Linux's `proc_ns.h`. */
 const everyProcess = '4026531836';
 
 /**
- * The host as far as its processes can be told from here. A container may have the name of its host and sees only its own processes:
- * one of the host, or of another container, would seem dead that lives. So a namespace of process ids is a host of its own.
+ * The host name, qualified by the PID namespace inside a container. A container may share its host's name but sees only its own processes,
+ * so a live process elsewhere would otherwise seem dead.
  */
 export function processHost(namespace: string = pidNamespace()): string {
   return namespace === everyProcess || namespace === '' ? hostname() : `${hostname()}.pid${namespace}`;
 }
 
-/** Empty where there are none. */
+/** The inode number of this process's PID namespace; empty on systems without namespaces. */
 function pidNamespace(): string {
   try {
     return /\d+/.exec(readlinkSync('/proc/self/ns/pid'))?.[0] ?? '';
@@ -37,20 +37,19 @@ function pidNamespace(): string {
   }
 }
 
-/** The owner that this process is. */
+/** The identity of this process. */
 export function thisProcess(): Owner {
   return ownerOf(process.pid);
 }
 
-/** The owner that a living process of this host is. */
+/** The identity of a running process on this host. */
 export function ownerOf(pid: number): Owner {
   return { host: processHost(), machine: machineHash(), boot: bootId(), pid, started: startOf(pid) ?? '' };
 }
 
 /**
- * `unknown` for a process of another host: nobody can prove from here that it is dead. A name alone makes no host, since
- * two people's machines may both be called `debian`; nor does a machine id, since containers of one image may share it.
- * Without a machine id, another boot proves nothing.
+ * Whether an owner is alive; `unknown` for a process on another host. Both the name and the machine id must match, because two computers
+ * may both be called `debian` and containers of one image may share an id. Without a machine id, a different boot id proves nothing.
  */
 export function ownerState(owner: Owner, here: Owner = thisProcess()): OwnerState {
   if (owner.host !== here.host || owner.machine !== here.machine) return 'unknown';
@@ -60,7 +59,7 @@ export function ownerState(owner: Owner, here: Owner = thisProcess()): OwnerStat
   return owner.started === (startOf(owner.pid) ?? '') ? 'alive' : 'dead';
 }
 
-/** One tag value: fields in order, separated by commas. */
+/** Serializes an owner as one comma-separated tag value. */
 export function ownerText({ host, machine, boot, pid, started }: Owner): string {
   return [host.replaceAll(',', '_'), machine, boot, pid, started].join(',');
 }
@@ -75,7 +74,7 @@ export function parseOwner(text: string): Owner | undefined {
 
 const pattern = /^([^,]*),([^,]*),([^,]*),(\d+),([^,]*)$/;
 
-/** Whether this host has a process of that number, as far as can be seen from here. */
+/** Whether a process with this pid exists in this PID namespace. */
 export function processLives(pid: number): boolean {
   try {
     process.kill(pid, 0);
@@ -85,17 +84,14 @@ export function processLives(pid: number): boolean {
   }
 }
 
-/** Linux only; elsewhere the pid alone has to do. */
+/** A process's start time. Available only on Linux; elsewhere the pid alone identifies it. */
 function startOf(pid: number): string | undefined {
   const stat = readable(`/proc/${pid}/stat`);
   // The second field is a name in parentheses that may hold anything; the start time is the 20th after it.
   return stat?.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
 }
 
-/**
- * The machine id itself is confidential, and a tag is read by everybody in the account: a keyed hash of it is what
- * machine-id(5) asks programs to use.
- */
+/** A keyed hash of the machine id, as machine-id(5) requires: the id is confidential, and tags are readable across the account. */
 function machineHash(): string {
   const id = readable('/etc/machine-id')?.trim() ?? '';
   return id === '' ? '' : createHmac('sha256', id).update('moult owner').digest('hex').slice(0, 16);

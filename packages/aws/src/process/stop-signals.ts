@@ -1,4 +1,4 @@
-/** What asks a command to stop: a person, an init system, and a terminal that is gone. */
+/** The signals that request a stop: Ctrl-C, an init system, and a closed terminal. */
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** Calls `heard` for every signal that asks this process to stop, until it is disposed of. */
@@ -12,12 +12,12 @@ export function onStopSignals(heard: () => void): Disposable {
 }
 
 /**
- * One Ctrl-C may be heard more than once: the terminal sends it to the whole group, and `npx` hands on what it got itself.
- * What follows the wish before within so many milliseconds is the same wish. Nobody means two within that time.
+ * Signals within this many milliseconds count as one request. A single Ctrl-C may arrive twice, because the terminal signals the whole
+ * process group and `npx` forwards its own signal.
  */
 const sameWishMs = 500;
 
-/** Hands on each wish once, however often it is heard. `now` is in milliseconds, from wherever. */
+/** Wraps a callback so that duplicate signals for one stop request call it only once. `now` is any millisecond clock. */
 export function oncePerWish(wished: () => void, now: () => number = () => performance.now()): () => void {
   let lastWish = -Infinity;
   return () => {

@@ -1,8 +1,8 @@
 import { aroundSend } from '../calls/around-send.js';
 
 /**
- * Notes the `Date` header of a command's answer: the only clock that two operators share is the store's. `readAt` gives
- * it in milliseconds once the command was answered, and throws when the answer had none.
+ * Captures the `Date` header of a command's response, because S3's clock is the only one that all operators share. `readAt` returns it in
+ * milliseconds after the response, and throws if the header was missing.
  */
 export function answeredAt(command: object): { readonly readAt: () => number } {
   let date = NaN;

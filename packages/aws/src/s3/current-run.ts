@@ -3,7 +3,7 @@ import { tryParseJson } from '@moult/service';
 import { z } from 'zod';
 import { Objects, type ObjectLocation, unchangedSince } from './objects.js';
 
-/** The run a cluster is in, or was in last: which journal holds it, and what it is about. */
+/** A cluster's current or most recent run. */
 export interface RunRecord {
   /** Name of the journal. */
   readonly run: string;
@@ -31,7 +31,7 @@ const recordSchema: z.ZodType<RunRecord> = z.object({
 /** The tombstone after a destroy: it names no run, and differs from any pointer read before. */
 const noneSchema = z.object({ none: z.string() });
 
-/** A record as it was read. The next write is conditional on its ETag. */
+/** The record as it was read. The next write is conditional on its ETag. */
 export interface CurrentRun {
   readonly record: RunRecord | null;
   readonly etag: string | null;
@@ -39,7 +39,7 @@ export interface CurrentRun {
 
 const name = 'current.json';
 
-/** Points at the current run of one cluster. Moved only by compare-and-set, so that of two runners one begins. */
+/** A pointer in S3 to a cluster's current run. It changes only by compare-and-set, so that only one of two runners can begin a run. */
 export class S3CurrentRun {
   readonly #objects: Objects;
 
@@ -47,7 +47,7 @@ export class S3CurrentRun {
     this.#objects = new Objects(s3, place);
   }
 
-  /** Throws an Error that names the object when it cannot be read. */
+  /** Reads the pointer. Throws an Error that names the object if it is invalid. */
   async read(): Promise<CurrentRun> {
     const stored = await this.#objects.read(name);
     if (stored === null) return { record: null, etag: null };

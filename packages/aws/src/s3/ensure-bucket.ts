@@ -1,6 +1,6 @@
 import { CreateBucketCommand, HeadBucketCommand, type S3Client } from '@aws-sdk/client-s3';
 
-/** Whether a bucket is there and ours to look into. */
+/** Whether a bucket exists. Rejects if access to it is denied. */
 export async function bucketExists(s3: S3Client, Bucket: string): Promise<boolean> {
   try {
     await s3.send(new HeadBucketCommand({ Bucket }));
@@ -11,7 +11,7 @@ export async function bucketExists(s3: S3Client, Bucket: string): Promise<boolea
   }
 }
 
-/** Makes a bucket unless it is there: for clouds that begin empty. An account's bucket is made by its own stack. */
+/** Creates a bucket unless it exists. It is for local clouds; on AWS, the state bucket has its own Terraform stack. */
 export async function ensureBucket(s3: S3Client, Bucket: string): Promise<void> {
   if (await bucketExists(s3, Bucket)) return;
   try {

@@ -35,14 +35,14 @@ test('a journal longer than a page of the listing is read as a whole', async () 
   );
 });
 
-test('an append that the SDK repeats after a lost answer meets itself and counts as appended', async () => {
+test('an append that the SDK retries after a lost response counts as appended', async () => {
   const store = new MemoryS3();
   store.loseAnswers = 1;
   expect(await new S3Journal(store.client(3), place).append(entryOf(0))).toBe('appended');
   expect(store.requests.filter((request) => request.startsWith('PUT'))).toHaveLength(2);
 });
 
-test('an append whose answer is lost for good rejects, and reading finds the entry', async () => {
+test('an append whose response is lost rejects, and a read finds the entry', async () => {
   const store = new MemoryS3();
   store.loseAnswers = 1;
   const journal = new S3Journal(store.client(1), place);
@@ -51,20 +51,20 @@ test('an append whose answer is lost for good rejects, and reading finds the ent
   expect(await journal.append(entryOf(1))).toBe('appended');
 });
 
-test('two writes that meet are repeated as S3 asks', async () => {
+test('conflicting writes are retried, as S3 requires', async () => {
   const store = new MemoryS3();
   store.conflicts = 2;
   expect(await new S3Journal(store.client(), place).append(entryOf(0))).toBe('appended');
 });
 
-test('another process goes on where the first stopped', async () => {
+test('another process continues where the first stopped', async () => {
   const store = new MemoryS3();
   await new S3Journal(store.client(), place).append(entryOf(0));
   const second = new S3Journal(store.client(), place);
   expect(await second.append(entryOf(1, 'b'))).toBe('appended');
 });
 
-test('a journal with a missing entry is damaged, and which one is said', async () => {
+test('a journal with a missing entry is reported as damaged, naming the entry', async () => {
   const store = new MemoryS3();
   const journal = new S3Journal(store.client(), place);
   for (let seq = 0; seq < 3; seq += 1) await journal.append(entryOf(seq));
@@ -74,7 +74,7 @@ test('a journal with a missing entry is damaged, and which one is said', async (
   );
 });
 
-test('an entry that is no entry is refused with its name and the field', async () => {
+test('an invalid entry is refused with its object name and field', async () => {
   const store = new MemoryS3();
   const journal = new S3Journal(store.client(), place);
   await journal.append(entryOf(0));
@@ -83,7 +83,7 @@ test('an entry that is no entry is refused with its name and the field', async (
   await expect(journal.read(0)).rejects.toThrow(/s3:\/\/state\/.*0000000000\.json: [\s\S]*seq/);
 });
 
-test('an entry under another’s number is damage', async () => {
+test('an entry stored under the wrong number is reported as damage', async () => {
   const store = new MemoryS3();
   const journal = new S3Journal(store.client(), place);
   await journal.append(entryOf(0));
@@ -92,7 +92,7 @@ test('an entry under another’s number is damage', async () => {
   await expect(journal.read(0)).rejects.toThrow('holds entry 7');
 });
 
-test('a prefix that is no folder is refused', () => {
+test('a prefix that does not end in a slash is refused', () => {
   expect(() => new S3Journal(new MemoryS3().client(), { bucket: 'state', prefix: 'journal' })).toThrow(
     'journal: a prefix consists of names that each end in a slash.',
   );
@@ -109,7 +109,7 @@ test('the runs of a cluster are its journals, in the order of their names', asyn
   expect(await listRuns(s3, { bucket: 'state', prefix })).toEqual(['2026-01', '2026-02']);
 });
 
-test('a journal of more entries than a run makes is refused before an entry is read, or another page listed', async () => {
+test('an implausibly long journal is refused before any entry is read or another page is listed', async () => {
   const store = new MemoryS3();
   store.pageSize = 5;
   const journal = new S3Journal(store.client(), place);

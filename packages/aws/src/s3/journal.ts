@@ -2,22 +2,22 @@ import type { S3Client } from '@aws-sdk/client-s3';
 import { type Entry, errorMessage, type Journal, parseEntry } from '@moult/rolling-upgrade';
 import { Objects, type ObjectLocation } from './objects.js';
 
-/** Ten digits sort as text the way they count, and no run comes near that many entries. */
+/** Entry numbers are padded to ten digits, so that they sort correctly as text. */
 const digits = 10;
 
-/** A run of a cluster has some hundred entries. One that was halted and resumed every minute of two months has fewer than this. */
+/** The entry limit. A run has a few hundred entries; even one that halted and resumed every minute for two months has fewer than this. */
 const longestJournal = 100_000;
 
-/** Entries are read so many at a time: a long journal in seconds, without a burst that S3 would answer with SlowDown. */
+/** The number of parallel reads: enough to read a long journal in seconds, without provoking S3's SlowDown. */
 const readsAtOnce = 8;
 
 /**
- * A journal of numbered objects, one per entry, each written on condition that it is not there: of two writers of one
- * number exactly one succeeds, and an entry is never changed. One place holds one run.
+ * The journal of one run in S3, as one numbered object per entry. Each is written with `If-None-Match`, so exactly one of two concurrent
+ * writers succeeds and no entry ever changes.
  */
 export class S3Journal implements Journal {
   readonly #objects: Objects;
-  /** Entries known to exist: every one below this number. */
+  /** All entries below this number are known to exist. */
   #known = 0;
 
   readonly #longest: number;
@@ -27,7 +27,7 @@ export class S3Journal implements Journal {
     this.#longest = longest;
   }
 
-  /** Throws an Error that names the object when an entry is missing or cannot be read. */
+  /** Throws an Error that names the object if an entry is missing or invalid. */
   async read(from: number): Promise<readonly Entry[]> {
     const names = await this.#objects.list(from === 0 ? '' : nameOf(from - 1), this.#longest - from);
     if (from + names.length > this.#longest)
@@ -53,7 +53,7 @@ export class S3Journal implements Journal {
   }
 
   async append(entry: Entry): Promise<'appended' | 'taken'> {
-    // A gap would make every later read fail, so the entry before has to be known.
+    // A gap would make every later read fail, so the previous entry must be known to exist.
     if (entry.seq > this.#known) await this.read(this.#known);
     if (entry.seq > this.#known) throw new Error(`Journal entry ${entry.seq} would leave a gap.`);
     const body = JSON.stringify(entry);

@@ -28,7 +28,7 @@ describe.each([
   for (const { name, run } of leaseRules(make, ms)) test(name, run);
 });
 
-/** Two runners whose clocks are wrong by as much, and the store between them. */
+/** Two runners whose clocks are skewed by these amounts, and their shared store. */
 function skewed(by: { readonly a: number; readonly b: number }) {
   const store = new MemoryS3();
   const lease = (skew: number): S3Lease => new S3Lease(store.client(), place, () => store.now + skew);
@@ -37,13 +37,13 @@ function skewed(by: { readonly a: number; readonly b: number }) {
 
 const hour = 3_600_000;
 
-// Safety rule: judging by the taker's own clock makes the first of these fail, by the holder's the second.
+// Safety rule: expiry must be judged by S3's clock. The taker's clock would fail the first case, and the holder's the second.
 test.each([
   { a: 0, b: hour },
   { a: hour, b: 0 },
   { a: 0, b: -hour },
   { a: -hour, b: 0 },
-])('clocks that are wrong by an hour ($a, $b ms) give a lease neither early nor never', async (by) => {
+])('clocks that are skewed by an hour ($a, $b ms) do not change when a lease expires', async (by) => {
   const { store, a, b } = skewed(by);
   const held = heldIn(await a.acquire('a', ms));
   store.now += ms - 1;
@@ -54,7 +54,7 @@ test.each([
   expect(await b.acquire('b', ms)).toMatchObject({ kind: 'held' });
 });
 
-test('a holder stops believing before anybody else may take over, to the millisecond and whatever the second', async () => {
+test('a holder considers its lease expired before another runner can take it, at any millisecond', async () => {
   for (const fraction of [0, 1, 499, 999]) {
     const { store, a, b } = skewed({ a: 0, b: 0 });
     const start = store.now;
@@ -70,7 +70,7 @@ test('a holder stops believing before anybody else may take over, to the millise
   }
 });
 
-test('of many that find a lease run out exactly one gets it', async () => {
+test('exactly one of many runners acquires an expired lease', async () => {
   const store = new MemoryS3();
   const lease = (): S3Lease => new S3Lease(store.client(), place, () => store.now);
   await lease().acquire('old', ms);
@@ -82,14 +82,14 @@ test('of many that find a lease run out exactly one gets it', async () => {
   for (const answer of answers) if (answer.kind === 'taken') expect(answer.by).toBe(winner);
 });
 
-test('an acquisition that the SDK repeats after a lost answer meets itself and counts', async () => {
+test('an acquisition that the SDK retries after a lost response succeeds', async () => {
   const store = new MemoryS3();
   store.loseAnswers = 1;
   const lease = new S3Lease(store.client(3), place, () => store.now);
   expect(await lease.acquire('a', ms)).toMatchObject({ kind: 'held', held: { holder: 'a', epoch: 1 } });
 });
 
-test('a lease that somebody deleted is nobody’s, and its holder stops', async () => {
+test('a deleted lease has no holder, and its former holder stops', async () => {
   const store = new MemoryS3();
   const lease = new S3Lease(store.client(), place, () => store.now);
   const held = heldIn(await lease.acquire('a', ms));
@@ -98,7 +98,7 @@ test('a lease that somebody deleted is nobody’s, and its holder stops', async 
   expect(await lease.renew(held, ms)).toMatchObject({ kind: 'taken', by: 'nobody' });
 });
 
-test('what a lease says of its end is told in the asker’s own time', async () => {
+test('a lease’s expiry is reported on the caller’s own clock', async () => {
   const { store, a, b } = skewed({ a: -hour, b: hour });
   await a.acquire('a', ms);
   const answer = await b.acquire('b', ms);
@@ -107,7 +107,7 @@ test('what a lease says of its end is told in the asker’s own time', async () 
   expect(left).toBeLessThan(ms + 5_000);
 });
 
-test('an object that is no lease is named, and nobody gets it', async () => {
+test('an invalid lease object is named, and cannot be acquired', async () => {
   const store = new MemoryS3();
   store.objects.set('lease/test/consul.json', { body: '{"epoch":0}', etag: '"x"', at: store.now });
   const lease = new S3Lease(store.client(), place, () => store.now);
@@ -116,7 +116,7 @@ test('an object that is no lease is named, and nobody gets it', async () => {
   );
 });
 
-test('giving a lease back to a store that is out of reach does not throw: it runs out by itself', async () => {
+test('releasing a lease does not throw if the store is unreachable, because it expires anyway', async () => {
   const lease = new S3Lease(new MemoryS3().client(), place, () => 0);
   await expect(lease.release({ holder: 'a', epoch: 1, until: 0 })).resolves.toBeUndefined();
 });

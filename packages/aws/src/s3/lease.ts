@@ -8,36 +8,35 @@ const documentSchema = z.object({
   state: z.enum(['held', 'released']),
   holder: z.string().min(1),
   epoch: z.int().positive(),
-  /** How long it lasts from the moment it was written, in milliseconds. */
+  /** The lease's duration from the time it was written (ms). */
   ms: z.int().positive(),
-  /** When it ends by the holder's own clock; means nothing to anybody else. */
+  /** The expiry on the holder's own clock, which is meaningless to other runners. */
   until: z.number(),
 });
 
 type Document = z.infer<typeof documentSchema>;
 
 /**
- * Added to a lease's life before somebody else may take it (ms): S3 cuts its times down to the second, which hides up to
- * one, and its own servers may differ by another.
+ * The extra time (ms) before an expired lease may be taken. S3 truncates its timestamps to seconds, and its servers' clocks may differ by
+ * another second.
  */
 const marginMs = 2_000;
 
 /**
- * A lease in one S3 object, every write of it conditional on what was read before.
+ * A lease in one S3 object, changed only by conditional writes.
  *
- * No two computers' clocks are compared. Whether a lease has run out is judged by S3's clock alone: the `Date` of the
- * answer against the `Last-Modified` of the object. The holder counts from the moment *before* it sent the write, by its
- * own clock, and so always believes in less than the store does: it stops before anybody else may start, however wrong
- * the clocks are, as long as a minute is a minute on both.
+ * Clocks of different computers are never compared. Other runners judge expiry by S3's clock alone: the response's `Date` against the
+ * object's `Last-Modified`. The holder counts on its own clock from *before* it sent the write, so it always stops before another runner
+ * may start, provided that both clocks run at the same rate.
  *
- * A released lease stays as an object, because its epoch has to grow for the next holder.
+ * A released lease is kept as an object, because the next holder's epoch must be higher.
  */
 export class S3Lease implements Lease {
   readonly #objects: Objects;
   readonly #name: string;
   readonly #now: () => number;
 
-  /** `now`: the run's clock (ms), the one the holder's `until` is compared with; it must count the time a computer sleeps. */
+  /** `now` is the run's clock (ms), against which `until` is compared. It must include the time that the computer spends asleep. */
   constructor(s3: S3Client, place: ObjectLocation & { readonly name: string }, now: () => number) {
     this.#objects = new Objects(s3, place);
     this.#name = place.name;
@@ -57,7 +56,7 @@ export class S3Lease implements Lease {
     const stored = await this.#objects.read(this.#name);
     if (stored === null) return nobody(this.#now());
     const current = this.#parsed(stored);
-    // Run out but taken by nobody, it may be renewed: the condition on the write decides.
+    // An expired lease that no other runner has taken may still be renewed; the conditional write decides.
     if (!isFor(current, held)) return this.#taken(current, stored);
     const { holder, epoch } = held;
     return this.#write({ holder, epoch, ms }, { kind: 'unchanged', etag: stored.etag });
@@ -79,7 +78,7 @@ export class S3Lease implements Lease {
     return this.#leftOf(current, stored) <= 0 ? null : current.holder;
   }
 
-  /** Failing is no reason to throw: a lease that is not given back runs out by itself. */
+  /** Never throws, because a lease that is not released expires by itself. */
   async release(held: Held): Promise<void> {
     try {
       const stored = await this.#objects.read(this.#name);
@@ -118,7 +117,7 @@ export class S3Lease implements Lease {
     throw new Error(`${where} is not a lease: ${z.prettifyError(parsed.error)}`);
   }
 
-  /** Milliseconds until somebody else may take it, by the store's clock. */
+  /** The milliseconds until another runner may take the lease, on S3's clock. */
   #leftOf(current: Document, { writtenAt, readAt }: StoredObject): number {
     return current.state === 'released' ? 0 : writtenAt + current.ms + marginMs - readAt;
   }

@@ -1,7 +1,7 @@
 import { paginateListObjectsV2, type S3Client } from '@aws-sdk/client-s3';
 import type { ObjectLocation } from './objects.js';
 
-/** Keys of all objects below a prefix, sorted by S3. Rejects with S3's error; a bucket that does not exist holds nothing. */
+/** The sorted keys of all objects under a prefix; empty if the bucket does not exist. Rejects with S3's other errors. */
 export async function listObjects(
   s3: S3Client,
   { bucket: Bucket, prefix: Prefix }: ObjectLocation,

@@ -5,9 +5,9 @@ import { S3Client } from '@aws-sdk/client-s3';
 import { expect, test } from 'vitest';
 import { Objects } from './objects.js';
 
-test('an object that is longer than anything that belongs there is refused by name, and not read', async () => {
+test('an oversized object is refused by name, and not read', async () => {
   const server = createServer((_request, response) => {
-    // The body never ends: whoever read it would wait for ever.
+    // The body never ends, so reading it would hang.
     response.writeHead(200, { 'content-length': 64 * 1024 * 1024 + 1, etag: '"1"' });
     response.write('{');
   });
@@ -22,7 +22,7 @@ test('an object that is longer than anything that belongs there is refused by na
   });
   const reading = new Objects(s3, { bucket: 'state', prefix: 'moult/' }).read('current.json');
   await expect(reading).rejects.toThrow('s3://state/moult/current.json is longer than 64 MiB');
-  // The connection is let go, or the server would not end.
+  // The server can close only if the client has released the connection.
   await new Promise((resolve) => server.close(resolve));
   s3.destroy();
 });

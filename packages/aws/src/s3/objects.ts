@@ -9,13 +9,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { answeredAt } from './answered-at.js';
 import { objectText } from './object-text.js';
 
-/** Where objects live: a bucket and the beginning of their keys, ending in a slash. */
+/** A bucket and a key prefix that ends in a slash. */
 export interface ObjectLocation {
   readonly bucket: string;
   readonly prefix: string;
 }
 
-/** An object as it was when it was read. Both times are the store's own, to the second, in milliseconds. */
+/** An object as it was read. Both times are S3's, in milliseconds with one-second resolution. */
 export interface StoredObject {
   readonly body: string;
   readonly etag: string;
@@ -23,7 +23,7 @@ export interface StoredObject {
   readonly readAt: number;
 }
 
-/** On what a write depends: that nothing is there, or that what is there is still this. */
+/** The precondition of a write: the object does not exist, or still has this ETag. */
 export type Condition = { readonly kind: 'absent' } | { readonly kind: 'unchanged'; readonly etag: string };
 
 /** The condition that an object is as it was read. A null ETag means that it did not exist. */
@@ -32,12 +32,12 @@ export function unchangedSince({ etag }: { readonly etag: string | null }): Cond
 }
 
 /**
- * S3 answers 409 when two conditional writes of one object meet, and asks to repeat; one of the two always wins, so a
- * few repetitions are enough. https://docs.aws.amazon.com/AmazonS3/latest/userguide/conditional-writes.html
+ * The attempt limit for 409 conflicts, which S3 returns for concurrent conditional writes. One writer always wins, so a few retries
+ * suffice. https://docs.aws.amazon.com/AmazonS3/latest/userguide/conditional-writes.html
  */
 const conflicts = 5;
 
-/** Reads and conditionally writes small objects of one place. */
+/** Reads and conditionally writes small objects under one prefix. */
 export class Objects {
   readonly place: ObjectLocation;
   readonly #s3: S3Client;
@@ -69,8 +69,8 @@ export class Objects {
   }
 
   /**
-   * Writes the object if the condition holds. `failed` means it does not, and nothing was written. Repeated by the SDK
-   * after a lost answer, a write can meet itself: then what is there is compared with what was to be written.
+   * Writes the object if the condition holds; `failed` means that nothing was written. If the SDK retried after a lost response, the write
+   * may conflict with itself, so the stored content is compared with `body`.
    */
   async write(name: string, body: string, condition: Condition): Promise<'written' | 'failed'> {
     const input: PutObjectCommandInput = {
@@ -89,7 +89,7 @@ export class Objects {
           await sleep(50 * attempt * (0.5 + Math.random()));
           continue;
         }
-        // An object that was to be there unchanged is gone: also no match.
+        // NoSuchKey means that the expected object was deleted, which also fails the condition.
         const isFailed = found.name === 'PreconditionFailed' || found.name === 'NoSuchKey';
         if (!isFailed) throw error;
         if (found.attempts === 1 && attempt === 1) return 'failed';
@@ -98,13 +98,13 @@ export class Objects {
     }
   }
 
-  /** Writes the object whatever is there. */
+  /** Writes the object unconditionally. */
   async put(name: string, body: string): Promise<void> {
     const input = { ...this.#at(name), Body: body, ContentType: 'application/json' };
     await this.#s3.send(new PutObjectCommand(input));
   }
 
-  /** Names of the objects after `after`, in order, all pages; of more than `most` no further page is asked for. */
+  /** The names of the objects after `after`, in order. Pagination stops once there are more than `most`. */
   async list(after: string, most?: number): Promise<readonly string[]> {
     const { bucket: Bucket, prefix: Prefix } = this.place;
     const found: string[] = [];

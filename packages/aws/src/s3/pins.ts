@@ -5,17 +5,16 @@ import { Objects, type ObjectLocation } from './objects.js';
 
 const pinSchema = z.object({ instance: z.string(), hostKeys: z.array(z.string()).min(1) });
 
-/** Remembers the host keys of instances for every operator. */
+/** A store of instances' SSH host keys that all operators share. */
 export interface Pins {
   keysOf(instance: string): Promise<readonly HostKey[] | null>;
-  /** Remembers keys, unless some are remembered already; gives those that hold. */
+  /** Stores keys unless some are already stored, and returns the stored ones. */
   pin(instance: string, keys: readonly HostKey[]): Promise<readonly HostKey[]>;
 }
 
 /**
- * Host keys by instance id in S3, written once and never changed. They are read from the console when an instance is
- * new; months later, when it is to be replaced, its console has long forgotten them. Where an instance gets another root volume, its
- * host keys change, and they are kept by the id of the root volume.
+ * Write-once host keys in S3, by instance id. They are read from the console when an instance is new, because the console no longer has
+ * them when it is replaced months later. If root volumes are replaced, the keys change with them and are stored by root volume id.
  */
 export class S3Pins implements Pins {
   readonly #objects: Objects;
@@ -33,7 +32,7 @@ export class S3Pins implements Pins {
   async pin(instance: string, keys: readonly HostKey[]): Promise<readonly HostKey[]> {
     const body = JSON.stringify({ instance, hostKeys: keys.map(({ type, blob }) => `${type} ${blob}`) });
     const outcome = await this.#objects.write(nameOf(instance), body, { kind: 'absent' });
-    // Two runners may have read the same console at once; the first word holds.
+    // Two runners may pin keys concurrently; the first write wins.
     return outcome === 'written' ? keys : ((await this.keysOf(instance)) ?? keys);
   }
 

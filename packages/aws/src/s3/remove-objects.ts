@@ -1,7 +1,7 @@
 import { DeleteObjectsCommand, paginateListObjectsV2, type S3Client } from '@aws-sdk/client-s3';
 import type { ObjectLocation } from './objects.js';
 
-/** Removes every object below a prefix, and says how many there were. S3 lists and deletes a thousand at a time. */
+/** Deletes every object under a prefix, in batches of a thousand, and returns their number. */
 export async function removeObjects(
   s3: S3Client,
   { bucket: Bucket, prefix: Prefix }: ObjectLocation,

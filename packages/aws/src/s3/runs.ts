@@ -2,8 +2,8 @@ import { paginateListObjectsV2, type S3Client } from '@aws-sdk/client-s3';
 import type { ObjectLocation } from './objects.js';
 
 /**
- * The runs that have a journal under a place, sorted by name: named by the time of their beginning, the last is the one
- * to go on with. Rejects with S3's error.
+ * The sorted names of the runs that have a journal under a prefix. Names start with the run's start time, so the last is the newest.
+ * Rejects with S3's error.
  */
 export async function listRuns(s3: S3Client, place: ObjectLocation): Promise<readonly string[]> {
   const { bucket: Bucket, prefix: Prefix } = place;

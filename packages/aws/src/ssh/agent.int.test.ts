@@ -17,7 +17,7 @@ const answer: Command = (command, channel) => {
   channel.end();
 };
 
-/** OpenSSH's own agent; disposing it ends it. */
+/** Starts OpenSSH's `ssh-agent`. Disposing it stops the process. */
 async function sshAgent(): Promise<AsyncDisposable & { readonly socket: string; add(key: string): void }> {
   const folder = await mkdtemp(join(tmpdir(), 'moult-agent-'));
   const socket = join(folder, 'socket');
@@ -42,11 +42,11 @@ function keyOf({ target }: TestServer): string {
   return target.auth.kind === 'key' ? target.auth.privateKey : '';
 }
 
-test('a key that only the agent holds logs in, and the agent says which keys it has', async () => {
+test('a key that only the agent holds logs in, and the agent lists its keys', async () => {
   await using server = await startServer(answer);
   await using agent = await sshAgent();
   const auth = { kind: 'agent', socket: agent.socket } as const;
-  // Another key first, as in the agents people have: the machine is offered the next one when it refuses this.
+  // Add another key first, as in a real agent: the next key is offered after the server refuses this one.
   agent.add(newLoginKey('another').privateKey);
   agent.add(keyOf(server));
   expect(await publicKeysOf(auth)).toHaveLength(2);
@@ -54,7 +54,7 @@ test('a key that only the agent holds logs in, and the agent says which keys it 
   expect((await session.exec('uptime', { deadlineMs: 5_000 })).stdout).toBe('ran uptime\n');
 });
 
-test('an agent without the key is refused as a wrong key, and one that is gone is no login either', async () => {
+test('an agent without the key fails authentication, and so does a missing agent', async () => {
   await using server = await startServer(answer);
   const { socket } = await (async () => {
     await using agent = await sshAgent();
@@ -67,8 +67,8 @@ test('an agent without the key is refused as a wrong key, and one that is gone i
   await expect(connect({ ...server.target, auth })).rejects.toMatchObject({ name: 'SshFailed' });
 });
 
-// Fails when the agent is handed to ssh2 as it is: the server hangs up at the sixth refusal.
-test('the wanted key is offered first, so that six others in the agent lock nobody out', async () => {
+// With ssh2's plain agent this would fail, because the server disconnects at the sixth refused key.
+test('the wanted key is offered first, so that six other keys in the agent do not lock the user out', async () => {
   await using server = await startServer(answer, undefined, 'accepted', 6);
   await using agent = await sshAgent();
   for (let count = 0; count < 6; count += 1) agent.add(newLoginKey('another').privateKey);
@@ -82,7 +82,7 @@ test('the wanted key is offered first, so that six others in the agent lock nobo
   expect((await session.exec('uptime', { deadlineMs: 5_000 })).stdout).toBe('ran uptime\n');
 });
 
-test('a machine that was launched with another key pair lets in with a key of the agent', async () => {
+test('an instance that was launched with another key pair accepts a key from the agent', async () => {
   await using server = await startServer(answer);
   await using agent = await sshAgent();
   agent.add(keyOf(server));

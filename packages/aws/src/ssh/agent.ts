@@ -6,9 +6,8 @@ export function publicLine(key: Pick<ParsedKey, 'type' | 'getPublicSSH'>): strin
 }
 
 /**
- * The agent behind a socket, which offers one key before all others. A server ends the connection after a few refused keys
- * (OpenSSH's `MaxAuthTries`, six), so with a full agent the right key must not be the seventh. The others follow: machines that
- * were launched with another key pair still let in.
+ * An SSH agent that offers the key `first` before its others. A server disconnects after a few refused keys (OpenSSH's `MaxAuthTries` is
+ * six), so the right key must come early. The others follow, for instances that were launched with another key pair.
  */
 export function agentOffering(socket: string, first: string | undefined): BaseAgent {
   const agent = ssh2.createAgent(socket);

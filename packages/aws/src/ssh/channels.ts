@@ -5,18 +5,17 @@ import type { CommandExit, ExecOptions, CommandResult } from './session.js';
 const defaultKeepBytes = 64 * 1024;
 
 /**
- * What a command wrote is here within this silence (ms) after its exit. The channel itself closes only when the last program that the
- * command left running lets go of its output, which may be never.
+ * After a command exits, its output counts as complete once there has been none for this long (ms). The channel itself closes only when all
+ * background processes have closed their output, which may be never.
  */
 const lastWordsMs = 1_000;
 
-/** A program left running may write for ever; so long (ms) after the exit nobody listens any more. */
+/** The limit (ms) for reading output after the exit, because a background process may write forever. */
 const atMostMs = 5_000;
 
 /**
- * Runs one command on its own channel; a deadline or an abort closes the channel, which ends what listens to it. Both are
- * armed before the channel is asked for: a machine that was frozen since the login never confirms one, and the keepalive
- * would notice that only after three quarters of a minute.
+ * Runs one command on its own channel, which a deadline or abort closes. Both are armed before the channel is requested, because a frozen
+ * host never confirms it and the keepalive would take 45 s to notice.
  */
 export async function execOn(client: Client, command: string, options: ExecOptions): Promise<CommandResult> {
   options.signal?.throwIfAborted();
@@ -38,7 +37,7 @@ export async function execOn(client: Client, command: string, options: ExecOptio
   return { ended, ...tail };
 }
 
-/** `begin` is given the channel as soon as there is one. */
+/** Runs a command and resolves with its exit. `begin` receives the channel as soon as it is open. */
 async function endOf(
   client: Client,
   { command, options }: { readonly command: string; readonly options: ExecOptions },
@@ -56,7 +55,7 @@ async function endOf(
       for (const one of [timer, quiet, longest]) clearTimeout(one);
       signal?.removeEventListener('abort', abort);
     };
-    /** The end is known, and the rest of the output on its way. */
+    /** The command has exited, and its remaining output is still arriving. */
     const listenOut = (channel: ClientChannel): void => {
       clearTimeout(timer);
       const settle = (): void => {
@@ -86,25 +85,25 @@ async function endOf(
         return;
       }
       open = channel;
-      // Everything is listened to before this callback returns: a short command's exit may be in the same packet.
+      // Attach all listeners before this callback returns, because a short command's exit may be in the same packet.
       channel.on('exit', (code: number | null, name?: string) => {
         ended = code === null ? { kind: 'signalled', signal: name ?? 'unknown' } : { kind: 'exited', code };
         if (!isOver) listenOut(channel);
       });
-      // Mostly right after the exit: then all output has arrived.
+      // The channel usually closes right after the exit, and then all output has arrived.
       channel.on('close', () => {
         finish();
         resolve(ended);
       });
       channel.on('error', () => undefined);
-      // Confirmed after its time: nobody waits for this command any more.
+      // The channel was confirmed after the deadline, so the command is no longer wanted.
       if (isOver) channel.close();
       else begin(channel);
     });
   });
 }
 
-/** A stream through the machine to an address it can reach. */
+/** Opens a TCP stream through the SSH host to an address that it can reach. */
 export async function forwardOn(client: Client, host: string, port: number): Promise<Duplex> {
   return new Promise((resolve, reject) => {
     client.forwardOut('127.0.0.1', 0, host, port, (error, channel) => {

@@ -32,8 +32,8 @@ test('a command runs and its output arrives as it is written, with its exit code
   expect(seen.sort()).toEqual(['stderr: and complained\n', 'stdout: ran uptime\n']);
 });
 
-// Without this, a command that has halted because a machine is cut off does not end for a quarter of an hour.
-test('a session to a machine that answers nothing any more leaves no connection open', async () => {
+// Otherwise a command that halted on an unreachable instance would not exit for 15 minutes.
+test('closing a session to an unresponsive host leaves no connection open', async () => {
   await using server = await startServer(answer);
   const line = new Socket().connect(server.target.port ?? 0, '127.0.0.1');
   const [readable, writable] = [line.pipe(new PassThrough()), new PassThrough()];
@@ -50,7 +50,7 @@ test('a session to a machine that answers nothing any more leaves no connection 
   }
 });
 
-test('no small packet waits for the one before it', async () => {
+test('Nagle’s algorithm is disabled', async () => {
   await using server = await startServer(answer);
   const set = vi.spyOn(Socket.prototype, 'setNoDelay');
   await using session = await connect(server.target);
@@ -61,7 +61,7 @@ test('no small packet waits for the one before it', async () => {
   expect(delays).toEqual([true]);
 });
 
-test('the first tunnel comes after a command, so that its machine sends at once as well', async () => {
+test('the first tunnel follows a command, so that the server also disables Nagle’s algorithm', async () => {
   const commands: string[] = [];
   await using server = await startServer((command, channel) => {
     commands.push(command);
@@ -76,7 +76,7 @@ test('the first tunnel comes after a command, so that its machine sends at once 
   expect(commands).toEqual([':']);
 });
 
-test('a machine that runs no command still gives a tunnel', async () => {
+test('a host that runs no command still provides a tunnel', async () => {
   await using server = await startServer(() => undefined, undefined, 'ignored');
   await using session = await connect(server.target);
   expect(await text(await session.forward('127.0.0.1', 1))).toBe('through the tunnel');
@@ -91,7 +91,7 @@ test('a machine that shows another host key is refused before any key is offered
   expect(impostor.logins()).toBe(0);
 });
 
-test('a machine whose host keys are unknown is not dialled at all', async () => {
+test('a host whose keys are unknown is not contacted', async () => {
   await using server = await startServer(answer);
   await expect(connect({ ...server.target, hostKeys: [] })).rejects.toThrow('not known; it is not dialled');
   expect(server.logins()).toBe(0);
@@ -109,7 +109,7 @@ test('a key that is not authorized is named as such', async () => {
   await expect(connect({ ...server.target, auth })).rejects.toMatchObject({ failure: 'authentication' });
 });
 
-test('a public key in place of the private one is refused before the machine is dialled, and not repeated', async () => {
+test('a public key in place of the private one is refused before connecting, and not retried', async () => {
   await using server = await startServer(answer);
   const auth = { kind: 'key', privateKey: newLoginKey('operator').publicKey } as const;
   const stop = new AbortController();
@@ -119,16 +119,16 @@ test('a public key in place of the private one is refused before the machine is 
   expect(server.logins()).toBe(0);
 });
 
-test('a login that could not even begin leaves nothing at the signal it was given', async () => {
+test('a login that fails immediately leaves no listener on its signal', async () => {
   await using server = await startServer(answer);
   const { signal } = new AbortController();
-  // No port: ssh2 throws at once instead of telling it as an event.
+  // With an invalid port, ssh2 throws synchronously instead of emitting an error.
   const target = { ...server.target, port: 99_999_999 };
   await expect(connect(target, { signal })).rejects.toMatchObject({ repeating: 'is-useless' });
   expect(getEventListeners(signal, 'abort')).toEqual([]);
 });
 
-test('a port where nobody listens is unreachable', async () => {
+test('a closed port is unreachable', async () => {
   const server = await startServer(answer);
   await server[Symbol.asyncDispose]();
   const dialled = connect(server.target);
@@ -139,14 +139,14 @@ test('a port where nobody listens is unreachable', async () => {
 test('a command that never ends is left at its deadline', async () => {
   await using server = await startServer((_command, channel) => void channel.write('thinking\n'));
   await using session = await connect(server.target);
-  // The time runs from the call, so what was written needs a channel within it.
+  // The deadline runs from the call, so it must leave time to open the channel and receive output.
   const outcome = await session.exec('sleep infinity', { deadlineMs: 1000 });
   expect(outcome.ended).toEqual({ kind: 'deadline', afterMs: 1000 });
   expect(outcome.stdout).toBe('thinking\n');
 });
 
-// Fails when only the closing of the channel counts as the end.
-test('a command that leaves a program running has ended, with all that it wrote itself', async () => {
+// The command's exit must end it, because the channel never closes here.
+test('a command that leaves a background process ends with all of its own output', async () => {
   await using server = await startServer((_command, channel) => {
     channel.exit(0);
     setTimeout(() => channel.write('its last words\n'), 100);
@@ -156,7 +156,7 @@ test('a command that leaves a program running has ended, with all that it wrote 
   expect(outcome).toMatchObject({ ended: { kind: 'exited', code: 0 }, stdout: 'its last words\n' });
 });
 
-test('a program that goes on writing after its command holds nobody up', async () => {
+test('a background process that keeps writing does not block the caller', async () => {
   let writing: NodeJS.Timeout | undefined;
   await using server = await startServer((_command, channel) => {
     channel.exit(0);
@@ -168,8 +168,8 @@ test('a program that goes on writing after its command holds nobody up', async (
   expect(outcome.ended).toEqual({ kind: 'exited', code: 0 });
 }, 30_000);
 
-// Fails when deadline and abort are armed only once the channel is confirmed: then both wait for the keepalive.
-test('a machine that froze after the login costs no more than the deadline, and an abort nothing', async () => {
+// The deadline and abort must be armed before the channel is confirmed, or both would wait for the keepalive.
+test('a host that froze after the login delays a command only until its deadline or abort', async () => {
   await using server = await startServer(answer, undefined, 'ignored');
   await using session = await connect(server.target);
   const outcome = await session.exec('uptime', { deadlineMs: 100 });

@@ -10,22 +10,19 @@ import { SshFailed } from './ssh-failed.js';
 
 const usualPort = 22;
 
-/** A TCP connect proves nothing; within this time the server has said who it is, or nobody is there. */
+/** The time (ms) within which the server must complete the SSH handshake. A TCP connection alone proves nothing. */
 const handshakeMs = 15_000;
 
-/** Three lost keepalives, 15 s apart, and a dead machine is known as such: the default would wait for TCP, for hours. */
+/** Three missed keepalives, 15 s apart, detect a dead host. TCP alone would take hours. */
 const keepalive = { keepaliveInterval: 15_000, keepaliveCountMax: 3 };
 
-/** A command that does nothing takes so long only on a machine that answers nothing. */
+/** The timeout (ms) of the no-op command, which only an unresponsive host exceeds. */
 const promptMs = 2_000;
 
-/** A machine that runs closes its side of a connection within this (ms). */
+/** The time (ms) within which a live host closes its side of a connection. */
 const goodbyeMs = 2_000;
 
-/**
- * Logs in once. The server must show one of the pinned host keys; there is no way to switch that off. Throws
- * {@link SshFailed}.
- */
+/** Attempts one SSH login. The server must present one of the pinned host keys; this check cannot be disabled. Throws {@link SshFailed}. */
 export async function connect(
   target: SshTarget,
   options: { readonly signal?: AbortSignal } = {},
@@ -34,7 +31,7 @@ export async function connect(
     throw new SshFailed('host-key', `The host keys of ${target.name} are not known; it is not dialled.`);
   }
   options.signal?.throwIfAborted();
-  // A key that nobody can log in with is told before anything is dialled.
+  // Reject an unusable private key before connecting.
   if (target.auth.kind === 'key') publicHalf(target.auth.privateKey);
   const carrier = await carrierOf(target);
   const client = await (carrier === null || target.directly === 'never'
@@ -54,18 +51,18 @@ export async function connect(
     },
     [Symbol.asyncDispose]: () => (closed ? Promise.resolve() : hangUp(client)),
   };
-  // Whoever waits on a channel learns of a lost connection there; without a listener it would end the process.
+  // Channels report a lost connection to their users. Without this listener, the error would crash the process.
   client.on('error', () => undefined);
   return session;
 }
 
-/** Ends a connection. One to a machine that is gone would keep the process alive until TCP gives up, a quarter of an hour. */
+/** Closes a connection. One to a dead host would otherwise keep the process alive for the 15 minutes until TCP gives up. */
 function hangUp(client: Client): Promise<void> {
   return new Promise((resolve) => {
     client.once('close', () => resolve());
     client.end();
     setTimeout(() => {
-      // ssh2's own `destroy` does nothing after `end`, and it has no other way to its socket.
+      // ssh2's `destroy` does nothing after `end`, and there is no public access to its socket.
       (client as Client & { readonly _sock?: Duplex })._sock?.destroy();
       resolve();
     }, goodbyeMs).unref();
@@ -73,11 +70,11 @@ function hangUp(client: Client): Promise<void> {
 }
 
 /**
- * Has sshd send small packets at once, too: it decides so with the first command of a connection (OpenSSH's
- * `ssh_packet_set_interactive`), and one that only carries tunnels never has any. Of many answers at a time one in ten waited 40 ms.
+ * Runs a no-op command so that sshd sets TCP_NODELAY. It does so only at a connection's first command (OpenSSH's
+ * `ssh_packet_set_interactive`), and a tunnel-only connection has none. Without it, one in ten concurrent responses was delayed by 40 ms.
  */
 async function promptAnswers(client: Client): Promise<unknown> {
-  // It makes answers quicker, not possible.
+  // A failure is harmless, because this only reduces latency.
   return execOn(client, ':', { deadlineMs: promptMs }).catch(() => undefined);
 }
 
@@ -91,8 +88,8 @@ async function carrierOf(target: SshTarget): Promise<Duplex | null> {
 }
 
 /**
- * Over the carrier and directly at once; the first that is let in counts. A bastion that is configured for every host need not lead to
- * this one, whose port may be open to this machine alone. The host key is the pinned one on either way.
+ * Logs in through the jump host and directly in parallel, and uses the first success. A bastion that is configured for all hosts may not
+ * reach this one, whose port may be open only to the operator. The pinned host key is checked on both routes.
  */
 async function eitherWay(target: SshTarget, carrier: Duplex, signal?: AbortSignal): Promise<Client> {
   const late = new AbortController();
@@ -101,7 +98,7 @@ async function eitherWay(target: SshTarget, carrier: Duplex, signal?: AbortSigna
   try {
     const first = await Promise.any(ways);
     late.abort(new Error('another way was faster'));
-    // Both may have been let in at the same moment.
+    // Both logins may have succeeded, so close the other one.
     for (const way of ways)
       void way.then((client) => (client === first ? undefined : hangUp(client))).catch(() => undefined);
     return first;
@@ -114,7 +111,7 @@ async function eitherWay(target: SshTarget, carrier: Duplex, signal?: AbortSigna
   }
 }
 
-/** One login by one way. Rejects with {@link SshFailed}. */
+/** Attempts one login over one route. Rejects with {@link SshFailed}. */
 async function logIn(
   by: { readonly target: SshTarget; readonly sock: Duplex | null },
   signal?: AbortSignal,
@@ -159,12 +156,11 @@ async function loggedIn(
       const config = { ...configFor(target), hostVerifier: verify };
       client.connect(sock === null ? config : { ...config, sock });
     } catch (error) {
-      // Thrown at once, so it is about what was asked for, and no repetition changes that.
+      // A synchronous error means invalid options, which a retry cannot fix.
       finish(notAttempted(target, error));
       return;
     }
-    // Questions through a tunnel are small packets that follow each other: each would wait until the machine has said that it
-    // has the one before, for up to 40 ms, and the median of such a question was 26 ms in place of 5.
+    // Disable Nagle's algorithm, which delays small tunnelled requests by up to 40 ms (median latency 26 ms instead of 5).
     client.setNoDelay(true);
   });
 }
@@ -177,7 +173,7 @@ function configFor(target: SshTarget): ConnectConfig {
     ...credentialsOf(target.auth),
     readyTimeout: handshakeMs,
     ...keepalive,
-    // Only what the pinned keys can sign: a server that has several keys then shows one we know.
+    // Offer only the algorithms of the pinned keys, so that a server with several keys presents a pinned one.
     algorithms: { serverHostKey: signatureAlgorithms(target.hostKeys) as never },
   };
 }
@@ -196,7 +192,7 @@ function credentialsOf(auth: SshAuth): Pick<ConnectConfig, 'agent' | 'privateKey
   return agent === undefined ? { privateKey } : { privateKey, agent };
 }
 
-/** How far a login came: the server proves who it is before any key is offered. */
+/** How far a login got. The server authenticates itself before any client key is offered. */
 type Stage = 'greeting' | 'offering-keys';
 
 function failureOf(
@@ -219,7 +215,7 @@ function failureOf(
   });
 }
 
-/** Why nobody was let in although the server had proved who it is; undefined where that is not about keys. */
+/** Why authentication failed after the host was verified; undefined if the error is not about keys. */
 function refusalOf(
   { auth, user }: SshTarget,
   { level, message }: Error & { level?: string },
@@ -228,7 +224,7 @@ function refusalOf(
     return `refuses the login: the SSH agent cannot be asked: ${message}`;
   if (level === 'client-authentication' || level === 'agent')
     return `refuses the login: the key is not among the authorized keys of ${user}`;
-  // OpenSSH says "too many authentication failures" and hangs up, others only hang up; only a timeout has a level here.
+  // OpenSSH reports "too many authentication failures" and disconnects; other servers just disconnect. Only a timeout has its own level.
   const isHangUp = level !== 'client-timeout' && (auth.kind === 'agent' || auth.agent !== undefined);
   return isHangUp
     ? 'ended the login while keys of the SSH agent were offered: a server refuses only a few before it hangs up'

@@ -4,8 +4,8 @@ import type { SshSession, SshTarget } from './session.js';
 import { SshFailed } from './ssh-failed.js';
 
 /**
- * Logs in as soon as the machine lets us: repeated while it boots, until the deadline (ms). A wrong host key ends it at
- * once, and so does a private key that is none. A refused key is repeated too, because a machine may serve SSH before its first boot has installed the key.
+ * Retries an SSH login while an instance boots, until the deadline (ms). A wrong host key or an invalid private key fails immediately. A
+ * refused key is retried, because sshd may start before the first boot has installed it.
  */
 export async function dial(
   target: SshTarget,
@@ -13,7 +13,7 @@ export async function dial(
     readonly deadlineMs: number;
     readonly everyMs?: number;
     readonly signal?: AbortSignal | undefined;
-    /** Told after every look in vain what was seen. */
+    /** Called with the reason after every failed attempt. */
     readonly tell?: ((seen: string) => void) | undefined;
   },
 ): Promise<SshSession> {

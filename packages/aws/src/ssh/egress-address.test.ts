@@ -5,15 +5,15 @@ import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { startProxy } from '../testing/proxy.js';
 import { egressAddress, refuseJump } from './egress-address.js';
 
-// No test gets out of this machine, also one whose rule is broken.
+// Stub `fetch`, so that even a failing test cannot reach the network.
 beforeEach(() => answering(() => Promise.reject(new Error('nobody is to be asked'))));
 afterEach(() => vi.unstubAllGlobals());
 
-/** Whoever asks directly gets this, and does not get out of the test. */
+/** Makes direct requests return this response. */
 const answering = (answer: () => Promise<Response>): void => void vi.stubGlobal('fetch', answer);
 
-// Safety rule: SSH would be open to the proxy, which everybody in the company shares, and shut to the operator.
-test('behind a proxy AWS is asked directly, as SSH goes', async () => {
+// Safety rule: otherwise SSH would be opened to the company's shared proxy, and closed to the operator.
+test('the address is looked up without the proxy, because SSH does not use it', async () => {
   await using proxy = await startProxy((_request, response) => void response.end('198.51.100.1'));
   const { url } = proxy;
   answering(() => Promise.resolve(new Response('203.0.113.7\n')));
@@ -28,7 +28,7 @@ test('without an address the reason is given', async () => {
   await expect(egressAddress({})).rejects.toThrow('no IP address');
 });
 
-test('whose SSH goes over a bastion is told that its address is wanted, anybody else is not', async () => {
+test('only a user whose SSH goes through a bastion is asked for its address', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'ssh-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const configured = (settings: string): void =>

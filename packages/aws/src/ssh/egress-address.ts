@@ -4,18 +4,18 @@ import { fetchDirectly } from '../network/fetch-outside.js';
 import type { Environment } from '../network/variables.js';
 import { userJump } from './user-ssh-route.js';
 
-/** AWS's own answer to "which address do I come from" (AWS, "Authorize inbound traffic"). */
+/** AWS's service that returns the caller's public IP address (AWS, "Authorize inbound traffic"). */
 const whatIsMyAddress = 'https://checkip.amazonaws.com';
 
-/** How long the answer may take (ms). */
+/** The timeout of the lookup (ms). */
 const answerMs = 5_000;
 
-/** Stands for a machine on AWS that has no address yet: one that is kept for documentation (RFC 5737). Nothing is sent there. */
+/** A documentation address (RFC 5737) that stands for an instance that does not exist yet. Nothing is sent to it. */
 const someMachine = '203.0.113.1';
 
 /**
- * The IPv4 address with which AWS sees SSH that leaves this machine directly. AWS is asked directly too: behind a proxy for HTTPS it
- * would see the proxy's address. Rejects with an Error that says why nobody but the user can know.
+ * The public IPv4 address from which this computer's direct SSH connections reach AWS. The lookup bypasses any HTTPS proxy, whose address
+ * it would otherwise return. Rejects with an Error that explains why the user must supply the address.
  */
 export async function egressAddress(environment: Environment): Promise<string> {
   const signal = AbortSignal.timeout(answerMs);
@@ -33,8 +33,8 @@ export async function egressAddress(environment: Environment): Promise<string> {
 }
 
 /**
- * Rejects with an Error that says so where the user's own SSH goes to machines on AWS over another one, whose address they then see.
- * `ssh`: the environment of that program. `host`: where the machine will be; absent: anywhere.
+ * Rejects if the user's SSH configuration routes to instances through a jump host, whose address they would see instead. `ssh` is the
+ * environment for running `ssh`. `host` is the instance's address, if known.
  */
 export async function refuseJump(
   ssh: Environment,

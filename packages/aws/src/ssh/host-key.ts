@@ -13,7 +13,7 @@ export function fingerprint(blob: Uint8Array): string {
   return `SHA256:${createHash('sha256').update(blob).digest('base64').replace(/=+$/, '')}`;
 }
 
-/** Parses one line `type base64 [comment]`; undefined when it is none, or when the blob is of another type than it says. */
+/** Parses a line `type base64 [comment]`; undefined if it is malformed, or if the key does not match its declared type. */
 export function parseHostKey(line: string): HostKey | undefined {
   const [, type, blob] =
     /^((?:ssh|ecdsa|sk)-[a-z0-9@.-]+) ([A-Za-z0-9+/]+={0,2})(?:\s|$)/.exec(line.trim()) ?? [];

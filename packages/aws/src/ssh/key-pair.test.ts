@@ -6,13 +6,13 @@ const pair = (bytes: number) => ({
   public: `ssh-ed25519 ${Buffer.alloc(bytes, 1).toString('base64')} operator`,
 });
 
-test('a pair that came out a byte short is drawn again', () => {
+test('a pair that is one byte short is generated again', () => {
   const drawn = [pair(50), pair(50), pair(51)];
   expect(newLoginKey('operator', () => drawn.shift() ?? pair(0)).publicKey).toBe(pair(51).public);
   expect(drawn).toEqual([]);
 });
 
-test('drawing ends', () => {
+test('the number of attempts is limited', () => {
   expect(() => newLoginKey('operator', () => pair(50))).toThrow('No usable key pair came of 20 draws');
 });
 

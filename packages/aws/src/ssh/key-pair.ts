@@ -1,6 +1,6 @@
 import ssh2 from 'ssh2';
 
-/** A key pair for one short purpose. */
+/** A temporary SSH key pair. */
 export interface LoginKey {
   /** OpenSSH form, unencrypted: kept in memory only. */
   readonly privateKey: string;
@@ -8,13 +8,13 @@ export interface LoginKey {
   readonly publicKey: string;
 }
 
-/** An Ed25519 public key as SSH writes it: a length and 11 bytes of name, a length and 32 bytes of key. */
+/** The size of an Ed25519 public key in SSH's wire format: a length and 11 bytes of name, then a length and 32 bytes of key. */
 const publicBlobBytes = 51;
 
-/** About one in 256 pairs that ssh2 makes is a byte short, so a second draw is nearly always enough. */
+/** The attempt limit. About one in 256 pairs from ssh2 is a byte short, so a second attempt nearly always suffices. */
 const draws = 20;
 
-/** A fresh Ed25519 pair; nothing is written anywhere. */
+/** Generates an Ed25519 key pair in memory. */
 export function newLoginKey(comment: string, draw: typeof drawPair = drawPair): LoginKey {
   for (let count = 0; count < draws; count += 1) {
     const { private: privateKey, public: publicKey } = draw(comment);

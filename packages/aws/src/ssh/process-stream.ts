@@ -1,26 +1,26 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { Duplex } from 'node:stream';
 
-/** Once nothing more is written, the program has so long (ms) to take its leave of the other side. */
+/** The time (ms) that the program gets to close its connection after its input has ended. */
 const leaveMs = 2_000;
 
 /** A program that carries the bytes of a connection, as `ProxyCommand` of OpenSSH does. */
 export interface Carrier {
   readonly command: readonly [program: string, ...args: string[]];
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** How errors call it. */
+  /** Its name in error messages. */
   readonly name: string;
-  /** Its last words, with what to do about them. */
+  /** Adds advice to the last line of its error output. */
   readonly explain?: (said: string) => string;
 }
 
-/** What the program writes is read, and what is written it reads. When it fails, the stream ends with the last that it said. */
+/** A duplex stream over a program's standard input and output. If the program fails, the stream's error quotes its last line. */
 export class ProcessStream extends Duplex {
   readonly #child: ChildProcessWithoutNullStreams;
 
   constructor({ command: [program, ...args], environment, name, explain = (text) => text }: Carrier) {
     super();
-    // A process group of its own: Ctrl-C at the terminal is for Moult, which still needs the connection to finish a step.
+    // Use a separate process group, because after Ctrl-C Moult still needs the connection to finish its step.
     const child = spawn(program, args, { env: environment, detached: true });
     this.#child = child;
     let said = '';
@@ -30,11 +30,11 @@ export class ProcessStream extends Duplex {
       carried = true;
       if (!this.push(chunk)) child.stdout.pause();
     });
-    // Why it ended is told by its last words, not by a pipe that nobody reads.
+    // Ignore a broken pipe, because the program's error output explains the exit better.
     child.stdin.on('error', () => undefined);
     child.once('error', (error) => this.destroy(new Error(`${name}: ${error.message}`)));
     child.once('close', (code) => {
-      // A shell whose last command went well ends with 0, whatever failed before it.
+      // Exit code 0 alone proves nothing, because a shell returns only its last command's status.
       if (code === 0 && carried) this.push(null);
       else
         this.destroy(new Error(`${name}: ${explain(lastLineOf(said) ?? `it ended with ${String(code)}`)}`));

@@ -3,18 +3,18 @@ import { agentOffering, publicLine } from './agent.js';
 import type { SshAuth } from './session.js';
 import { SshFailed } from './ssh-failed.js';
 
-/** An agent that takes longer is waiting for a human, or for nobody. */
+/** The agent's timeout (ms). A slower one is waiting for user input, or is hung. */
 const agentMs = 5_000;
 
 /**
- * The public keys with which somebody can log in, each `type base64`. Rejects with {@link SshFailed} when the key cannot
- * be read or the agent does not answer.
+ * The public keys of a private key or agent, each as `type base64`. Rejects with {@link SshFailed} if the key is invalid or the agent does
+ * not respond.
  */
 export async function publicKeysOf(auth: SshAuth): Promise<readonly string[]> {
   return auth.kind === 'agent' ? agentKeys(auth.socket) : [publicHalf(auth.privateKey)];
 }
 
-/** The public half of a private key, as `type base64`. Throws {@link SshFailed} when nobody can log in with the text. */
+/** The public key of a private key, as `type base64`. Throws {@link SshFailed} if the text is not a usable private key. */
 export function publicHalf(privateKey: string): string {
   const parsed = ssh2.utils.parseKey(privateKey);
   if (parsed instanceof Error) throw unusable(`the key cannot be read: ${parsed.message}`);

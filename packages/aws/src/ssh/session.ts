@@ -1,12 +1,12 @@
 import type { Duplex } from 'node:stream';
 import type { HostKey } from './host-key.js';
 
-/** How to prove who we are: a private key in OpenSSH or PEM form, or the agent that listens on a socket. */
+/** SSH credentials: a private key in OpenSSH or PEM format, or the socket of an agent. */
 export type SshAuth =
   | {
       readonly kind: 'key';
       readonly privateKey: string;
-      /** Where it was read, for a command that a person is to type. */
+      /** The key's file, for commands that are suggested to the user. */
       readonly file?: string;
       /** Socket of an agent whose keys are offered when this one is refused. */
       readonly agent?: string;
@@ -14,13 +14,13 @@ export type SshAuth =
   | {
       readonly kind: 'agent';
       readonly socket: string;
-      /** The file that names the key, for a command that a person is to type. */
+      /** The key's file, for commands that are suggested to the user. */
       readonly file?: string;
-      /** The key, as `type base64`, that is offered before all others: a server refuses only a few. */
+      /** The key (`type base64`) to offer first, because a server disconnects after a few refused keys. */
       readonly first?: string;
     };
 
-/** Where to log in, and the host keys that the machine is known by. */
+/** An SSH host, the credentials for it, and its pinned host keys. */
 export interface SshTarget {
   /** Names the machine in messages, for instance its instance id. */
   readonly name: string;
@@ -29,17 +29,17 @@ export interface SshTarget {
   readonly port?: number;
   readonly user: string;
   readonly auth: SshAuth;
-  /** Never empty: a machine whose keys are unknown is not dialled. */
+  /** Must not be empty: a host with unknown keys is never contacted. */
   readonly hostKeys: readonly HostKey[];
-  /** Gives the connection in place of one of our own, as over a bastion; null: this host is reached directly. */
+  /** Provides the connection, for example through a bastion. Resolves to null if this host is reached directly. */
   readonly through?: (to: {
     readonly host: string;
     readonly port: number;
     readonly user: string;
   }) => Promise<Duplex | null>;
-  /** `never`: only `through` leads there. Unless given, the host is dialled directly too, and the first login counts. */
+  /** `never`: use only `through`. By default a direct connection is tried in parallel, and the first login wins. */
   readonly directly?: 'never';
-  /** Every connection that `through` gives ends after so long (ms); absent: it lasts. */
+  /** The maximum lifetime (ms) of connections from `through`. Default: unlimited. */
   readonly lastsMs?: number;
 }
 
@@ -50,7 +50,7 @@ export type CommandExit =
   | { readonly kind: 'deadline'; readonly afterMs: number }
   | { readonly kind: 'connection-lost' };
 
-/** A remote command's end, and the tail of what it wrote. */
+/** How a remote command ended, and the end of its output. */
 export interface CommandResult {
   readonly ended: CommandExit;
   /** The last {@link ExecOptions.keepBytes} bytes, as UTF-8. */
@@ -62,7 +62,7 @@ export interface CommandResult {
 export interface ExecOptions {
   /** Milliseconds until the command's connection channel is closed and the outcome is `deadline`. */
   readonly deadlineMs: number;
-  /** What the command reads; secrets belong here, never in the command line. */
+  /** The command's standard input. Pass secrets here, never on the command line. */
   readonly input?: string | Uint8Array;
   readonly onOutput?: (chunk: { readonly stream: 'stdout' | 'stderr'; readonly text: string }) => void;
   readonly signal?: AbortSignal | undefined;
@@ -84,8 +84,8 @@ export interface UploadedFile {
 export interface SshSession extends AsyncDisposable {
   readonly target: SshTarget;
   exec(command: string, options: ExecOptions): Promise<CommandResult>;
-  /** A TCP stream to an address as the machine sees it, for HTTP to a service that listens on its loopback. */
+  /** Opens a TCP stream from the host, for example to a service that listens on its loopback interface. */
   forward(host: string, port: number): Promise<Duplex>;
-  /** Resolves when the connection has ended, whoever ended it. */
+  /** Resolves when either side has closed the connection. */
   readonly over?: Promise<void>;
 }

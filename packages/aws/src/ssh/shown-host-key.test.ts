@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import { startServer } from '../testing/ssh-server.js';
 import { shownHostKey } from './shown-host-key.js';
 
-test('a machine shows its host key, and learns nothing of who asks', async () => {
+test('a host key is read without attempting a login', async () => {
   await using server = await startServer(() => undefined);
   const { name, host, port = 22, user } = server.target;
   await expect(shownHostKey({ name, host, port, user })).resolves.toEqual(server.hostKey);
   expect(server.logins()).toBe(0);
 });
 
-test('a machine that is not there is named', async () => {
+test('an unreachable host is named', async () => {
   const server = await startServer(() => undefined);
   const { name, host, port = 22, user } = server.target;
   await server[Symbol.asyncDispose]();

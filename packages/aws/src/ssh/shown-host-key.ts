@@ -6,13 +6,10 @@ import { parseHostKey } from './host-key.js';
 import type { SshTarget } from './session.js';
 import { SshFailed } from './ssh-failed.js';
 
-/** Within this time (ms) a server has said who it is, or nobody is there. */
+/** The time (ms) within which the server must complete the SSH handshake. */
 const handshakeMs = 15_000;
 
-/**
- * The host key that a machine shows, for a person to compare. The connection ends there: nothing is sent that says who asks. Rejects with
- * {@link SshFailed}.
- */
+/** Reads a host's key for the user to verify, and disconnects without sending any credentials. Rejects with {@link SshFailed}. */
 export async function shownHostKey(
   target: Pick<SshTarget, 'name' | 'host' | 'port' | 'user' | 'through'>,
   signal?: AbortSignal,

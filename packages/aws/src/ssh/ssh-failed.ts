@@ -1,11 +1,11 @@
-/** Why a login did not happen. `host-key` is never repeated: it is the one failure that may be an attack. */
+/** Why an SSH login failed. `host-key` is never retried, because it may indicate an attack. */
 export type SshFailure = 'unreachable' | 'host-key' | 'authentication';
 
-/** A login that did not happen; the message names the machine and what to look at. */
+/** A failed SSH login. The message names the host and the likely cause. */
 export class SshFailed extends Error {
   override readonly name = 'SshFailed';
   readonly failure: SshFailure;
-  /** Whether the same login may succeed later: never with a key that cannot be read, or a host key that is another one. */
+  /** Whether a retry may succeed. It never does with an unreadable private key or a mismatched host key. */
   readonly repeating: 'may-help' | 'is-useless';
   constructor(
     failure: SshFailure,

@@ -1,9 +1,9 @@
 import type { SshSession, UploadedFile } from './session.js';
 
-/** A file larger than this belongs into a source with a checksum, not into a definition. */
+/** The size limit of an upload. An image should download larger files as sources with a checksum. */
 export const uploadLimitBytes: number = 512 * 1024 * 1024;
 
-/** What could not be placed, and what the machine said. */
+/** A failed upload, with the file's path and the host's error. */
 export class UploadFailed extends Error {
   override readonly name = 'UploadFailed';
   readonly path: string;
@@ -14,8 +14,8 @@ export class UploadFailed extends Error {
 }
 
 /**
- * Places a file with its mode and owner, as root, through `sudo`. The content travels on standard input, so it is in no
- * argument list; the file gets its mode before its content and its name last, so that nobody reads half of it.
+ * Uploads a file as root through `sudo`, with its mode and owner. The content goes through standard input, never an argument. It is written
+ * to a private temporary file and then renamed, so a partial file is never visible.
  */
 export async function upload(
   session: SshSession,
@@ -47,7 +47,7 @@ export async function upload(
   throw new UploadFailed(file.path, `${file.path} could not be placed on ${session.target.name}: ${said}`);
 }
 
-/** A word that a POSIX shell reads back unchanged. */
+/** Quotes a word for a POSIX shell. */
 export function quoted(word: string): string {
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -13,11 +13,11 @@ const answer: Command = (command, channel) => {
   channel.exit(0);
   channel.end();
 };
-/** Where nobody listens: only the bastion leads from there to the machine. */
+/** An address where nothing listens, so that only the bastion reaches the host. */
 const host = '127.0.0.9';
 const environment = { PATH: process.env['PATH'], HOME: process.env['HOME'] };
 
-test('a machine behind a bastion is reached as the configuration of SSH says, and its own host key still counts', async () => {
+test('a host behind a bastion is reached by the SSH configuration, and its host key is still checked', async () => {
   await using bastion = await startBastion('known');
   await using machine = await startServer(answer);
   const through = userSshRoute(environment, ['-F', bastion.config]);
@@ -31,8 +31,8 @@ test('a machine behind a bastion is reached as the configuration of SSH says, an
   );
 });
 
-// Safety rule: whoever stands in the bastion's place gets no connection.
-test('a bastion whose host key nobody has accepted is not used, and that is the reason given', async () => {
+// Safety rule: an impostor bastion must get no connection.
+test('a bastion with an unknown host key is not used, and that is the reason given', async () => {
   await using bastion = await startBastion('unknown');
   await using machine = await startServer(answer);
   const through = userSshRoute(environment, ['-F', bastion.config]);
@@ -44,7 +44,7 @@ test('a bastion whose host key nobody has accepted is not used, and that is the 
   expect(bastion.seen).toEqual([]);
 });
 
-test('a ProxyCommand carries the connection, and what it last said is the reason when it fails', async () => {
+test('a ProxyCommand carries the connection, and its last error line is reported on failure', async () => {
   await using machine = await startServer(answer);
   const carry = `require('net').connect(%p,'127.0.0.1',function(){process.stdin.pipe(this).pipe(process.stdout)})`;
   const line = (command: string) => () => `Host ${host}\n  ProxyCommand ${command}\n`;
@@ -62,7 +62,7 @@ test('a ProxyCommand carries the connection, and what it last said is the reason
   );
 });
 
-test('a bastion that is named leads there alone, by its name and key in the configuration of SSH', async () => {
+test('an explicit bastion is the only route, with its name and key from the SSH configuration', async () => {
   await using bastion = await startBastion('known', () => '');
   await using machine = await startServer(answer);
   const folder = await mkdtemp(join(tmpdir(), 'moult-ssh-'));
@@ -88,7 +88,7 @@ test('without a jump, and without OpenSSH, a machine is reached directly', async
   expect(await userSshRoute({ PATH: '/nowhere' }, ['-F', bastion.config])(to)).toBeNull();
 });
 
-test('a bastion for all hosts that does not lead to this one is no hindrance where the machine is open to us', async () => {
+test('a bastion for all hosts that cannot reach this one does not prevent a direct login', async () => {
   await using machine = await startServer(answer);
   await using bastion = await startBastion('known', () => 'Host 127.0.0.1\n  ProxyCommand sleep 60\n');
   await using session = await connect({

@@ -6,13 +6,13 @@ import type { SshTarget } from './session.js';
 
 const run = promisify(execFile);
 
-/** It reads files; a host name that has to be looked up takes longest (ms). */
+/** The timeout (ms) of `ssh -G`, which only reads files but may resolve a host name. */
 const readMs = 5_000;
 
 /**
- * The way by which this machine's user reaches a host with OpenSSH: over the `ProxyJump` or by the `ProxyCommand` of their
- * configuration, directly where it has none or there is no `ssh`. The jump itself is made by `ssh`, which checks the bastion's host key
- * against `known_hosts` and logs in as that configuration says; it asks nothing. `options` go to every `ssh`.
+ * Routes connections as the user's OpenSSH configuration does: through its `ProxyJump` or `ProxyCommand`, or directly if it has neither or
+ * `ssh` is missing. `ssh` itself makes the jump, checks the bastion against `known_hosts`, and never prompts. `options` are passed to every
+ * `ssh`.
  */
 export function userSshRoute(
   environment: Environment,
@@ -24,12 +24,12 @@ export function userSshRoute(
   };
 }
 
-/** What errors call that way, `ProxyJump bastion` for one; null where a host is reached directly. Connects to nothing. */
+/** The name of that route for messages, such as `ProxyJump bastion`; null for a direct connection. Does not connect. */
 export async function userJump(environment: Environment, to: SshHost): Promise<string | null> {
   return (await commandTo(environment, to, []))?.name ?? null;
 }
 
-/** A machine as `ssh` is told of it. */
+/** The destination of an `ssh` command. */
 interface SshHost {
   readonly host: string;
   readonly port: number;
@@ -46,7 +46,7 @@ async function commandTo(
   return commandFor(read?.stdout ?? '', { ...to, options, shell: environment['SHELL'] ?? '/bin/sh' });
 }
 
-/** What `ssh -G` prints, as the program that carries a connection; null where there is none. Pure. */
+/** Derives the proxy command from the output of `ssh -G`; null if there is none. Pure. */
 export function commandFor(
   settings: string,
   to: SshHost & {
@@ -77,7 +77,7 @@ export function commandFor(
   return { command: [to.shell, '-c', `exec ${line}`], name: 'ProxyCommand' };
 }
 
-/** The `ssh` that carries a connection over these hosts: each is reached by the one before it. Pure. */
+/** The `ssh` command that tunnels a connection through a chain of jump hosts. Pure. */
 export function jumpCommand(
   jump: string,
   { host, port }: Pick<SshHost, 'host' | 'port'>,
@@ -88,12 +88,12 @@ export function jumpCommand(
   const before = hosts.slice(0, -1);
   const over = before.length === 0 ? [] : ['-J', before.join(',')];
   const target = `${host.includes(':') ? `[${host}]` : host}:${String(port)}`;
-  // A terminal belongs to Moult's own questions.
+  // `ssh` must not prompt, because the terminal is for Moult's own prompts.
   const words = [...options, '-o', 'BatchMode=yes', ...over, '-W', target, '--', uriOf(last)];
   return { command: ['ssh', ...words], name: `ProxyJump ${jump}` };
 }
 
-/** The name or address by which `ssh` dials a host that its user calls otherwise. */
+/** Resolves a host alias from the SSH configuration to its real name or address. */
 export async function hostNameOf(environment: Environment, hop: string): Promise<string> {
   const read = await run('ssh', ['-G', '--', uriOf(hop)], { env: environment, timeout: readMs }).catch(
     () => null,

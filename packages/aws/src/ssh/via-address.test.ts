@@ -3,12 +3,12 @@ import { instanceAnswer, noInstance } from '../testing/answers.js';
 import { scriptedEc2 } from '../testing/scripted-ec2.js';
 import { viaAddress } from './via-address.js';
 
-/** No `ssh` is found there, so a host is called as it was given. */
+/** With no `ssh` on the path, host names are used as given. */
 const environment = { PATH: '/nowhere' };
 const bastion = { kind: 'bastion', jump: 'ops@203.0.113.9:2222' } as const;
 const endpoint = { kind: 'endpoint', id: 'eice-0a' } as const;
 
-test('machines see a bastion by its private address, which EC2 knows', async () => {
+test('a bastion’s source address is its private one, which EC2 reports', async () => {
   const answer = instanceAnswer().replace(
     '<instanceId>',
     '<privateIpAddress>10.0.9.4</privateIpAddress><instanceId>',
@@ -18,7 +18,7 @@ test('machines see a bastion by its private address, which EC2 knows', async () 
   expect(calls[0]?.get('Filter.1.Value.1')).toBe('203.0.113.9');
 });
 
-test('one that is reached at a private address is seen by it, and EC2 is not asked', async () => {
+test('a bastion that is reached at a private address needs no EC2 call', async () => {
   const { ec2, calls } = scriptedEc2({});
   expect(await viaAddress({ kind: 'bastion', jump: 'outer,10.0.9.4' }, { ec2, environment })).toBe(
     '10.0.9.4',
@@ -26,7 +26,7 @@ test('one that is reached at a private address is seen by it, and EC2 is not ask
   expect(calls).toEqual([]);
 });
 
-test('a bastion of another account has to be told by the user', async () => {
+test('the user must supply the address of a bastion in another account', async () => {
   const { ec2 } = scriptedEc2({ DescribeInstances: [noInstance] });
   await expect(viaAddress(bastion, { ec2, environment })).rejects.toThrow(
     'no instance of this account and region has the address 203.0.113.9 of the bastion',

@@ -13,16 +13,16 @@ import type { Via } from './via.js';
 /** RFC 1918. */
 const privateBlocks = /^(10\.|192\.168\.|172\.(1[6-9]|2\d|3[01])\.)/;
 
-/** Who is asked. */
+/** The dependencies of {@link viaAddress}. */
 export interface ViaRequest {
   readonly ec2: EC2Client;
-  /** Of `ssh`, whose configuration may have another name for the bastion. */
+  /** The environment for `ssh`, whose configuration may define the bastion as an alias. */
   readonly environment: Environment;
 }
 
 /**
- * The IPv4 address with which the cluster's machines see SSH that comes this way. Rejects with an Error that says why nobody but the
- * user can know.
+ * The IPv4 source address that instances see for SSH through a bastion or endpoint. Rejects with an Error that explains why the user must
+ * supply it.
  */
 export async function viaAddress(via: Via, asked: ViaRequest): Promise<string> {
   return via.kind === 'endpoint' ? endpointAddress(via.id, asked) : bastionAddress(via.jump, asked);
@@ -33,7 +33,7 @@ async function bastionAddress(jump: string, { ec2, environment }: ViaRequest): P
   const { address } = await lookup(host, { family: 4 }).catch(() => {
     throw new Error(`the address of the bastion ${host} is not known here`);
   });
-  // Reached inside its network, it is seen there by the same address.
+  // A bastion that is reached at a private address connects from that same address.
   if (privateBlocks.test(address)) return address;
   const Filters = [{ Name: 'ip-address', Values: [address] }];
   for await (const { Reservations = [] } of paginateDescribeInstances({ client: ec2 }, { Filters })) {

@@ -11,19 +11,19 @@ test.each([
   ['bastion', { kind: 'bastion', jump: 'bastion' }],
   ['ops@bastion.example.com:2222', { kind: 'bastion', jump: 'ops@bastion.example.com:2222' }],
   ['ops@outer,[2001:db8::7]:22', { kind: 'bastion', jump: 'ops@outer,[2001:db8::7]:22' }],
-])('%s is a way', (text, via) => {
+])('%s is a valid route', (text, via) => {
   expect(readVia(text)).toEqual(via);
 });
 
-// Safety rule: ssh and the AWS CLI must not take a part of it for an option.
+// Safety rule: ssh and the AWS CLI must not interpret any part of it as an option.
 test.each(['', '-oProxyCommand=x', 'ops@-x', 'a,-b', 'a b', 'ops@bastion:ssh', 'a//b', 'eice-x y'])(
-  '%j is none',
+  '%j is invalid',
   (text) => {
     expect(readVia(text)).toBeNull();
   },
 );
 
-/** A program of this name that a test has written stands before all others. */
+/** Puts a fake program with this name first on the path. */
 function program(name: string, script: string): ViaParts {
   const folder = mkdtempSync(join(tmpdir(), 'moult-via-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -55,8 +55,8 @@ test('an EC2 Instance Connect Endpoint is asked for the private address, by the 
   expect((await session.exec('uptime', { deadlineMs: 10_000 })).stdout).toBe('ran uptime\n');
 });
 
-// Safety rule: where a way is named nothing else is dialled, whose network may have the same addresses.
-test('a bastion that cannot be used is the whole reason, with what to do about it', async () => {
+// Safety rule: with an explicit route, no direct connection is tried, because the local network may use the same addresses.
+test('a failing bastion is reported as the only cause, with advice', async () => {
   await using machine = await startServer(answer);
   const parts = program('ssh', 'echo "Host key verification failed." >&2; exit 255');
   const target = viaTarget({ kind: 'bastion', jump: 'ops@bastion' }, parts);

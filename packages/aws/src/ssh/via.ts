@@ -6,14 +6,14 @@ import { ProcessStream } from './process-stream.js';
 import type { SshTarget } from './session.js';
 import { jumpCommand } from './user-ssh-route.js';
 
-/** A way to machines that somebody names, in place of the one that this machine's `ssh` takes by its configuration. */
+/** An explicit route to instances, which overrides the user's SSH configuration. */
 export type Via =
-  /** One host, or several with commas in between, as `ProxyJump` of OpenSSH has them. */
+  /** One or more comma-separated jump hosts, as in OpenSSH's `ProxyJump`. */
   | { readonly kind: 'bastion'; readonly jump: string }
   /** An EC2 Instance Connect Endpoint by its id. */
   | { readonly kind: 'endpoint'; readonly id: string };
 
-/** `user@host:port`, of which only the host is needed; an IPv6 address stands in brackets. */
+/** `user@host:port`, where only the host is required. An IPv6 address is in brackets. */
 const hop = /^([^\s@:,/-][^\s@:,/]*@)?(\[[\da-f:.]+\]|[^\s@:,/[\]-][^\s@:,/[\]]*)(:\d{1,5})?$/i;
 
 /** Reads `ops@bastion.example.com:2222` or `eice-0123456789abcdef0`; null when it is neither. Pure. */
@@ -25,17 +25,17 @@ export function readVia(text: string): Via | null {
 /** An EC2 Instance Connect Endpoint ends every connection after an hour (EC2 User Guide, "Quotas for EC2 Instance Connect Endpoint"). */
 const endpointMs = 3_600_000;
 
-/** What the programs need that carry the connections. */
+/** The settings for the programs that tunnel the connections. */
 export interface ViaParts {
   readonly environment: Environment;
   readonly region: string;
-  /** File with a key that a bastion may know too, beside those that `ssh` offers by itself. */
+  /** A key file to offer to the bastion, in addition to the default keys of `ssh`. */
   readonly identity?: string | undefined;
-  /** `this-machine`: the bastion is a machine of a local cloud, and no configuration of `ssh` may lead elsewhere with its address. */
+  /** `this-machine`: the bastion belongs to a local cloud, so the SSH configuration must not route its address elsewhere. */
   readonly cloud: 'aws' | 'this-machine';
 }
 
-/** The part of a target that leads there by this way, and by no other. */
+/** The fields of an `SshTarget` that make it use only this route. */
 export function viaTarget(via: Via, parts: ViaParts): Pick<SshTarget, 'directly' | 'lastsMs' | 'through'> {
   if (via.kind === 'endpoint') {
     const carrier = (to: Host) => new ProcessStream(endpointCarrier(via.id, to, parts));
@@ -69,11 +69,11 @@ function endpointCarrier(id: string, { host, port }: Host, { environment, region
   } as const;
 }
 
-/** Keys that `ssh` tries where it is told of none (ssh_config(5)); once it is told of one, it tries that one alone. */
+/** The default key files of `ssh` (ssh_config(5)), which it no longer tries once `-i` is given. */
 const usual = ['id_rsa', 'id_ecdsa', 'id_ed25519'];
 
 function optionsFor(jump: string, { identity, cloud }: ViaParts): readonly string[] {
-  // With a jump of its own `ssh` takes no other; it refuses to be told so twice.
+  // With several hops, `-J` already overrides the configuration, and `ssh` rejects a second jump option.
   const own = jump.includes(',') ? [] : ['-o', 'ProxyJump=none', '-o', 'ProxyCommand=none'];
   const files = usual.map((name) => join(homedir(), '.ssh', name)).filter((path) => existsSync(path));
   const keys = identity === undefined ? [] : [identity, ...files].flatMap((path) => ['-i', path]);

@@ -24,7 +24,7 @@ afterAll(async () => {
   await cloud[Symbol.asyncDispose]();
 });
 
-test('parameters become what they are to be, plain and readable for others, and only what differs is written', async () => {
+test('outputs are published as plain parameters, and only changed ones are written', async () => {
   const whose = { environment: 'prod', cluster: 'etcd', expires: null };
   const addresses = '10.0.0.16,10.0.1.16,10.0.2.16';
   expect(await publishOutputs(clients.ssm, whose, { addresses, authority: 'old' })).toEqual([

@@ -3,19 +3,19 @@ import { tagKeys } from '../ec2/tags.js';
 import { parameterFolders } from './parameter-folders.js';
 import { ClusterSecrets } from './secrets.js';
 
-/** Whose outputs they are. */
+/** The cluster whose outputs are published. */
 export interface OutputsOf {
   readonly environment: string;
   readonly cluster: string;
-  /** End of a throwaway environment (ISO 8601); null: it is to last. */
+  /** The expiry of a temporary environment (ISO 8601), or null. */
   readonly expires: string | null;
   /** Further tags for new parameters. */
   readonly tags?: Readonly<Record<string, string>> | undefined;
 }
 
 /**
- * Makes the parameters below `/moult/ENVIRONMENT/CLUSTER-outputs/` equal to these values, which are plain strings and no secrets: what
- * differs is written, and what is not among them is deleted. Gives the names of what was changed. Rejects with SSM's error.
+ * Synchronizes the plain-text parameters under `/moult/ENVIRONMENT/CLUSTER-outputs/` with these values, which must not be secrets. Changed
+ * ones are written and others deleted. Returns the names that changed. Rejects with SSM's error.
  */
 export async function publishOutputs(
   ssm: SSMClient,
@@ -33,7 +33,7 @@ export async function publishOutputs(
   const changed = Object.entries(values).filter(([name, value]) => known.get(name) !== value);
   for (const [name, Value] of changed) {
     const parameter = { Name: `${folder.path}/${name}`, Value, Type: 'String' } as const;
-    // Tags can be given to a new parameter only.
+    // PutParameter accepts tags only for a new parameter.
     const how = known.has(name) ? { Overwrite: true } : { Tags };
     await ssm.send(new PutParameterCommand({ ...parameter, ...how }));
   }

@@ -1,10 +1,10 @@
-/** Where parameters of a cluster lie, below `/moult/ENVIRONMENT/`. */
+/** The folders of a cluster's SSM parameters, under `/moult/ENVIRONMENT/`. */
 export interface ParameterFolders {
-  /** What its nodes read. */
+  /** The secrets that its nodes read. */
   readonly nodes: string;
-  /** What only operators may read: keys that sign, passwords, and what was issued to applications. */
+  /** The secrets that only operators may read: signing keys, passwords, and the record of applications' access. */
   readonly operators: string;
-  /** What other stacks read. */
+  /** The outputs that other Terraform stacks read. */
   readonly outputs: string;
 }
 

@@ -12,7 +12,7 @@ beforeAll(async () => {
   cloud = await LocalCloud.start({ seed: 1, baseImage: false });
   const { endpoint, region, credentials } = cloud;
   clients = newClients({ endpoint, region, credentials });
-  // The server loads a service with its first call, which on a busy machine takes longer than a call may.
+  // Warm up the fake server, which loads a service at its first call and may exceed the timeout on a busy host.
   await poll(
     async (abortSignal) => {
       await clients.ssm.send(new DescribeParametersCommand({}), { abortSignal });
@@ -40,7 +40,7 @@ test('a gossip key is created once, encrypted, and never replaced', async () => 
   expect((await clients.ssm.send(read)).Parameter?.Value).toBe(first?.Value);
 });
 
-test('values come out by name, more than one call gives, and what is absent is named', async () => {
+test('values are read by name in batches, and missing ones are named', async () => {
   const secrets = secretsOf('read');
   const names = Array.from({ length: 12 }, (_, n) => `key-${String(n)}`);
   for (const name of names) await secrets.ensure(name, () => `value of ${name}`);
@@ -53,7 +53,7 @@ test('values come out by name, more than one call gives, and what is absent is n
   );
 });
 
-test('of many that make sure of a key at once one creates it', async () => {
+test('exactly one of many concurrent callers creates a key', async () => {
   const secrets = secretsOf('race');
   const answers = await Promise.all(
     Array.from({ length: 5 }, () => secrets.ensure(gossipKeyName, newGossipKey)),
@@ -61,7 +61,7 @@ test('of many that make sure of a key at once one creates it', async () => {
   expect(answers.filter((answer) => answer === 'created')).toHaveLength(1);
 });
 
-test('a secret is replaced where it exists, made where it does not, and deleted by its name', async () => {
+test('a secret is overwritten or created, and deleted by name', async () => {
   const secrets = secretsOf('renewed');
   await secrets.ensure('a', () => 'first');
   for (const name of ['a', 'b']) await secrets.replace(name, `second ${name}`);
@@ -75,7 +75,7 @@ test('a secret is replaced where it exists, made where it does not, and deleted 
   expect(await secrets.list()).toEqual(['b']);
 });
 
-test('a cluster lists and deletes its own secrets and nobody else’s', async () => {
+test('a cluster lists and deletes only its own secrets', async () => {
   const [mine, other] = [secretsOf('test-1'), secretsOf('test-10')];
   for (let n = 0; n < 12; n += 1) await mine.ensure(`key-${n}`, newGossipKey);
   await other.ensure(gossipKeyName, newGossipKey);
@@ -88,7 +88,7 @@ test('a cluster lists and deletes its own secrets and nobody else’s', async ()
   expect(await mine.deleteAll()).toEqual([]);
 });
 
-test('which clusters of an environment have secrets is known, of this one and no other', async () => {
+test('the clusters with secrets are listed for one environment only', async () => {
   await new ClusterSecrets(clients.ssm, { environment: 'two', cluster: 'consul' }).ensure('a', newGossipKey);
   await new ClusterSecrets(clients.ssm, { environment: 'two', cluster: 'etcd' }).ensure('a', newGossipKey);
   await new ClusterSecrets(clients.ssm, { environment: 'two-more', cluster: 'nomad' }).ensure(

@@ -17,7 +17,7 @@ async function tagged(expires?: string): Promise<readonly (string | undefined)[]
   return sent.flatMap(({ Tags = [] }) => Tags.map(({ Key }) => Key));
 }
 
-test('secrets of a throwaway environment say when it ends, and those of a lasting one do not', async () => {
+test('only the secrets of a temporary environment have an expiry tag', async () => {
   const whose = ['moult:environment', 'moult:cluster'];
   expect(await tagged()).toEqual(whose);
   expect(await tagged('2026-01-01T00:00:00Z')).toEqual([...whose, 'moult:expires']);

@@ -12,13 +12,12 @@ const part = z
   .string()
   .regex(/^[a-z][a-z0-9-]{0,62}$/, 'must be lower-case letters, digits and dashes, a letter first');
 
-/** SSM reads and deletes at most so many parameters in one call. */
+/** SSM's limit on the parameters that one call reads or deletes. */
 const atOnce = 10;
 
 /**
- * The secrets of one cluster in SSM Parameter Store, as SecureStrings under `/moult/ENVIRONMENT/CLUSTER/`, where the
- * cluster's instances may read them and nobody else's. It makes and replaces secrets, and says which exist. `read` is the one way a value
- * comes out.
+ * One cluster's secrets in SSM Parameter Store: SecureStrings under `/moult/ENVIRONMENT/CLUSTER/`, which only that cluster's instances may
+ * read. Only `read` returns values.
  */
 export class ClusterSecrets {
   readonly path: string;
@@ -26,8 +25,8 @@ export class ClusterSecrets {
   readonly #tags: { readonly Key: string; readonly Value: string }[];
 
   /**
-   * `expires`: the end of a throwaway environment (ISO 8601), which its secrets bear too. Throws an Error that names the part of the path
-   * that is no good: it would open another cluster's secrets.
+   * `expires` is the expiry of a temporary environment (ISO 8601), with which its secrets are tagged. Throws an Error that names an invalid
+   * environment or cluster name, which could point at another cluster's secrets.
    */
   constructor(
     ssm: SSMClient,
@@ -51,9 +50,9 @@ export class ClusterSecrets {
   }
 
   /**
-   * Makes sure a secret exists; `make` is asked for its value even if it does, and that value is then forgotten. Never
-   * overwrites: of two that try, one creates it. `found` also when a first attempt of this very call made it and its
-   * answer was lost: telling the two apart would mean reading the value back. Rejects with SSM's error.
+   * Creates a secret unless it exists; it never overwrites. `make` is always called, and its value is discarded if the secret exists.
+   * `found` is also returned if a retry follows a lost response, since distinguishing that would require reading the value. Rejects with
+   * SSM's error.
    */
   async ensure(name: string, make: () => string): Promise<'created' | 'found'> {
     const command = new PutParameterCommand({
@@ -72,9 +71,9 @@ export class ClusterSecrets {
     }
   }
 
-  /** Gives a secret this value, whether it exists or not. SSM keeps earlier values as versions of it. Rejects with SSM's error. */
+  /** Creates or overwrites a secret. SSM keeps earlier values as versions. Rejects with SSM's error. */
   async replace(name: string, value: string): Promise<void> {
-    // Tags can be given to a new parameter only.
+    // PutParameter accepts tags only for a new parameter.
     if ((await this.ensure(name, () => value)) === 'created') return;
     const what = { Name: this.#nameOf(name), Value: value, Type: 'SecureString', Overwrite: true } as const;
     await this.#ssm.send(new PutParameterCommand(what));
@@ -88,7 +87,7 @@ export class ClusterSecrets {
     return [...new Set(names.map((name) => name.split('/')[0] ?? ''))].sort();
   }
 
-  /** Names of the secrets that exist, sorted. Asked without decryption, so that no value is even in the answer. */
+  /** The sorted names of the existing secrets. They are listed without decryption, so the response holds no value. */
   async list(): Promise<readonly string[]> {
     return [...(await namesBelow(this.#ssm, `${this.path}/`))].sort();
   }
@@ -99,9 +98,8 @@ export class ClusterSecrets {
   }
 
   /**
-   * The values of these secrets, by name: the one way out, for what an operator's own client needs, such as its
-   * certificate. Whoever asks keeps them in memory, and neither logs nor writes them. Rejects with SSM's error, or with an
-   * Error that names the secrets that do not exist.
+   * Decrypts these secrets, by name, for the operator's own clients. Callers must keep them in memory and never log or store them. Rejects
+   * with SSM's error, or with an Error that names the missing secrets.
    */
   async read(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
     const paths = names.map((name) => this.#nameOf(name));
@@ -118,14 +116,14 @@ export class ClusterSecrets {
     throw new Error(`below ${this.path} there is no secret ${absent.join(', ')}`);
   }
 
-  /** Deletes every secret of the cluster, and says which; what is gone already is no error. */
+  /** Deletes every secret of the cluster, and returns their names. Idempotent. */
   async deleteAll(): Promise<readonly string[]> {
     const names = await this.list();
     await this.delete(names);
     return names;
   }
 
-  /** Deletes these secrets; what is gone already is no error. */
+  /** Deletes these secrets. Idempotent. */
   async delete(names: readonly string[]): Promise<void> {
     for (let first = 0; first < names.length; first += atOnce) {
       const some = names.slice(first, first + atOnce).map((name) => `${this.path}/${name}`);
@@ -140,7 +138,7 @@ export class ClusterSecrets {
   }
 }
 
-/** What follows a path (ending in a slash) in the names that exist; no value is read. */
+/** The names of the parameters under a path that ends in a slash, relative to it. No value is read. */
 async function namesBelow(ssm: SSMClient, path: string): Promise<readonly string[]> {
   return [...(await modifiedBelow(ssm, path)).keys()];
 }

@@ -25,7 +25,7 @@ export function tagSet(tags: Readonly<Record<string, string>>): string {
 
 const ours = { 'moult:environment': 'test', 'moult:cluster': 'consul', 'moult:node': 'consul-1' };
 
-/** An answer to DescribeInstances with one instance; `data` tells whether its data volume would end with it. */
+/** A DescribeInstances response with one instance. `data` is its data volume's DeleteOnTermination flag. */
 export function instanceAnswer(
   one: {
     readonly state?: string;

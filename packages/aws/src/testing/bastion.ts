@@ -6,15 +6,15 @@ import { join } from 'node:path';
 import ssh2 from 'ssh2';
 import { newLoginKey } from '../ssh/key-pair.js';
 
-/** An SSH server on loopback that leads to ports of loopback alone, and the configuration by which OpenSSH goes over it. */
+/** A loopback SSH server that forwards only to loopback ports, and an OpenSSH configuration that uses it as a jump host. */
 export interface TestBastion extends AsyncDisposable {
-  /** For `ssh -F`: hosts named in `Host` lines of a test come before it. */
+  /** The configuration file for `ssh -F`. A test's own `Host` lines come first in it. */
   readonly config: string;
   /** `host:port` of every connection that was asked for. */
   readonly seen: readonly string[];
 }
 
-/** `known`: whether the host key of the bastion stands in `known_hosts`. `settings` are those of the hosts behind it. */
+/** Starts a test bastion. `known` says whether its host key is in `known_hosts`; `settings` configures the hosts behind it. */
 export async function startBastion(
   known: 'known' | 'unknown',
   settings: (port: number) => string = () => 'Host 127.0.0.9\n  ProxyJump bastion\n',

@@ -1,7 +1,7 @@
 import type { SshSession, UploadedFile } from '../ssh/session.js';
 import { upload } from '../ssh/upload.js';
 
-/** What an image must offer (see guest/protocol.ts), as little of it as can be, for a service called `demo`. */
+/** The minimal files that an image must provide (see guest/protocol.ts), for a service called `demo`. */
 const files: Readonly<Record<string, readonly [mode: number, content: string]>> = {
   '/usr/lib/moult/boot-test': [0o755, '#!/bin/sh\nexit 0\n'],
   '/usr/lib/moult/metadata': [
@@ -67,7 +67,7 @@ ExecStart=/bin/sh -c 'hostname >>/var/lib/moult/data/started-on; exec sleep infi
 
 const deadlineMs = 20_000;
 
-/** Turns a machine of the base image into one of the demo's image. */
+/** Installs the demo service on an instance of the base image. */
 export async function makeDemo(session: SshSession): Promise<void> {
   for (const [path, [mode, content]] of Object.entries(files)) {
     const file: UploadedFile = { path, mode, content: Buffer.from(content) };

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 
-/** A part of an answer of EC2, by the names that its XML has. */
+/** Part of an EC2 response, keyed by its XML element names. */
 export interface Row {
   readonly [name: string]: Value;
 }
@@ -15,15 +15,15 @@ export class Refused extends Error {
   }
 }
 
-/** EC2 takes at most so many values in one filter. */
+/** EC2's limit on the values in one filter. */
 const filterValues = 200;
 
-/** An answer to an action. */
+/** A successful HTTP response to an action. */
 export function answerOf(action: string, row: Row): object {
   return reply(200, `<${action}Response>${xml({ requestId: '1', ...row })}</${action}Response>`);
 }
 
-/** An answer that says why there is none. */
+/** An HTTP error response. */
 export function refusalOf({ code }: Refused): object {
   const error = xml({ Code: code, Message: 'simulated' });
   return reply(400, `<Response><Errors><Error>${error}</Error></Errors></Response>`);
@@ -60,7 +60,7 @@ export function listIn(params: URLSearchParams, name: string): readonly string[]
   }
 }
 
-/** The filters of a question by their names. */
+/** A request's filters, by name. */
 export function filtersIn(params: URLSearchParams): ReadonlyMap<string, ReadonlySet<string>> {
   const filters = new Map<string, Set<string>>();
   const names = new Map<string, string>();
@@ -75,7 +75,7 @@ export function filtersIn(params: URLSearchParams): ReadonlyMap<string, Readonly
   return new Map([...filters].map(([at, values]) => [names.get(at) ?? '', values]));
 }
 
-/** The tags for the first kind of thing that a call makes. */
+/** The tags in a request's first tag specification. */
 export function tagsIn(params: URLSearchParams): ReadonlyMap<string, string> {
   const tags = new Map<string, string>();
   for (let at = 1; ; at += 1) {

@@ -1,10 +1,10 @@
 import type { SessionSource } from '../guest/guests.js';
 import type { CommandExit, SshSession } from '../ssh/session.js';
 
-/** What a machine answers: JSON, or the way its command ended otherwise, or that nobody opens. */
+/** An instance's scripted behaviour: JSON output, an abnormal exit, or a login error. */
 export type GuestScripted = object | { readonly ended: CommandExit } | Error;
 
-/** SSH sessions to machines that are a script. */
+/** An SSH pool with scripted instances, which records its use. */
 export interface FakeSshPool extends SessionSource {
   keepOnly(instances: readonly string[]): void;
   readonly commands: readonly string[];
@@ -12,7 +12,7 @@ export interface FakeSshPool extends SessionSource {
   readonly kept: readonly (readonly string[])[];
 }
 
-/** Each instance answers every question with the same. */
+/** Creates a fake pool in which each instance gives the same response to every command. */
 export function fakeSshPool(answers: Readonly<Record<string, GuestScripted>>): FakeSshPool {
   const commands: string[] = [];
   const dropped: string[] = [];

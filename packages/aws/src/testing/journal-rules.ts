@@ -2,12 +2,12 @@ import type { Entry, Journal } from '@moult/rolling-upgrade';
 import { deepEqual, equal, rejects } from 'node:assert/strict';
 import type { Rule } from './rule.js';
 
-/** An entry of somebody's. */
+/** A sample journal entry. */
 export function entryOf(seq: number, by = 'a'): Entry {
   return { seq, id: `${by}/${seq}`, at: 1, by, fact: { kind: 'paused', because: `entry ${seq}` } };
 }
 
-/** What any journal must do; run on the engine's own in memory as well, so that the two cannot drift apart. */
+/** The contract tests of a journal. They also run against the engine's in-memory one, so that the two cannot drift apart. */
 export function journalRules(make: () => Promise<Journal>): readonly Rule[] {
   const rule = (name: string, holds: (journal: Journal) => Promise<void>): Rule => ({
     name,

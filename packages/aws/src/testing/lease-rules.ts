@@ -2,25 +2,25 @@ import type { Held, Lease, LeaseAnswer } from '@moult/rolling-upgrade';
 import { deepEqual, equal, fail, ok } from 'node:assert/strict';
 import type { Rule } from './rule.js';
 
-/** A lease store and the time both its users and itself live in. */
+/** A lease store, and the clock that it shares with its users. */
 export interface LeaseWorld {
-  /** One process's hold on the one lease. */
+  /** Creates one process's client of the lease. */
   readonly lease: () => Lease;
   readonly pass: (ms: number) => void | Promise<void>;
   readonly now: () => number;
 }
 
-/** The lease in an answer that gives it. */
+/** The lease from an answer that granted it. Fails otherwise. */
 export function heldIn(answer: LeaseAnswer): Held {
   return answer.kind === 'held' ? answer.held : fail(`the lease is ${answer.by}'s`);
 }
 
-/** Who holds the lease according to an answer that does not give it. */
+/** The other holder from an answer that denied the lease. Fails otherwise. */
 function takenBy(answer: LeaseAnswer): string {
   return answer.kind === 'taken' ? answer.by : fail('the lease was given');
 }
 
-/** What any lease must do; run on the engine's own in memory as well. `ms` is how long the leases last. */
+/** The contract tests of a lease, which also run against the engine's in-memory one. `ms` is the lease duration. */
 export function leaseRules(make: () => Promise<LeaseWorld>, ms: number): readonly Rule[] {
   const rule = (name: string, holds: (world: LeaseWorld) => Promise<void>): Rule => ({
     name,

@@ -22,13 +22,13 @@ interface Answer {
   readonly body: Readable;
 }
 
-/** S3 in memory behind a real client: conditional writes, pages of a list, a clock of its own. */
+/** An in-memory S3 behind a real client, with conditional writes, pagination and its own clock. */
 export class MemoryS3 {
-  /** The store's clock, milliseconds. It begins at the true time: a client that finds it far off repeats calls. */
+  /** The store's clock (ms). It starts at the real time, because the SDK retries calls if it detects clock skew. */
   now: number = Math.floor(Date.now() / 1000) * 1000;
-  /** So many of the next writes are carried out and their answers lost. */
+  /** How many of the next writes succeed but lose their response. */
   loseAnswers = 0;
-  /** So many of the next writes meet another write of the same object. */
+  /** How many of the next writes fail with a 409 conflict. */
   conflicts = 0;
   pageSize = 1000;
   readonly #sorted = new SortedMap<Kept>();
@@ -36,8 +36,8 @@ export class MemoryS3 {
   readonly requests: string[] = [];
 
   /**
-   * A client that tries so often.
-   * @param around what happens around the work of the store, such as time that passes.
+   * Creates a client with this attempt limit.
+   * @param around wraps each request, for example to advance a simulated clock.
    */
   client(maxAttempts = 1, around: Around = (work) => Promise.resolve().then(work)): S3Client {
     const handle = async (request: Request): Promise<{ response: Answer }> => ({
@@ -122,10 +122,10 @@ export class MemoryS3 {
   }
 }
 
-/** Does some work of a stand-in, and whatever belongs around it. */
+/** Wraps the handling of one request by a fake service. */
 export type Around = <Result>(work: () => Result) => Promise<Result>;
 
-/** A map that knows the order of its keys, so that a list of a long journal costs no more than that of a short one. */
+/** A map with sorted keys, so that listing the end of a long journal is cheap. */
 class SortedMap<Value> extends Map<string, Value> {
   readonly #sorted: string[] = [];
 
@@ -144,7 +144,7 @@ class SortedMap<Value> extends Map<string, Value> {
     super.clear();
   }
 
-  /** So many keys behind this text. */
+  /** The first `count` keys after `text`. */
   after(text: string, count: number): readonly string[] {
     const from = this.#placeOf(text);
     const first = this.#sorted[from] === text ? from + 1 : from;

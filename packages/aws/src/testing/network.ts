@@ -11,7 +11,7 @@ import {
 import { tagKeys, toTags } from '../ec2/tags.js';
 import type { ClusterSite, NodeSite } from '../ec2/cluster.js';
 
-/** What Terraform would have made for a cluster of one node. */
+/** The resources that Terraform would create for a one-node cluster. */
 export interface TestSite {
   readonly site: ClusterSite;
   readonly node: NodeSite;

@@ -6,7 +6,7 @@ import { scriptedEc2, type Scripted, type ScriptedEc2 } from './scripted-ec2.js'
 /** A call whose lease lasts through any test that keeps its clock at 0. */
 export const testCall: Call = { token: 'token-1', notAfter: 60_000 };
 
-/** The parts of an adapter over one scripted EC2. */
+/** An adapter's dependencies, backed by a scripted EC2. */
 export function scriptedParts(
   script: Readonly<Record<string, readonly Scripted[]>>,
   now: () => number = () => 0,

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 
-/** A forward proxy on loopback that leads nowhere but to what a test has started. */
+/** A loopback forward proxy that reaches only servers that the test has started. */
 export interface TestProxy extends AsyncDisposable {
   readonly url: string;
-  /** `GET http://…` of what it passed on in plain, `CONNECT host:port` of what it tunnelled. */
+  /** The requests that it received: `GET http://…` for plain ones, `CONNECT host:port` for tunnels. */
   readonly seen: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** One thing that every implementation of a port must do, as a test without a test runner. */
+/** A contract test for a port, independent of any test runner. */
 export interface Rule {
   readonly name: string;
   readonly run: () => Promise<void>;

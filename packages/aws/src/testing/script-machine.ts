@@ -76,7 +76,7 @@ esac`,
     return new AdoptedGuests(this.parts)[effect](request as never, { notAfter: Infinity } as never);
   }
 
-  /** What the engine sees of the machine. */
+  /** The instance's status, as the engine observes it. */
   async observe(): Promise<unknown> {
     const ec2Reads = new EC2Client({ region: 'us-east-1' });
     return (await new AdoptedObserver({ ...this.parts, ec2Reads }).guests(['i-1']))[0]?.answer;

@@ -1,21 +1,18 @@
 import { EC2Client } from '@aws-sdk/client-ec2';
 import { Readable } from 'node:stream';
 
-/** What the service answers: the inside of an XML answer, an EC2 error code, or a connection that breaks. */
+/** A scripted response: the body of an XML response, an EC2 error code, or a connection error. */
 export type Scripted = string | { readonly code: string; readonly status?: number } | Error;
 
-/** An EC2 client whose service is a script, and the calls it got. */
+/** An EC2 client with scripted responses, and the calls that it received. */
 export interface ScriptedEc2 {
   readonly ec2: EC2Client;
   readonly calls: readonly URLSearchParams[];
-  /** Names of the calls that change something. */
+  /** The names of the mutating calls. */
   readonly changes: () => readonly string[];
 }
 
-/**
- * A real client with everything between command and socket in place, and a script instead of a socket: per action what
- * is answered, one call after the other, the last answer for all that follow.
- */
+/** A real EC2 client whose transport is scripted. Each action gets its responses in order, and the last one repeats. */
 export function scriptedEc2(script: Readonly<Record<string, readonly Scripted[]>>): ScriptedEc2 {
   const calls: URLSearchParams[] = [];
   const count = new Map<string, number>();

@@ -6,11 +6,11 @@ import { answerOf, filtersIn, listIn, Refused, refusalOf, type Row, tagsIn } fro
 import type { Around } from './memory-s3.js';
 import { instanceRow, instanceType, type Machine, snapshotRow, volumeRow } from './simulated-ec2-rows.js';
 
-/** The key of every machine. A session to a simulated machine shows none. */
+/** The host key of every simulated instance. Simulated sessions never verify it. */
 export const hostKey = `ssh-ed25519 ${Buffer.from(`\0\0\0\x0bssh-ed25519\0\0\0\x20${'k'.repeat(32)}`, 'latin1').toString('base64')}`;
 const consoleText = `-----BEGIN SSH HOST KEY KEYS-----\n${hostKey}\n-----END SSH HOST KEY KEYS-----\n`;
 
-/** EC2 in front of a simulated cloud and behind a real client. It knows the actions that an upgrade needs. */
+/** An EC2 API for a real client, backed by the simulated cloud. It supports the actions that an upgrade needs. */
 export class SimulatedEc2 {
   readonly #world: World;
   readonly #site: ClusterSite;
@@ -22,7 +22,7 @@ export class SimulatedEc2 {
     this.#volumeOf = new Map(site.nodes.map(({ name, volumeId }) => [name, volumeId]));
   }
 
-  /** A client. `around`: what happens around the work of EC2, such as time that passes. */
+  /** Creates a client. `around` wraps each request, for example to advance the simulated clock. */
   client(around: Around): EC2Client {
     const handle = async ({ body }: { readonly body?: unknown }): Promise<{ response: object }> => ({
       response: await around(() => this.#answer(new URLSearchParams(String(body)))),
@@ -111,7 +111,7 @@ export class SimulatedEc2 {
 
   #run(params: URLSearchParams): Row {
     const tags = tagsIn(params);
-    // EC2 takes no longer value of a tag.
+    // EC2's maximum length of a tag value.
     for (const value of tags.values()) if (value.length > 256) throw new Refused('InvalidParameterValue');
     const node = tags.get('moult:node') ?? '';
     const effect = {

@@ -8,7 +8,7 @@ import { stopServiceScript } from '../guest/scripts/stop-service.js';
 import type { connect } from '../ssh/connect.js';
 import type { Machine } from './simulated-ec2-rows.js';
 
-/** Sessions to the machines of a simulated cloud, which carry out the scripts that the engine's ports bring. */
+/** Fake SSH sessions that translate the adapters' scripts into effects on the simulated cloud. */
 export function simulatedSessions(world: World, site: ClusterSite): typeof connect {
   return (target) => {
     const machine = world.cloud.machines.get(target.name);
@@ -53,10 +53,10 @@ function answerTo(script: string, machine: Machine, { world, site }: Place): obj
   };
 }
 
-/** The way to the member of a node; rejects where there is none. */
+/** Connects to a node's member; rejects if it is unreachable. */
 export type WayToMember = (node: string) => Promise<unknown>;
 
-/** The service of a simulated cluster: each member is asked by the way that leads to its machine, and has a list of voters of its own. */
+/** A driver for the simulated service. It reaches each member through `wayTo`, and gives each its own copy of the voter list. */
 export function simulatedDriver(world: World, rules: ServiceRules, wayTo: WayToMember): ServiceDriver {
   const carry = (effect: Effect) => Promise.resolve(world.carryOut(effect, { token: '' }));
   return {

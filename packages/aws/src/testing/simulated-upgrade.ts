@@ -23,24 +23,24 @@ import { type Around, MemoryS3 } from './memory-s3.js';
 import { hostKey, SimulatedEc2 } from './simulated-ec2.js';
 import { simulatedDriver, simulatedSessions } from './simulated-members.js';
 
-/** What an upgrade has cost, for all nodes together. */
+/** The total cost of an upgrade. */
 export interface UpgradeCost {
   /** Calls to AWS by action. */
   readonly calls: ReadonlyMap<string, number>;
-  /** Bytes of all answers of AWS. */
+  /** The total size of AWS's responses. */
   readonly readBytes: number;
   readonly journalBytes: number;
-  /** How the run ended, and what is wrong with the cluster afterwards. Unless it is `finished` alone, the figures are of another story. */
+  /** How the run ended, followed by any problems in the cluster. The figures are valid only if this is just `finished`. */
   readonly ended: readonly string[];
 }
 
-/** Who watches an upgrade. */
+/** The callbacks that measure an upgrade. */
 export interface Watcher {
-  /** Does the work of what stands in for the world, which is none of the upgrade's. */
+  /** Wraps the simulation's own work, so that it can be excluded from measurements. */
   readonly aside: <Result>(work: () => Result) => Result;
-  /** Told of every fact once it is in the journal, with the calls to AWS so far. `stop` ends the run there. */
+  /** Called for every journaled fact, with the number of AWS calls so far. `stop` ends the run there. */
   readonly recorded: (fact: Fact, calls: number) => 'go-on' | 'stop';
-  /** Told when nothing is left in memory of what the run knew, and the world is as it was. */
+  /** Called once the run's state is no longer referenced, while the simulation's still is. */
   readonly forgotten: () => void;
 }
 
@@ -50,8 +50,8 @@ const callMs = 60;
 const bucket = 'state';
 
 /**
- * Upgrades a simulated cluster of so many nodes with the engine, its ports on AWS and clients of the SDK, with default settings. Machines,
- * members, the clock, EC2 and S3 are simulated in this process.
+ * Upgrades a simulated cluster with the real engine, AWS adapters and SDK clients, using default settings. Instances, members, the clock,
+ * EC2 and S3 are simulated in this process.
  */
 export async function simulateUpgrade(nodes: number, watcher: Watcher): Promise<UpgradeCost> {
   const scenario = new Scenario({ seed: 4, nodes, profile: times, settings: defaultSettings });
@@ -59,7 +59,7 @@ export async function simulateUpgrade(nodes: number, watcher: Watcher): Promise<
   const site = siteOf(world);
   const around = passingTime(world, watcher);
   const store = new MemoryS3();
-  // The operator who created the cluster has pinned the keys of its machines.
+  // The host keys were pinned when the cluster was created.
   for (const instance of world.cloud.machines.keys()) {
     const body = JSON.stringify({ instance, hostKeys: [hostKey] });
     store.objects.set(`pins/${instance}.json`, { body, etag: '"pin"', at: store.now });
@@ -93,7 +93,7 @@ async function planAndRun(
   }
 }
 
-/** Sessions to hundreds of machines are opened behind the first looks. */
+/** The observation limit for planning. Sessions to hundreds of instances open in the background during the first ones. */
 const looks = 20;
 
 async function planOnLook(scenario: Scenario, ports: Ports): Promise<Plan> {
@@ -122,7 +122,7 @@ function siteOf({ cluster, nodes }: World): ClusterSite {
   };
 }
 
-/** Calls that are on their way at the same moment take the time of one. */
+/** Advances the simulated clock for each call. Concurrent calls take the time of one. */
 function passingTime({ time }: World, { aside }: Watcher): Around {
   let moment: Promise<void> | undefined;
   return async (work) => {
@@ -178,7 +178,7 @@ function portsOn(
   };
 }
 
-/** Counts what clients send and get. */
+/** Counts the clients' calls and response bytes. */
 class Tally {
   readonly calls: Map<string, number> = new Map<string, number>();
   readBytes = 0;

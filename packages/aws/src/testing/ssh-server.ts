@@ -6,7 +6,7 @@ import type { SshTarget } from '../ssh/session.js';
 import { parseHostKey } from '../ssh/host-key.js';
 import { newLoginKey } from '../ssh/key-pair.js';
 
-/** What the server does with a command: writes to its channel and ends it. */
+/** The server's handler for a command, which writes to its channel and ends it. */
 export type Command = (command: string, channel: ssh2.ServerChannel) => void;
 
 /** An SSH server on loopback with one host key and one authorized key. */
@@ -18,14 +18,14 @@ export interface TestServer extends AsyncDisposable {
 }
 
 /**
- * Starts a server; `identity` lets two servers share or not share a host key. One that ignores sessions lets in and then
- * says nothing more, as a machine that was frozen after the login.
+ * Starts a test SSH server; `identity` is its host key. One that ignores sessions accepts the login and then never responds, like a frozen
+ * host.
  */
 export async function startServer(
   onCommand: Command,
   identity: string = newLoginKey('host').privateKey,
   onSession: 'accepted' | 'ignored' = 'accepted',
-  /** As OpenSSH's `MaxAuthTries`: the connection ends with so many refusals. */
+  /** Like OpenSSH's `MaxAuthTries`: the server disconnects after this many refused keys. */
   tries = Infinity,
 ): Promise<TestServer> {
   const login = newLoginKey('login');
@@ -44,7 +44,7 @@ export async function startServer(
         context.accept();
         return;
       }
-      // Asking which methods there are costs no try.
+      // Querying the available methods does not count as an attempt.
       if (context.method !== 'none') refused += 1;
       if (refused < tries) context.reject(['publickey']);
       else client.end();

@@ -1,5 +1,5 @@
 /**
- * Error codes that mean "never", whatever the patience: credentials, permissions, and an endpoint that is gone.
+ * The error codes that waiting cannot fix: credentials, permissions, and a closed endpoint.
  * https://docs.aws.amazon.com/AWSEC2/latest/APIReference/errors-overview.html
  */
 const fatalCodes: ReadonlySet<string> = new Set([
@@ -22,7 +22,7 @@ const fatalCodes: ReadonlySet<string> = new Set([
   'UnrecognizedClientException',
 ]);
 
-/** Whether an error of an AWS client will be the same however often the call is repeated. */
+/** Whether an AWS client error is permanent, so that retrying is pointless. */
 export function isFatalAwsError(error: unknown): boolean {
   return error instanceof Error && fatalCodes.has(error.name);
 }

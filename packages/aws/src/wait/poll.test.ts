@@ -4,7 +4,7 @@ import { DeadlinePassed, poll, type PollResult } from './poll.js';
 const patience = { what: 'a thing', everyMs: 1, deadlineMs: 60_000 };
 const fault = (name: string): Error => Object.assign(new Error(`${name} happened`), { name });
 
-test('it looks until it is done', async () => {
+test('it polls until it is done', async () => {
   let looks = 0;
   const look = (): Promise<PollResult<number>> =>
     Promise.resolve(++looks === 3 ? { kind: 'done', value: looks } : { kind: 'not-yet', because: 'early' });
@@ -20,7 +20,7 @@ test('past the deadline it says what was awaited and what was seen last', async 
   await expect(waiting).rejects.toThrow(/for a thing; last seen: state pending\./);
 });
 
-test('expired credentials end a wait at the first look', async () => {
+test('expired credentials end a wait at the first attempt', async () => {
   let looks = 0;
   const look = (): Promise<PollResult<never>> => {
     looks += 1;
@@ -30,19 +30,19 @@ test('expired credentials end a wait at the first look', async () => {
   expect(looks).toBe(1);
 });
 
-test('a passing fault does not end a wait', async () => {
+test('a transient error does not end a wait', async () => {
   let looks = 0;
   const look = (): Promise<PollResult<string>> =>
     ++looks < 3 ? Promise.reject(fault('InternalError')) : Promise.resolve({ kind: 'done', value: 'there' });
   expect(await poll(look, patience)).toBe('there');
 });
 
-test('a fault that does not pass is told with the deadline', async () => {
+test('a persistent error is reported at the deadline', async () => {
   const waiting = poll(() => Promise.reject(fault('InternalError')), { ...patience, deadlineMs: 20 });
   await expect(waiting).rejects.toThrow(/last seen: InternalError happened/);
 });
 
-test('an abort ends the pause between two looks, with its reason', async () => {
+test('an abort ends the pause between two attempts, with its reason', async () => {
   const stop = new AbortController();
   const waiting = poll(
     () => {
@@ -54,7 +54,7 @@ test('an abort ends the pause between two looks, with its reason', async () => {
   await expect(waiting).rejects.toThrow('interrupted');
 });
 
-test('a look that hangs is cut off at the deadline', async () => {
+test('an attempt that hangs is cut off at the deadline', async () => {
   const hang = (signal: AbortSignal): Promise<PollResult<never>> =>
     new Promise((_, reject) => {
       signal.addEventListener('abort', () => reject(signal.reason as Error));
@@ -62,7 +62,7 @@ test('a look that hangs is cut off at the deadline', async () => {
   await expect(poll(hang, { ...patience, deadlineMs: 30 })).rejects.toBeInstanceOf(DeadlinePassed);
 });
 
-test('whoever waits is told what was seen, a passing fault included', async () => {
+test('the caller is told the reason for each wait, including transient errors', async () => {
   const seen: string[] = [];
   const looks = [
     () => Promise.resolve({ kind: 'not-yet', because: 'it is pending' } as const),
@@ -76,9 +76,9 @@ test('whoever waits is told what was seen, a passing fault included', async () =
   expect(seen).toEqual(['it is pending', 'InternalError happened']);
 });
 
-test('where news count the deadline begins again with each, and the limit of the whole holds', async () => {
+test('with wholeMs, each new reason restarts the deadline, up to the total limit', async () => {
   let now = 0;
-  // A look a second, and news every fourth: each stretch without any is shorter than the deadline.
+  // One attempt per second and a new reason every fourth, so no gap reaches the deadline.
   const waiting = (news: (second: number) => string): Promise<number> =>
     poll(
       () => {

@@ -4,11 +4,11 @@ import { withTimeout } from './with-timeout.js';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-/** Gives its value after so many milliseconds. */
+/** Resolves after `ms` milliseconds. */
 const after = (ms: number): Promise<string> =>
   new Promise((resolve) => setTimeout(() => resolve('a connection'), ms));
 
-test('what comes in time is given, and no timer is left', async () => {
+test('a timely result is returned, and no timer is left', async () => {
   const late = vi.fn();
   const given = withTimeout(after(99), { limitMs: 100, because: () => 'too late', late });
   await vi.advanceTimersByTimeAsync(99);
@@ -17,7 +17,7 @@ test('what comes in time is given, and no timer is left', async () => {
   expect(late).not.toHaveBeenCalled();
 });
 
-test('what takes longer is an error that says why, and is handed over when it comes', async () => {
+test('a timeout rejects with its reason, and the late result goes to the callback', async () => {
   const late = vi.fn();
   const given = withTimeout(after(200), { limitMs: 100, because: () => 'the machine does not answer', late });
   const refused = expect(given).rejects.toThrow('the machine does not answer');
@@ -28,7 +28,7 @@ test('what takes longer is an error that says why, and is handed over when it co
   expect(late).toHaveBeenCalledExactlyOnceWith('a connection');
 });
 
-test('what fails in time fails for its own reason', async () => {
+test('an early failure keeps its own error', async () => {
   const failed = Promise.reject(new Error('connection refused'));
   await expect(withTimeout(failed, { limitMs: 100, because: () => 'too late' })).rejects.toThrow(
     'connection refused',

@@ -1,14 +1,14 @@
-/** How long a promise is waited for, and what becomes of one that takes longer. */
+/** The options of {@link withTimeout}. */
 export interface Timeout<Value> {
   /** Milliseconds. */
   readonly limitMs: number;
-  /** What the error then says; asked when the time is over. */
+  /** Returns the error message; called when the time is up. */
   readonly because: () => string;
-  /** Given what comes after its time, for which nobody waits any more: a connection is to be closed. */
+  /** Receives a result that arrives too late, for example to close a connection. */
   readonly late?: (value: Value) => void;
 }
 
-/** What a promise gives; rejects when that takes too long, and the promise itself goes on. */
+/** Awaits a promise, and rejects if it takes too long. The underlying work is not cancelled. */
 export async function withTimeout<Value>(
   work: Promise<Value>,
   { limitMs, because, late }: Timeout<Value>,

@@ -22,7 +22,7 @@ async function planned(
   return planUpgrade({ intent: 'upgrade', release, observation, rules: simRules(), roots });
 }
 
-/** What is said of the first node. */
+/** The planner's refusal for the first node. */
 async function refused(change: (seen: Seen) => void, roots: readonly KnownRoot[] = []): Promise<string> {
   const answer = await planned(change, { roots });
   return answer.kind === 'refused' ? (answer.refusals.map(describeRefusal)[0] ?? '') : answer.kind;
@@ -34,18 +34,18 @@ function onRoot(seen: Seen): void {
 }
 
 describe('replacing root volumes is refused', () => {
-  test('where the data lies on the root volume', async () => {
+  test('if the data is on the root volume', async () => {
     expect(await refused(onRoot)).toBe(
       'The root volume of kv-1 cannot be replaced: its data lies on vol-root-of-i-001, not on vol-1.',
     );
   });
 
-  test('not for a node that had its data in place before: there a mount is missing, which a new root may cure', async () => {
+  test('except for a node whose data was in place before, where a new root volume may fix the missing mount', async () => {
     const roots = [{ node: 'kv-1', volume: 'vol-root-of-i-001', image: 'ami-1' }];
     expect(await refused(onRoot, roots)).toBe('planned');
   });
 
-  test('where no member tells its id', async () => {
+  test('if no member reports its id', async () => {
     const silent = (seen: Seen): void => {
       for (const { answer } of seen.service.members) if (answer.kind === 'answered') delete answer.member;
     };
@@ -69,8 +69,8 @@ describe('replacing root volumes is refused', () => {
   });
 });
 
-describe('what a node runs', () => {
-  test('is told by the record of its root volume, where there is one', async () => {
+describe('a node’s image', () => {
+  test('comes from the record of its root volume, if there is one', async () => {
     const known = (image: string): readonly KnownRoot[] =>
       [1, 2, 3].map((at) => ({ node: `kv-${String(at)}`, volume: `vol-root-of-i-00${String(at)}`, image }));
     const fresh = await planned(undefined, { running: '2', roots: known('ami-2') });
@@ -89,7 +89,7 @@ describe('what a node runs', () => {
     expect(await wasOf()).toBe('member-of-vol-1');
   });
 
-  test('is unknown of a root volume that somebody else put in', async () => {
+  test('is unknown for a root volume that was replaced outside Moult', async () => {
     const roots = [{ node: 'kv-1', volume: 'vol-another', image: 'ami-2' }];
     expect(await planned(undefined, { running: '2', roots })).toMatchObject({
       kind: 'planned',
@@ -98,7 +98,7 @@ describe('what a node runs', () => {
   });
 });
 
-test('a plan for root volumes survives its text, and says what the nodes get', async () => {
+test('a root volume plan round-trips through JSON, and prints what the nodes get', async () => {
   const answer = await planned(undefined, { roots: [{ node: 'kv-1', volume: 'vol-x', image: 'ami-0' }] });
   if (answer.kind !== 'planned') throw new Error(answer.kind);
   expect(parsePlan(planToJson(answer.plan))).toEqual(answer.plan);

@@ -7,13 +7,13 @@ import type { ServiceRules } from './service-rules.js';
 import type { NodeState } from './situation.js';
 import { isUnproved } from './traits.js';
 
-/** The root volume of a node's instance, and the image that it is of; null where that is not known. */
+/** The root volume of a node's instance and its image; each is null if unknown. */
 export interface RootState {
   readonly volume: string | null;
   readonly image: string | null;
 }
 
-/** What a plan is made of, as far as root volumes go. */
+/** The part of a plan request that concerns root volumes. */
 interface Request {
   readonly intent: Intent;
   readonly release: Release;
@@ -22,8 +22,8 @@ interface Request {
 }
 
 /**
- * What an instance runs from: by Moult's own record, and where that knows nothing of the node yet, by the image that the cloud
- * shows. Undefined: nobody looked. Pure.
+ * An instance's root volume and image: from Moult's own record or, if the node has none yet, from the cloud. Undefined if root volumes were
+ * not observed. Pure.
  */
 export function rootOf(
   { cloud }: Observation,
@@ -34,11 +34,11 @@ export function rootOf(
   if (seen === undefined) return undefined;
   const known = roots.filter(({ node }) => node === instance.node);
   const own = known.find(({ volume }) => volume === seen.volume);
-  // The first time there is no record, and no replacement either that could make the cloud show another image.
+  // Without a record, Moult has replaced nothing yet, so the image id that the cloud reports is still accurate.
   return { volume: seen.volume, image: known.length === 0 ? instance.image : (own?.image ?? null) };
 }
 
-/** Why a node needs another root volume, or null. Pure. */
+/** Why a node needs a new root volume, or null if it does not. Pure. */
 export function rootStaleness({ root, version }: NodeState, release: Release): string | null {
   const { image, serviceVersion } = release;
   if (root?.volume == null) return 'its instance has no root volume';
@@ -49,7 +49,10 @@ export function rootStaleness({ root, version }: NodeState, release: Release): s
     : `it reports version ${version ?? 'unknown'}, not ${serviceVersion}`;
 }
 
-/** What a plan writes down of a node whose root volume is to be replaced. A way back uses the node's own snapshot, if there is one. Pure. */
+/**
+ * The state that a plan records for a node before replacing its root volume. A rollback uses the node's own snapshot, if there is one.
+ * Pure.
+ */
 export function nodeBefore(
   state: NodeState,
   { intent, release, observation, roots = [] }: Request,
@@ -66,7 +69,10 @@ export function nodeBefore(
   };
 }
 
-/** The node's own member: the one that serves from its data volume, else the one that was recorded. Another may answer in its name. */
+/**
+ * The id of the node's real member: the one serving from its data volume, or else the recorded one. An empty member may be responding under
+ * its name.
+ */
 function memberOf(
   { spec, instance, health, member }: NodeState,
   observation: Observation,
@@ -78,7 +84,7 @@ function memberOf(
   return known.find((one) => one.member !== undefined)?.member;
 }
 
-/** What stands in the way of replacing root volumes: everything that makes the node another one, or that cannot be proved. Pure. */
+/** Refuses root volume replacement for nodes whose identity it would change, or for which that cannot be verified. Pure. */
 export function rootsNotReplaceable({
   release,
   observation,
@@ -111,7 +117,7 @@ function obstacle(
   if (state.root === undefined) return `the root volume of ${instance.id} was not seen`;
   if (needsId && health === 'healthy' && member === null)
     return 'its member does not report its id, so another member in its place would go unnoticed';
-  // Before the first replacement the data was seen on its volume: since then it is a mount that is missing, which the next root may cure.
+  // The data was on its volume before the first replacement, so data elsewhere now means a missing mount, which a new root volume may fix.
   const wasInPlace = roots.some(({ node }) => node === spec.name);
   return wasInPlace ? null : dataElsewhere(spec, observation, instance);
 }

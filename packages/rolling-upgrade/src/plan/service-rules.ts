@@ -1,42 +1,40 @@
 import type { ServiceSeen } from '../model/observation.js';
 import type { ServiceTraits } from './plan.js';
 
-/** Yes, or no with the reason. */
+/** Whether a version change is allowed, and if not, why. */
 export type Ruling =
   | {
       readonly kind: 'allowed';
-      /** What an operator should know of the version, as a sentence. Absent: nothing. */
+      /** A warning about the version, as one sentence. */
       readonly caution?: string;
     }
   | {
       readonly kind: 'refused';
       readonly because: string;
-      /** The version that the member may have next: the first stop on the way, or its own. Absent: none is known. */
+      /** A version that the member can run next, if one is known: the first intermediate version, or its current one. */
       readonly next?: string;
-      /**
-       * Possible all the same, if the data is converted: what an operator has to know of that, as a sentence. Absent: not possible.
-       */
+      /** Present if converting the data makes the change possible. One sentence that warns of the consequences. */
       readonly converts?: string;
     };
 
-/** What is known of the data when a way back is asked for. */
+/** The input of a downgrade rule. */
 export interface WayBack {
   readonly from: string;
   readonly to: string;
   /** `mixed`: some members still run the old version. `upgraded`: all run the new one and may have written with it. */
   readonly spread: 'mixed' | 'upgraded';
-  /** `ServiceSeen.facts` as last seen. */
+  /** The last observed `ServiceSeen.facts`. */
   readonly facts?: ServiceSeen['facts'];
 }
 
-/** The pure half of a driver: what a service's versions and data allow. No IO, so that planning stays synchronous. */
+/** A service's rules for upgrades and downgrades. They perform no I/O, so planning stays synchronous. */
 export interface ServiceRules {
   readonly traits: ServiceTraits;
   /**
-   * Whether a member may go from one version to the other in one step, while these members are not healthy. Equal versions
-   * are always allowed: what runs is brought back first, and only then upgraded. `facts` are `ServiceSeen.facts` as last seen.
+   * Whether a member may be upgraded directly from one version to another while the members in `unhealthy` are unhealthy. Equal versions
+   * must always be allowed, so that a node can be repaired before it is upgraded. `facts` are the last observed `ServiceSeen.facts`.
    */
   versionPath(from: string, to: string, unhealthy: readonly string[], facts?: ServiceSeen['facts']): Ruling;
-  /** Whether the data directory may be handed back to an older version. */
+  /** Whether an older version can safely use the data directory (a downgrade). */
   wayBack(situation: WayBack): Ruling;
 }

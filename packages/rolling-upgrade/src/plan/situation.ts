@@ -7,18 +7,18 @@ import type { KnownRoot } from '../model/roots.js';
 import { type DataLoss, dataLossOf } from './data-loss.js';
 import { rootOf, type RootState } from './root-volumes.js';
 
-/** What the planner concluded about each node. */
+/** The planner's view of one node. */
 export interface NodeState {
   readonly spec: NodeSpec;
-  /** The instance that embodies the node now: the one holding its volume, else a running one. */
+  /** The node's current instance: the live one that has its data volume. */
   readonly instance: InstanceSeen | null;
   readonly surplus: readonly InstanceSeen[];
   readonly health: 'healthy' | 'unhealthy' | 'absent';
   readonly role: 'leader' | 'follower' | 'unknown';
   readonly version: string | null;
-  /** The id that its member tells; null where it does not. */
+  /** The id that its member reports, or null. */
   readonly member: string | null;
-  /** What its instance runs from. Absent: nobody looked, as the strategy replaces no root volumes. */
+  /** The instance's root volume and image. Present only under `replace-root-volume`. */
   readonly root?: RootState;
   readonly history: 'blank' | 'initialised' | 'missing';
   /** Whether its member is known not to run. */
@@ -28,7 +28,7 @@ export interface NodeState {
   readonly lost: DataLoss | null;
 }
 
-/** The state of every node the release names. */
+/** Computes the state of every node in the desired state. */
 export function nodeStates(
   release: Pick<Release, 'nodes' | 'settings'>,
   observation: Observation,
@@ -86,7 +86,7 @@ function healthOf(
   volume: { readonly history: 'blank' | 'initialised' } | undefined,
 ): NodeState['health'] {
   if (healthy) return 'healthy';
-  // A volume that was never initialised and no instance: the node never was. Otherwise it was, and is out.
+  // A node with a blank volume and no instance never existed. Any other node did, and is down.
   return embodied || volume?.history === 'initialised' ? 'unhealthy' : 'absent';
 }
 
@@ -95,8 +95,8 @@ function isAlive(instance: InstanceSeen): boolean {
 }
 
 /**
- * Whether this is a cluster that was taken down and is to come back: every node's data is there, and no machine holds any
- * of it. One volume that is blank, or one machine that lives and does not answer, and it is not.
+ * Whether a destroyed cluster is being re-created: every node has its data, and none has an instance. A single blank volume or unreachable
+ * instance rules that out.
  */
 export function comesBack(states: readonly NodeState[]): boolean {
   return states.every(

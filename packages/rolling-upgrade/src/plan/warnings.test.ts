@@ -8,7 +8,7 @@ import { warningsOf } from './warnings.js';
 const protectionAdvice =
   'a roll would halt at it. Switch the protection off first, and on again for the machine that replaces it.';
 
-test('a plan warns of a machine that may not be ended, and of disks with little room', async () => {
+test('a plan warns of termination protection and of nearly full disks', async () => {
   const scenario = new Scenario({ seed: 1, nodes: 3 });
   scenario.world.time.pass(10_000);
   const seen = structuredClone(await scenario.observe()) as Writable<Observation>;
@@ -27,7 +27,7 @@ test('a plan warns of a machine that may not be ended, and of disks with little 
   });
 });
 
-test('a caution of the version rules is told once for all members', async () => {
+test('a warning from the version rules appears once for all members', async () => {
   const scenario = new Scenario({ seed: 1, nodes: 3 });
   scenario.world.time.pass(10_000);
   const caution = '2 has a fault that 2.1 cures';
@@ -47,7 +47,7 @@ test('a rollback reports the caution of its ruling, once for all members', async
   expect(planned).toMatchObject({ plan: { cautions: [caution] } });
 });
 
-test('a plan that replaces no node warns all the same', async () => {
+test('a plan that replaces no node still warns', async () => {
   const scenario = new Scenario({ seed: 1, nodes: 3, running: '1' });
   scenario.world.time.pass(10_000);
   const seen = structuredClone(await scenario.observe()) as Writable<Observation>;
@@ -64,7 +64,7 @@ test('a plan that replaces no node warns all the same', async () => {
   });
 });
 
-test('an unsafe setting refuses no plan that replaces no node, which says it; another reason still does', async () => {
+test('an unsafe setting is only a warning if no node is replaced; other refusals still apply', async () => {
   const scenario = new Scenario({ seed: 1, nodes: 3, running: '1' });
   scenario.world.time.pass(10_000);
   const observation = structuredClone(await scenario.observe()) as Writable<Observation>;
@@ -88,7 +88,7 @@ test('an unsafe setting refuses no plan that replaces no node, which says it; an
   });
 });
 
-test('a machine that may not be stopped, and what its successor will lack, is warned of', async () => {
+test('a plan warns of stop protection and of settings that the replacement will lack', async () => {
   const scenario = new Scenario({ seed: 1, nodes: 3 });
   const { cloud, guests } = structuredClone(await scenario.observe()) as Writable<Observation>;
   const [first] = cloud.instances;
@@ -116,7 +116,7 @@ test.each([
   [61, []],
   [59, [`The AWS credentials end in 59 min: ${credentialsAdvice}`]],
   [0, [`The AWS credentials have ended: ${credentialsAdvice}`]],
-] as const)('credentials that end in %s minutes', async (minutes, warnings) => {
+] as const)('credentials that expire in %s minutes', async (minutes, warnings) => {
   const { at, cloud, guests } = await new Scenario({ seed: 1, nodes: 3 }).observe();
   const credentialsEnd = minutes === 'never' ? minutes : at + minutes * 60_000;
   expect(warningsOf({ at, guests, cloud: { ...cloud, credentialsEnd } })).toEqual(warnings);

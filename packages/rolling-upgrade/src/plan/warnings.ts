@@ -1,15 +1,15 @@
 import type { DiskSeen, InstanceSeen, Instant, Observation } from '../model/observation.js';
 
-/** A disk with less room than this is worth a word: a log or a snapshot may fill the rest in a night. */
+/** Warn below this share of free disk space, because a log or snapshot could fill the rest overnight. */
 const scarceShare = 0.1;
 
-/** With less than this a member is about to stop taking writes, and the raft log alone may be what fills the rest. */
+/** Below this share of free disk space a disk counts as full: the Raft log alone could fill the rest and stop writes. */
 const fullShare = 0.02;
 
-/** Longest that one roll usually takes (ms): credentials that end sooner may end with a node out, and the run waits for new ones. */
+/** The longest usual duration of an upgrade (ms). Credentials that expire sooner could stall the run while a node is down. */
 const rollMs = 3_600_000;
 
-/** A file system of a node's machine that has little room left. */
+/** A file system of a node that is full or nearly full. */
 export interface ScarceDisk {
   readonly node: string;
   readonly disk: 'root' | 'data';
@@ -17,7 +17,7 @@ export interface ScarceDisk {
   readonly freeBytes: number;
 }
 
-/** The disks that are full or nearly so. What a machine does not tell is unknown, and nobody is warned of it. Pure. */
+/** The disks that are full or nearly full. Disks whose usage is not reported cause no warning. Pure. */
 export function scarceDisks({ cloud, guests }: Pick<Observation, 'cloud' | 'guests'>): readonly ScarceDisk[] {
   return guests.flatMap(({ instance, answer }) => {
     const node = cloud.instances.find(({ id }) => id === instance)?.node;
@@ -38,8 +38,8 @@ function stateOf({ bytes, freeBytes }: DiskSeen): ScarceDisk['state'] | 'roomy' 
 }
 
 /**
- * What an operator should see to before a roll, a sentence each: machines that cannot be ended, what their successors will lack,
- * disks without room. Pure.
+ * Warnings to show before an upgrade: expiring credentials, protected instances, settings that replacements will lack, and full disks.
+ * Pure.
  */
 export function warningsOf(
   seen: Pick<Observation, 'cloud' | 'guests'> & Partial<Pick<Observation, 'at'>>,
@@ -53,14 +53,14 @@ export function warningsOf(
   ];
 }
 
-/** Says that the credentials in use end before a roll usually does. Pure. */
+/** Warns if the credentials expire before an upgrade would usually finish. Pure. */
 export function credentialsWarnings(end: Instant | 'never', now: Instant): readonly string[] {
   if (end === 'never' || end - now >= rollMs) return [];
   const left = end <= now ? 'have ended' : `end in ${String(Math.floor((end - now) / 60_000))} min`;
   return [`The AWS credentials ${left}: renew them before a roll, which takes up to an hour.`];
 }
 
-/** Against being stopped comes first: a roll that replaces in place meets it before the node is out. */
+/** Stop protection is listed first, because the strategy `replace` runs into it before the node is down. */
 function protectionWarnings({ id, node, protection, stopProtection }: InstanceSeen): readonly string[] {
   const kinds = [
     ...(stopProtection === 'on' ? ['being stopped or terminated'] : []),
@@ -79,7 +79,7 @@ function lossWarnings({ id, node, losses = [] }: InstanceSeen): readonly string[
   );
 }
 
-/** One sentence about a disk. */
+/** Formats the warning about a full or nearly full disk. */
 export function describeDisk({ node, disk, state, freeBytes }: ScarceDisk): string {
   const whose = disk === 'data' ? 'data volume' : 'root disk';
   const left = `${String(Math.floor(freeBytes / 1_048_576))} MiB left`;

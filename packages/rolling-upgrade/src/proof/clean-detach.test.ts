@@ -62,7 +62,7 @@ async function stoppedAt(fact: string, appended: readonly Fact[] = []): Promise<
   const observation = await scenario.observe();
   const decideAfter = (change: (seen: Writable<Observation>) => void): Decision => {
     const seen = structuredClone(observation) as Writable<Observation>;
-    // The address is still on its way, so its step has nothing to decide.
+    // Hide the moved address, so that its step only waits.
     for (const { answer } of seen.guests) if (answer.kind === 'answered') answer.addresses = [];
     change(seen);
     return decide({ plan, progress, observation: seen, watch: {}, wish: 'none' }).decision;

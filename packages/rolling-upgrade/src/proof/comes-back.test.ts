@@ -9,8 +9,8 @@ const withoutFirst = {
   plan: { restart: 'members', excused: ['kv-1'], moves: [{ node: 'kv-2' }, { node: 'kv-3' }] },
 };
 
-describe('a cluster without machines', () => {
-  test('a cluster that was taken down comes back on its data, and not beside it', async () => {
+describe('a cluster without instances', () => {
+  test('a destroyed cluster is re-created on its data, without bootstrapping a new one', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const { cloud, service } = scenario.world;
     const voters = service.voters;
@@ -19,7 +19,7 @@ describe('a cluster without machines', () => {
     const plan = await scenario.mustPlan('create', '1');
     expect(plan).toMatchObject({ forms: 'yes', moves: [{ change: 'return' }, {}, {}] });
     expect(await scenario.runOnce(plan)).toMatchObject({ kind: 'finished', outcome: 'done' });
-    // Autopilot may have dropped who came up last and taken it back: the order is nobody's business.
+    // Autopilot may have removed and re-added the last member to start, so the order is irrelevant.
     expect([...service.voters].sort()).toEqual([...voters].sort());
     expect(service.upVoters()).toHaveLength(3);
   });

@@ -16,7 +16,7 @@ const steps = async (scenario: Scenario): Promise<readonly string[]> =>
     fact.kind === 'step-passed' && fact.subject.startsWith('cluster.') ? [fact.step] : [],
   );
 
-/** Whether the snapshot of the data that was left is of a member which left it after the one that led had stopped. */
+/** Whether the abandoned data was snapshotted on a member that switched after the leader had stopped. */
 async function snapshotOfLeftData(scenario: Scenario): Promise<'at rest' | 'none' | 'too early'> {
   const effects = (await scenario.world.journal.read(0)).flatMap(({ fact }) =>
     fact.kind === 'effect-intended' && fact.subject.startsWith('cluster.') ? [fact.effect] : [],
@@ -28,7 +28,7 @@ async function snapshotOfLeftData(scenario: Scenario): Promise<'at rest' | 'none
     ({ name }) => order?.kind === 'convert-data' && name === order.node,
   )?.volume;
   const isFollower = order?.kind === 'convert-data' && order.then.length === 0 && order.act !== 'convert';
-  // Else the cloud gives the snapshot that the volume has from when its node was replaced.
+  // Otherwise the cloud would return the older snapshot from the node's replacement.
   const isNew = snapshot.per === 'attempt';
   return isFollower && isNew && snapshot.volume === volume ? 'at rest' : 'too early';
 }
@@ -50,7 +50,7 @@ test('every node gets the image first; then one member converts, and the others 
   });
 });
 
-test('an image without the version of before is refused', async () => {
+test('an image without the old version is refused', async () => {
   const scenario = scenarioHere();
   expect(await scenario.plan('upgrade', scenario.release('3'))).toMatchObject({
     kind: 'refused',
@@ -71,14 +71,14 @@ test('nodes that have the image already are not replaced: their data is converte
   expect(await versions(scenario)).toEqual(['2', '2', '2']);
   const second = await planned(scenario);
   expect(second.moves).toEqual([]);
-  // As in a cluster that was made with this image on volumes that were kept: no run has written one.
+  // No run has written a marker key, as in a cluster that was re-created with this image on kept volumes.
   scenario.world.service.sentinelAt = null;
   expect(await scenario.runOnce(second)).toMatchObject({ kind: 'finished', outcome: 'done' });
   expect(await versions(scenario)).toEqual(['3', '3', '3']);
 });
 
-// Safety rule: members with unlike data are no cluster, and nobody may be left with one.
-test('who stops or aborts a run in the middle of a conversion waits for its end', async () => {
+// Safety rule: members with different data formats cannot form a cluster, so a run must never stop in that state.
+test('a stop or abort during a conversion waits for it to finish', async () => {
   for (const wish of ['pause', 'abort', 'safe-point'] as const) {
     const scenario = scenarioHere();
     const hands = scenario.hands();
@@ -98,8 +98,8 @@ test('who stops or aborts a run in the middle of a conversion waits for its end'
   }
 });
 
-// Safety rule: a member that is away has no file that the leader's last commits could be in, and would need a copy at once.
-test.each(['kv-1', 'kv-2', 'kv-3'])('while a member is away nobody converts: %s', async (lost) => {
+// Safety rule: a member that is down lacks the leader's last commits, and would need a full copy immediately.
+test.each(['kv-1', 'kv-2', 'kv-3'])('no conversion starts while a member is down: %s', async (lost) => {
   const scenario = scenarioHere();
   const plan = await planned(scenario);
   const hands = scenario.hands();
@@ -119,7 +119,7 @@ test.each(['kv-1', 'kv-2', 'kv-3'])('while a member is away nobody converts: %s'
   expect(orders).not.toContain('convert');
 });
 
-test('data that cannot be converted halts the run before anything is stopped, and it goes on once that is mended', async () => {
+test('unconvertible data halts the run before anything is stopped, and the run resumes once that is fixed', async () => {
   const scenario = scenarioHere();
   scenario.world.service.inconvertible = 'a column of type abstime';
   const plan = await planned(scenario);
@@ -162,7 +162,7 @@ test('a run whose converting machine is lost can be aborted once another member 
   expect((await versions(scenario)).filter((version) => version === '2')).toHaveLength(2);
 });
 
-test('where another member leads after a refusal, that one converts', async () => {
+test('if another member becomes leader after a refusal, that member converts', async () => {
   const scenario = scenarioHere();
   const plan = await planned(scenario);
   await scenario.runOnce(plan, scenario.hands(), (event) => {
@@ -188,8 +188,8 @@ test('where another member leads after a refusal, that one converts', async () =
   );
 });
 
-// Safety rule: whoever goes back because of what the new image does must not be kept from it by that very thing.
-test('what an image brings refuses an upgrade, and not the way back from it', async () => {
+// Safety rule: a problem caused by the new image must not block the rollback that fixes it.
+test('an unsafe setting from the image blocks an upgrade, but not a rollback', async () => {
   const scenario = new Scenario({ seed: 3, nodes: 3, running: '2' });
   const because = 'it sorts text in another order';
   scenario.world.service.unsafe = [{ node: 'kv-1', setting: 'locales', value: 'shop', because, by: 'image' }];
@@ -208,7 +208,7 @@ test('what an image brings refuses an upgrade, and not the way back from it', as
   });
 });
 
-test('the way back takes up the data from before, and then the image of before', async () => {
+test('a rollback restores the old data, and then the old image', async () => {
   const scenario = await converted();
   const plan = await scenario.mustPlan('rollback', '2');
   expect(plan).toMatchObject({ conversion: { way: 'back', from: '3' }, cautions: ['Writes are lost.'] });
@@ -219,7 +219,7 @@ test('the way back takes up the data from before, and then the image of before',
 });
 
 test.each(['forth', 'back'] as const)(
-  '%s, it survives kills before and after touches',
+  '%s, it survives kills before and after I/O calls',
   { timeout: 120_000 },
   async (way) => {
     const begin = async (): Promise<{ scenario: Scenario; plan: Plan }> => {
@@ -253,7 +253,7 @@ test.each(['forth', 'back'] as const)(
   },
 );
 
-test('a journal with a conversion is read again as it was written', async () => {
+test('a journal with a conversion round-trips', async () => {
   const scenario = await converted();
   const entries = await scenario.world.journal.read(0);
   const again = JSON.parse(JSON.stringify(entries)) as typeof entries;

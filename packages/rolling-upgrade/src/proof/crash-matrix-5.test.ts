@@ -1,6 +1,6 @@
 import { crashMatrix } from '../test-support/crash-matrix.js';
 
-// With three nodes each point is tried; with five nodes one in eight, and all of them by the campaign.
+// With five nodes, every eighth kill point is tested. The three-node matrix and the campaign test all of them.
 const every = 8;
 const first = Number(process.env['SEED'] ?? 1);
 console.log(`kills at every ${String(every)}th touch: SEED=${String(first)}`);

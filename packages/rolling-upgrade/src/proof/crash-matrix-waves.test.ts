@@ -1,7 +1,7 @@
 import { crashMatrix } from '../test-support/crash-matrix.js';
 import { ringOf } from '../test-support/ring.js';
 
-// One point in sixteen. The campaign tries all of them, with six and nine nodes.
+// Every sixteenth kill point is tested. The campaign tests all of them, with six and nine nodes.
 const every = 16;
 const first = Number(process.env['SEED'] ?? 1);
 console.log(`kills at every ${String(every)}th touch: SEED=${String(first)}`);

@@ -5,7 +5,7 @@ import { type Kind, story, wrongAfter } from '../test-support/story.js';
 const kinds: readonly Kind[] = ['create', 'upgrade', 'rollback'];
 
 test(
-  'a run killed twice, at 600 sampled pairs of touches, still ends as it should',
+  'a run that is killed twice, at 600 sampled pairs of I/O calls, still finishes correctly',
   { timeout: 120_000 },
   async () => {
     const random = prng(20);

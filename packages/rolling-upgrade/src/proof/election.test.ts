@@ -7,7 +7,7 @@ import type { StepName } from '../model/step-name.js';
 import { atStep, says, type Writable } from '../test-support/at-step.js';
 import { wrongAfter } from '../test-support/story.js';
 
-/** A service that cannot hand leadership over (Consul before 1.15): stopping its leader costs one election. */
+/** A service that cannot transfer leadership (Consul before 1.15), so stopping its leader causes one election. */
 const rules = simRules({ leadership: 'election' });
 
 for (const strategy of strategyNames) {
@@ -32,7 +32,7 @@ for (const strategy of strategyNames) {
     ]);
     expect(service.term - termBefore).toBe(1);
     expect(service.leader).not.toBe(led);
-    // The quorum was looked at on every tick, and `wrongAfter` holds what was seen amiss.
+    // The quorum was sampled on every tick, and `wrongAfter` includes any violation.
     expect(sampler.samples - samplesBefore).toBeGreaterThan(60);
     expect(wrongAfter({ scenario, plan })).toEqual([]);
     expect(scenario.world.effects.get('hand-over')).toBeUndefined();
@@ -51,7 +51,7 @@ test('a leader that cannot be relieved is not stopped while others can go before
   });
 });
 
-/** Leadership comes by itself to kv-2 when this step of it has passed. */
+/** Moves leadership to kv-2 once this step of kv-2 has passed. */
 async function leadershipComes(after: StepName): Promise<readonly string[]> {
   const scenario = new Scenario({ seed: 6, nodes: 3, rules });
   const plan = await scenario.mustPlan('upgrade', '2');
@@ -67,10 +67,10 @@ async function leadershipComes(after: StepName): Promise<readonly string[]> {
   return order;
 }
 
-test('a node that leads before its turn lets the others go first', async () => {
+test('a node that becomes leader before its turn lets the others go first', async () => {
   expect(await leadershipComes('test-replacement')).toEqual(['kv-1', 'kv-3', 'kv-2']);
 });
 
-test('a node that leads once its take-down was intended goes all the same, and nobody waits for ever', async () => {
+test('a node that becomes leader after its take-down was intended is still stopped, which avoids a deadlock', async () => {
   expect(await leadershipComes('save-snapshot')).toEqual(['kv-1', 'kv-2', 'kv-3']);
 });

@@ -5,7 +5,7 @@ import { wrongAfter } from '../test-support/story.js';
 
 const minute = 60_000;
 
-/** Machines of these nodes are not to be had. */
+/** Makes every launch for these nodes fail. */
 function refuseMachines(hands: Hands, nodes: readonly string[]): void {
   const launch = hands.ports.machines.launch.bind(hands.ports.machines);
   hands.ports.machines.launch = (effect, call) =>
@@ -14,7 +14,7 @@ function refuseMachines(hands: Hands, nodes: readonly string[]): void {
       : launch(effect, call);
 }
 
-/** Does something when a step has passed. */
+/** Runs a callback when a step has passed. */
 function whenPassed(name: StepName, act: () => void): Listener {
   return (event) => {
     if (event.kind === 'recorded' && event.entry.fact.kind === 'step-passed') {
@@ -23,7 +23,7 @@ function whenPassed(name: StepName, act: () => void): Listener {
   };
 }
 
-/** A cluster of which the first node runs, and whose others have not been launched. */
+/** A new cluster whose first node is running, and whose other nodes have not been launched. */
 async function halfFormed(wish: Hands['wish']) {
   const scenario = new Scenario({ seed: 2, nodes: 3, running: 'nothing' });
   const plan = await scenario.mustPlan('create', '1');
@@ -41,8 +41,8 @@ async function halfFormed(wish: Hands['wish']) {
   return { scenario, plan, end, tookMs: scenario.world.time.now - stoppedAt };
 }
 
-describe('a cluster that is being formed', () => {
-  test('is left at once by the first Ctrl-C: its first node cannot be proved without the others', async () => {
+describe('a cluster that is being created', () => {
+  test('stops at the first Ctrl-C, because its first node cannot become healthy alone', async () => {
     const { scenario, plan, end, tookMs } = await halfFormed('safe-point');
     expect(end).toEqual({ kind: 'interrupted', at: 'now' });
     expect(tookMs).toBeLessThan(5_000);
@@ -56,7 +56,7 @@ describe('a cluster that is being formed', () => {
     expect(await scenario.runOnce(null)).toEqual({ kind: 'paused', because: 'lunch' });
   });
 
-  test('is formed to its end by an abort, as nothing else could go on from half of one', async () => {
+  test('is completed by an abort, because no plan could continue from a partial cluster', async () => {
     const { scenario, plan } = await halfFormed('now');
     await scenario.ask('abort', 'not today');
     expect(await scenario.runOnce(null)).toEqual({ kind: 'finished', outcome: 'aborted', left: [] });
@@ -64,7 +64,7 @@ describe('a cluster that is being formed', () => {
   });
 });
 
-test('an abort does not wait for a machine that is not to be had, to remove it', async () => {
+test('an abort does not wait for a launch that keeps failing', async () => {
   const scenario = new Scenario({ seed: 2, nodes: 3 });
   const plan = await scenario.mustPlan('upgrade', '2');
   scenario.world.service.sickImages.add('ami-2');
@@ -96,7 +96,7 @@ test('the first Ctrl-C ends a run whose node is back and waits for another membe
   expect(scenario.world.service.isUp('kv-1')).toBe(true);
 });
 
-test('a node that is out is brought back with credentials that end soon', async () => {
+test('a node that is down is recovered although the credentials expire soon', async () => {
   const scenario = new Scenario({ seed: 2, nodes: 3, strategy: 'replace' });
   const plan = await scenario.mustPlan('upgrade', '2');
   const hands = scenario.hands();
@@ -114,7 +114,7 @@ test('a node that is out is brought back with credentials that end soon', async 
   expect(scenario.world.service.upVoters()).toHaveLength(3);
 });
 
-test('an abort ends although the guard cannot be put back, and the next run puts it back', async () => {
+test('an abort finishes although the guard cannot be restored, and the next run restores it', async () => {
   const scenario = new Scenario({ seed: 2, nodes: 3 });
   const plan = await scenario.mustPlan('upgrade', '2');
   const deaf = (): Hands => {
@@ -133,7 +133,7 @@ test('an abort ends although the guard cannot be put back, and the next run puts
   expect(scenario.world.service.guard).toEqual({ cleanup: 'true' });
 });
 
-test('the first Ctrl-C ends an abort, which goes on later', async () => {
+test('the first Ctrl-C interrupts an abort, which continues later', async () => {
   const scenario = new Scenario({ seed: 2, nodes: 3 });
   const plan = await scenario.mustPlan('upgrade', '2');
   const first = scenario.hands();
@@ -148,7 +148,7 @@ test('the first Ctrl-C ends an abort, which goes on later', async () => {
   expect(await scenario.runOnce(null)).toMatchObject({ kind: 'finished', outcome: 'aborted', left: [] });
 });
 
-test('the first Ctrl-C ends a run that sees nothing any more', async () => {
+test('the first Ctrl-C ends a run whose observations fail', async () => {
   const scenario = new Scenario({ seed: 2, nodes: 3 });
   const plan = await scenario.mustPlan('upgrade', '2');
   const hands = scenario.hands();

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { planUpgrade } from '../plan/plan-upgrade.js';
 import { Scenario, simRules } from '../simulator/index.js';
 
-test('a guard that was left on is put back also when every node has come back by itself', async () => {
+test('a guard that was left on is restored even if every node has recovered by itself', async () => {
   const scenario = new Scenario({ seed: 2, nodes: 3, running: '2' });
   scenario.world.time.pass(10_000);
   const { service } = scenario.world;

@@ -3,7 +3,7 @@ import { aftermath, Scenario } from '../simulator/index.js';
 import { wrongAfter } from '../test-support/story.js';
 
 describe('an interrupted run', () => {
-  test('brings the node that is out back before it heeds the first Ctrl-C', async () => {
+  test('finishes the node that is down before it stops at the first Ctrl-C', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const plan = await scenario.mustPlan('upgrade', '2');
     const hands = scenario.hands();
@@ -29,7 +29,7 @@ describe('an interrupted run', () => {
       const plan = await scenario.mustPlan('upgrade', '2');
       const hands = scenario.hands({ interruptAt: { touch, wish: 'now' } });
       expect(await scenario.runOnce(plan, hands)).toEqual({ kind: 'interrupted', at: 'now' });
-      // What was under way is still recorded, and the lease given back; nothing more.
+      // Only two more calls are allowed: recording the call in flight, and releasing the lease.
       expect(hands.touches - touch).toBeLessThanOrEqual(2);
       expect(await scenario.runToEnd(plan)).toMatchObject({ kind: 'finished' });
       expect(wrongAfter({ scenario, plan })).toEqual([]);
@@ -37,7 +37,7 @@ describe('an interrupted run', () => {
   });
 });
 
-test('an abort after a halt settles the launch of another node, and leaves no orphan', async () => {
+test('an abort after a halt resolves another node’s launch, and leaves no orphan', async () => {
   const scenario = new Scenario({ seed: 2, nodes: 3 });
   const plan = await scenario.mustPlan('upgrade', '2');
   scenario.world.service.sickImages.add('ami-2');
@@ -55,7 +55,7 @@ test('an abort after a halt settles the launch of another node, and leaves no or
   expect(machines.map((one) => `${one.image} ${one.state}`)).toEqual(['ami-1 running', 'ami-2 terminated']);
 });
 
-test('a plan made again word for word after an abort is not handed the instance that was ended', async () => {
+test('an identical plan after an abort does not get the terminated instance', async () => {
   const scenario = new Scenario({ seed: 2, nodes: 3 });
   const plan = await scenario.mustPlan('upgrade', '2');
   const hands = scenario.hands();

@@ -10,7 +10,7 @@ function passed(event: RunEvent, step: string): boolean {
 }
 
 describe('a run has limits', () => {
-  test('it gives up after sixty looks that failed, and the same command goes on', async () => {
+  test('it gives up after sixty failed observations, and can be resumed', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const plan = await scenario.mustPlan('upgrade', '2');
     const hands = scenario.hands();
@@ -28,7 +28,7 @@ describe('a run has limits', () => {
     expect(wrongAfter({ scenario, plan })).toEqual([]);
   });
 
-  test('it never acts on a look too old to be true, and halts when no look is fresh', async () => {
+  test('it never acts on a stale observation, and halts if none is fresh', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const plan = await scenario.mustPlan('upgrade', '2');
     const hands = scenario.hands();
@@ -69,7 +69,7 @@ describe('a run has limits', () => {
     expect(wrongAfter({ scenario, plan })).toEqual([]);
   });
 
-  test('a look that failed ends every streak', async () => {
+  test('a failed observation resets every streak', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const plan = await scenario.mustPlan('upgrade', '2');
     const hands = scenario.hands();
@@ -84,7 +84,7 @@ describe('a run has limits', () => {
       return Promise.reject(new Error('a dropped packet'));
     };
     await scenario.runOnce(plan, hands, (event) => {
-      // A proof that waits for no gate is in its streak.
+      // A `prove` step that waits for no gate is in its bake time.
       if (event.kind === 'waiting' && event.waits.some((one) => one.step === 'prove' && one.for.length === 0))
         bakingSince = Math.min(bakingSince, event.at);
       if (passed(event, 'prove') && provedAt === 0) provedAt = scenario.world.time.now;
@@ -93,7 +93,7 @@ describe('a run has limits', () => {
     expect(provedAt - failedAt).toBeGreaterThanOrEqual(plan.settings.canaryBakeMs);
   });
 
-  test('a guard that one look saw off is put back all the same to what was found first', async () => {
+  test('a guard that was once seen off is still restored to its original settings', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const plan = await scenario.mustPlan('upgrade', '2');
     const hands = scenario.hands();
@@ -116,7 +116,7 @@ describe('a run has limits', () => {
     expect(aftermath(scenario.world, plan)).toEqual([]);
   });
 
-  test('a guard found off while the run pauses is set again before the node in hand goes down', async () => {
+  test('a guard found off during a pause is enabled again before the current node goes down', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 5 });
     const plan = await scenario.mustPlan('upgrade', '2');
     const { world } = scenario;

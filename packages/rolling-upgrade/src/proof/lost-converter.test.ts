@@ -4,7 +4,7 @@ import { aftermath, Scenario } from '../simulator/index.js';
 import type { Listener } from '../simulator/hands.js';
 import { planned, scenarioHere, setup, versions } from '../test-support/converting.js';
 
-/** Ends the machine that converts, once: while it is at work, or when it has converted its data. */
+/** Terminates the converting instance once, either during or after its conversion. */
 function endConverting(scenario: Scenario, when: 'at work' | 'converted'): Listener {
   let isEnded = false;
   return (event) => {
@@ -24,34 +24,37 @@ function endConverting(scenario: Scenario, when: 'at work' | 'converted'): Liste
   };
 }
 
-// Safety rule: until another member has a copy, the volume of the one that converted has the only copy of the newest writes.
+// Safety rule: until another member has a copy, only the converted volume has the newest writes.
 describe.each(['swap', 'replace', 'replace-root-volume'] as const)('%s', (strategy) => {
   test.each([
     ['while it converts', 'at work', 'upgrade'],
     ['while it converts data that has the image already', 'at work', 'conversion'],
     ['before the others have a copy', 'converted', 'upgrade'],
     ['before the others have a copy of data that had the image already', 'converted', 'conversion'],
-  ] as const)('a machine that is ended %s is replaced, and the run goes on', async (_, when, what) => {
-    const scenario = new Scenario({ ...setup, strategy });
-    scenario.world.service.versionsBefore.set('ami-3', '2');
-    let plan = await planned(scenario);
-    if (what === 'conversion') {
-      const hands = scenario.hands();
-      await scenario.runOnce(plan, hands, (event) => {
-        if (event.kind === 'recorded' && event.entry.fact.kind === 'step-started')
-          if (event.entry.fact.step === 'check-data') hands.wish = 'safe-point';
-      });
-      await scenario.ask('abort', 'later');
-      await scenario.runOnce(null);
-      plan = await planned(scenario);
-      // Where root volumes are replaced, a plan has all nodes whose data is of another version.
-      expect(plan.moves).toHaveLength(strategy === 'replace-root-volume' ? 3 : 0);
-    }
-    const end = await scenario.runOnce(plan, scenario.hands(), endConverting(scenario, when));
-    expect(end).toMatchObject({ kind: 'finished', outcome: 'done', left: [] });
-    expect(await versions(scenario)).toEqual(['3', '3', '3']);
-    expect(aftermath(scenario.world, plan)).toEqual([]);
-  });
+  ] as const)(
+    'an instance that is terminated %s is replaced, and the run continues',
+    async (_, when, what) => {
+      const scenario = new Scenario({ ...setup, strategy });
+      scenario.world.service.versionsBefore.set('ami-3', '2');
+      let plan = await planned(scenario);
+      if (what === 'conversion') {
+        const hands = scenario.hands();
+        await scenario.runOnce(plan, hands, (event) => {
+          if (event.kind === 'recorded' && event.entry.fact.kind === 'step-started')
+            if (event.entry.fact.step === 'check-data') hands.wish = 'safe-point';
+        });
+        await scenario.ask('abort', 'later');
+        await scenario.runOnce(null);
+        plan = await planned(scenario);
+        // Under `replace-root-volume`, a plan includes every node whose data has another version.
+        expect(plan.moves).toHaveLength(strategy === 'replace-root-volume' ? 3 : 0);
+      }
+      const end = await scenario.runOnce(plan, scenario.hands(), endConverting(scenario, when));
+      expect(end).toMatchObject({ kind: 'finished', outcome: 'done', left: [] });
+      expect(await versions(scenario)).toEqual(['3', '3', '3']);
+      expect(aftermath(scenario.world, plan)).toEqual([]);
+    },
+  );
 });
 
 test('where no machine can be had for it, the run can be aborted once another member goes on', async () => {
@@ -79,7 +82,7 @@ test('where no machine can be had for it, the run can be aborted once another me
   expect((await versions(scenario)).filter((version) => version === '2')).toHaveLength(2);
 });
 
-/** A run that waits for a lost machine halts after ten minutes: twelve hours take seconds to simulate. */
+/** Shortens the deadline to ten minutes, because the default of twelve hours takes seconds to simulate. */
 function impatient(): Scenario {
   const settings = {
     ...setup.settings,
@@ -90,7 +93,7 @@ function impatient(): Scenario {
   return scenario;
 }
 
-test('on the way back, the others have their turn although the machine that was told last is lost', async () => {
+test('in a rollback, the other members proceed although the instance that got the last command is lost', async () => {
   const scenario = impatient();
   expect(await scenario.runToEnd(await planned(scenario))).toMatchObject({ outcome: 'done' });
   const back = await scenario.mustPlan('rollback', '2');
@@ -101,7 +104,7 @@ test('on the way back, the others have their turn although the machine that was 
     const { node, instance } = event.effect;
     if (told.length === 0) {
       scenario.world.carryOut({ kind: 'terminate', instance }, { token: 'by somebody' });
-      // Until every look shows that it is gone.
+      // Wait until no stale read still shows the instance.
       scenario.world.time.pass(2 * (scenario.world.profile.staleMs + scenario.world.profile.stopMs));
     }
     told.push(node);
@@ -109,7 +112,7 @@ test('on the way back, the others have their turn although the machine that was 
   expect(new Set(told).size).toBe(3);
 });
 
-// Safety rule: the leader has gone back by then, and takes no writes until a standby follows it.
+// Safety rule: the leader has already switched back, and accepts no writes until a standby follows it.
 test.each([
   ['terminate', 'before its turn'],
   ['terminate', 'while it goes back'],

@@ -6,7 +6,7 @@ import type { Decision } from '../decide/decision.js';
 import { Scenario } from '../simulator/index.js';
 import { atStep } from '../test-support/at-step.js';
 
-describe('while the state moves', () => {
+describe('while the volume and address move', () => {
   test('a volume is not attached while another instance may still write', async () => {
     const here = await atStep('attach-volume');
     expect(here.decide()).toMatchObject({
@@ -24,7 +24,7 @@ describe('while the state moves', () => {
     });
   });
 
-  test('a silent instance is not taken for one that stands still', async () => {
+  test('an unreachable instance is not assumed to be stopped', async () => {
     const here = await atStep('attach-volume');
     const decision = here.decide((seen) => {
       for (const guest of seen.guests)
@@ -47,7 +47,7 @@ describe('while the state moves', () => {
     expect(ending('terminated')).toMatchObject({ kind: 'act', effect: { kind: 'attach-volume' } });
   });
 
-  test('a volume that is still on its way elsewhere is not attached', async () => {
+  test('a volume that is still detaching is not attached', async () => {
     const here = await atStep('attach-volume');
     const decision = here.decide((seen) => {
       for (const volume of seen.cloud.volumes)
@@ -70,7 +70,7 @@ describe('while the state moves', () => {
     expect(here.decide((seen) => (seen.cloud.snapshots = []))).toMatchObject({ kind: 'wait' });
   });
 
-  test('a look from before a call says nothing of what came of it, though it look like success', async () => {
+  test('an observation from before a call never confirms it, even if it looks like success', async () => {
     const { plan, progress, observation } = await atStep('detach-volume');
     const volumes = observation.cloud.volumes.map((one) => ({
       ...one,
@@ -83,7 +83,7 @@ describe('while the state moves', () => {
     expect(decide({ ...here, called }).decision).toMatchObject({ step: 'move-address' });
   });
 
-  test('a snapshot counts by the call’s own answer, and as soon as one looks again only when it is seen', async () => {
+  test('a snapshot counts by the call’s response at first, and later only if it is listed', async () => {
     const { plan, progress, observation } = await atStep('attach-volume');
     const seen = { ...observation, cloud: { ...observation.cloud, snapshots: [] } };
     const here = { plan, progress, observation: seen, watch: {}, wish: 'none' } as const;
@@ -96,7 +96,7 @@ describe('while the state moves', () => {
   });
 
   test.each(['swap', 'replace'] as const)(
-    'by %s the address moves beside the volume, and the service waits for both',
+    'with %s the address moves in parallel with the volume, and the service waits for both',
     async (strategy) => {
       const scenario = new Scenario({ seed: 2, nodes: 3, strategy });
       const facts: string[] = [];
@@ -113,7 +113,7 @@ describe('while the state moves', () => {
     },
   );
 
-  test('a node that comes back is never formatted', async () => {
+  test('the volume of an existing node is never formatted', async () => {
     const here = await atStep('mount-volume');
     const decision = here.decide((seen) => {
       for (const volume of seen.cloud.volumes) if (volume.id === 'vol-1') volume.history = 'blank';
@@ -135,7 +135,7 @@ describe('while the state moves', () => {
     });
   });
 
-  test('a volume that the image mounted by itself is mounted once more when its service may not read it', async () => {
+  test('a volume that the image mounted is mounted again if the service cannot read it', async () => {
     const here = await atStep('mount-volume');
     const mounted = (data: { data?: 'of-another-user' }): Decision =>
       here.decide((seen) => {
@@ -161,7 +161,7 @@ describe('while the state moves', () => {
     expect(decision).toMatchObject({ kind: 'wait', waits: [{ for: [{ on: 'address-arrived' }] }] });
   });
 
-  test('the service never bootstraps a cluster beside the one that exists', async () => {
+  test('the service never bootstraps a second cluster', async () => {
     const here = await atStep('start-service');
     expect(here.decide()).toMatchObject({ kind: 'act', effect: { kind: 'start-service', mode: 'rejoin' } });
   });
@@ -180,7 +180,7 @@ describe('while the state moves', () => {
   });
 });
 
-test('a replacement that is gone is launched anew, with the cloud’s own reason', async () => {
+test('a terminated replacement is launched again, and the cloud’s reason is reported', async () => {
   const here = await atStep('test-replacement');
   const gone = here.decide((seen) => {
     for (const one of seen.cloud.instances) {

@@ -5,14 +5,14 @@ import { atStep, longWatched, says, silence, type Writable } from '../test-suppo
 
 type Change = (seen: Writable<Observation>) => void;
 
-/** What would be decided after a long streak of passes, if this one look were different. */
+/** The decision after a long streak of passes, with one change to the latest observation. */
 async function afterLongWatch(change: Change): Promise<string> {
   const here = await atStep('prove');
   return here.decide(change, longWatched('kv-1', here)).kind;
 }
 
-describe('before a node counts as back', () => {
-  test('it passes when everything was seen for long enough', async () => {
+describe('before a node counts as healthy', () => {
+  test('it passes when every gate has held for long enough', async () => {
     expect(await afterLongWatch(() => undefined)).toBe('pass');
   });
 
@@ -52,20 +52,20 @@ describe('before a node counts as back', () => {
     );
   });
 
-  test('the sentinel must be readable on the member itself', async () => {
+  test('the marker key must be readable on the member itself', async () => {
     expect(
       await afterLongWatch((seen) => says(seen, 'kv-1', (answer) => (answer.sentinel = 'missing'))),
     ).toBe('wait');
   });
 
-  test('one look is not enough, nor are two', async () => {
+  test('one or two observations are not enough', async () => {
     const here = await atStep('prove');
     const { at } = here.observation;
     const watch = { 'kv-1': { passes: 1, since: at - 600_000, last: at - 1_000 } };
     expect(here.decide(undefined, watch).kind).toBe('wait');
   });
 
-  test('many looks within a moment are not enough', async () => {
+  test('many observations within a moment are not enough', async () => {
     const here = await atStep('prove');
     const watch = {
       'kv-1': { passes: 100, since: here.observation.at - 1_000, last: here.observation.at - 1 },
@@ -73,7 +73,7 @@ describe('before a node counts as back', () => {
     expect(here.decide(undefined, watch).kind).toBe('wait');
   });
 
-  test('where a cluster is formed, the passes alone count: there is nothing to lose yet', async () => {
+  test('a new cluster needs no bake time, only consecutive passes', async () => {
     const { plan, observation } = await atStep('prove');
     const watched = (forms: 'yes' | 'no', passes: number): boolean =>
       isSteady({ ...plan, forms }, plan.moves[0] ?? null, {
@@ -86,7 +86,7 @@ describe('before a node counts as back', () => {
     expect(watched('yes', 2)).toBe(false);
   });
 
-  test('the canary is watched longer than the others', async () => {
+  test('the canary has a longer bake time', async () => {
     const here = await atStep('prove');
     const watch = {
       'kv-1': { passes: 100, since: here.observation.at - 2_500, last: here.observation.at - 1 },
@@ -96,7 +96,7 @@ describe('before a node counts as back', () => {
     expect(asOther.kind).toBe('pass');
   });
 
-  test('a gap in the watching ends the streak', async () => {
+  test('a gap between observations resets the streak', async () => {
     const here = await atStep('prove');
     const { at } = here.observation;
     const seen = { passes: 100, since: at - 600_000 };
@@ -104,14 +104,14 @@ describe('before a node counts as back', () => {
     expect(here.decide(undefined, { 'kv-1': { ...seen, last: at - 10_001 } }).kind).toBe('wait');
   });
 
-  test('the same look is not counted twice', async () => {
+  test('the same observation is not counted twice', async () => {
     const here = await atStep('prove');
     const watch = { 'kv-1': { passes: 2, since: here.observation.at - 600_000, last: here.observation.at } };
     expect(here.decide(undefined, watch).kind).toBe('wait');
   });
 });
 
-describe('before an old instance is ended', () => {
+describe('before an old instance is terminated', () => {
   test('the cluster must still be whole', async () => {
     const here = await atStep('retire-old');
     expect(here.decide()).toMatchObject({ kind: 'act', effect: { kind: 'terminate', instance: 'i-001' } });

@@ -32,7 +32,7 @@ for (const where of ['before-check', 'before-call'] as const) {
 }
 
 test(
-  'even with a lease that is given to everybody, the journal lets only the last to attach go on',
+  'even with a lease that admits every runner, the journal lets only the last to attach continue',
   { timeout: 60_000 },
   async () => {
     for (let seed = 0; seed < 100; seed += 1) {

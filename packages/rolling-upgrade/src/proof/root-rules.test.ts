@@ -11,7 +11,7 @@ function at(step: StepName): Promise<AtStep> {
   return atStep(step, { strategy: 'replace-root-volume' });
 }
 
-/** Changes what the machine of the first node says of itself. */
+/** Changes the status that the first node's instance reports. */
 function guest(seen: Seen, change: (answer: Answer) => void): void {
   for (const { instance, answer } of seen.guests)
     if (instance === 'i-001' && answer.kind === 'answered') change(answer);
@@ -23,13 +23,13 @@ function rootsIn(seen: Seen): NonNullable<Seen['cloud']['roots']> {
 }
 
 describe('before the service of a node is stopped in place', () => {
-  test('the cluster must bear it as ever', async () => {
+  test('the usual take-down gates apply', async () => {
     const here = await at('take-down');
     expect(here.decide()).toMatchObject({ kind: 'act', effect: { kind: 'stop-service', instance: 'i-001' } });
     expect(here.decide((seen) => silence(seen, 'kv-2'))).toMatchObject({ kind: 'wait' });
   });
 
-  test('a sick node whose machine does not answer is passed over, and only where the cluster bears it', async () => {
+  test('the stop of an unhealthy, unreachable node is skipped only if the cluster can spare it', async () => {
     const here = await at('take-down');
     const silent = (others: (seen: Seen) => void) => (seen: Seen, plan: Writable<Plan>) => {
       for (const move of plan.moves) if (move.node === 'kv-1') move.place = 'unhealthy';
@@ -42,7 +42,7 @@ describe('before the service of a node is stopped in place', () => {
     expect(here.decide(silent((seen) => silence(seen, 'kv-2'))).kind).toBe('wait');
   });
 
-  test('its data must not lie on the root volume, which would take it along', async () => {
+  test('its data must not be on the root volume, where it would be lost', async () => {
     const here = await at('take-down');
     const decision = here.decide((seen) => guest(seen, (answer) => (answer.dataOn = 'vol-root-of-i-001')));
     expect(decision).toMatchObject({
@@ -57,8 +57,8 @@ describe('before the service of a node is stopped in place', () => {
   });
 });
 
-describe('before a root volume goes', () => {
-  test('nothing stands in the way when data and root are kept', async () => {
+describe('before a root volume is replaced', () => {
+  test('nothing blocks it once both volumes are snapshotted', async () => {
     const here = await at('replace-root');
     const effect = {
       kind: 'replace-root',
@@ -84,14 +84,14 @@ describe('before a root volume goes', () => {
     expect(failed).toMatchObject({ kind: 'reopen', step: 'snapshot-volume', attempt: 2 });
   });
 
-  test('the service must stand still', async () => {
+  test('the service must be stopped', async () => {
     const here = await at('replace-root');
     expect(here.decide((seen) => guest(seen, (answer) => (answer.service = 'running'))).kind).toBe('wait');
   });
 });
 
-describe('before a node counts as back', () => {
-  test('an answer of the system before is no answer of the new one', async () => {
+describe('before a node counts as healthy', () => {
+  test('a response from the old root volume does not count for the new one', async () => {
     const here = await at('test-replacement');
     expect(here.decide()).toMatchObject({ kind: 'pass', step: 'test-replacement' });
     expect(here.decide((seen) => guest(seen, (answer) => (answer.root = 'vol-root-of-i-001'))).kind).toBe(
@@ -107,7 +107,7 @@ describe('before a node counts as back', () => {
     expect(here.decide(onRoot, watch).kind).toBe('wait');
   });
 
-  test('it must be the member that it was, and no empty one under its name', async () => {
+  test('it must be the same member, and not an empty one under its name', async () => {
     const here = await at('prove');
     const empty = (seen: Seen): void => says(seen, 'kv-1', (answer) => (answer.member = 'member-of-nothing'));
     expect(here.decide(empty, longWatched('kv-1', here))).toMatchObject({
@@ -131,7 +131,7 @@ describe('before the old root volume is removed', () => {
     expect(here.decide(pending).kind).toBe('wait');
   });
 
-  test('nobody may have attached it elsewhere', async () => {
+  test('it must not be attached elsewhere', async () => {
     const here = await at('retire-old');
     const borrowed = (seen: Seen): void =>
       rootsIn(seen).volumes.forEach((one) => (one.attachment = { kind: 'attached', instance: 'i-009' }));

@@ -11,7 +11,7 @@ const strategy = 'replace-root-volume';
 
 function threeNodes(): Scenario {
   const scenario = new Scenario({ seed: 2, nodes: 3, strategy });
-  // What somebody made by hand on this machine is in no image.
+  // A manually created file, which is in no image.
   for (const machine of scenario.world.cloud.machines.values())
     if (machine.root !== null) machine.root = { ...machine.root, files: ['made-by-hand'] };
   return scenario;
@@ -33,7 +33,7 @@ function counting(fact: 'step-reopened', into: string[]): Listener {
   };
 }
 
-/** What a run comes to whose first node went back to its old root. */
+/** The expected end of a run whose first node was rolled back to its old root volume. */
 const wentBack = (because: RegExp): object => ({
   kind: 'halted',
   halt: {
@@ -66,13 +66,13 @@ describe('a root volume is replaced', () => {
     ['failed', /task-1 failed$/],
     ['failed-detached', /without a root$/],
     ['mute', /nothing answers from vol-root-1$/],
-  ] as const)('after a task that ends %s the node goes back by itself', async (end, because) => {
+  ] as const)('after a task that ends %s the node is rolled back automatically', async (end, because) => {
     const scenario = threeNodes();
     const plan = await scenario.mustPlan('upgrade', '2');
     scenario.world.roots.ends.push(end);
     expect(await scenario.runOnce(plan)).toMatchObject(wentBack(because));
     expect(scenario.world.service.upVoters()).toHaveLength(3);
-    // By the snapshot, not by the old image: that has not what somebody made by hand.
+    // The rollback must restore the old root volume, because the old image lacks the manually created file.
     expect(rootOf(scenario)).toMatchObject({ image: 'ami-1', files: ['made-by-hand'] });
     expect([...scenario.world.roots.free.keys()]).toEqual([]);
     await scenario.ask('resume', 'the cause is mended');
@@ -80,7 +80,7 @@ describe('a root volume is replaced', () => {
     expect(aftermath(scenario.world, plan)).toEqual([]);
   });
 
-  test('a node that went back is tried once more under tokens of its own', async () => {
+  test('a rolled-back node is retried with new idempotency tokens', async () => {
     const scenario = threeNodes();
     const plan = await scenario.mustPlan('upgrade', '2');
     scenario.world.roots.ends.push('failed');
@@ -93,12 +93,12 @@ describe('a root volume is replaced', () => {
       if (subject === 'kv-1') results.push(...Object.values(result).map(String));
     });
     expect(end).toMatchObject({ kind: 'finished' });
-    // What the first try was given: handed out again, its snapshots would hold older data, and its task would have failed already.
+    // Reusing the first attempt's results would give snapshots with older data, and a task that has already failed.
     expect(results).toEqual(expect.not.arrayContaining(['snap-001']));
     expect(results).toEqual(expect.arrayContaining(['snap-002', 'snap-root-2', 'task-2']));
   });
 
-  test('a replacement that the cloud refuses leaves no node out', async () => {
+  test('a replacement that the cloud refuses leaves no node down', async () => {
     const scenario = threeNodes();
     const plan = await scenario.mustPlan('upgrade', '2');
     const hands = scenario.hands();
@@ -109,7 +109,7 @@ describe('a root volume is replaced', () => {
     expect(scenario.world.service.upVoters()).toHaveLength(3);
   });
 
-  test('a root from which nothing answers is made once more, also on the way back', async () => {
+  test('an unbootable root volume is created again, also in a rollback', async () => {
     const scenario = threeNodes();
     const plan = await scenario.mustPlan('upgrade', '2');
     scenario.world.roots.ends.push('mute', 'mute');
@@ -118,7 +118,7 @@ describe('a root volume is replaced', () => {
     expect([...scenario.world.roots.free.keys()]).toEqual([]);
   });
 
-  test('a way back that fails, too, halts with the node out and the snapshot named', async () => {
+  test('a rollback that also fails halts with the node down, and names the snapshot', async () => {
     const scenario = threeNodes();
     const plan = await scenario.mustPlan('upgrade', '2');
     scenario.world.roots.ends.push('failed-detached', 'failed-detached', 'failed-detached');
@@ -133,7 +133,7 @@ describe('a root volume is replaced', () => {
     expect(rootOf(scenario)).toMatchObject({ image: 'ami-1', files: ['made-by-hand'] });
   });
 
-  test('a new root whose member serves already is not taken from it, though its machine does not answer', async () => {
+  test('a member that is serving keeps its new root volume although its instance is unreachable', async () => {
     const scenario = threeNodes();
     const plan = await scenario.mustPlan('upgrade', '2');
     const hands = scenario.hands();
@@ -178,7 +178,7 @@ describe('a root volume is replaced', () => {
     expect(snapshots).toMatchObject([{ volume: 'vol-root-of-i-001', state: 'completed' }]);
   });
 
-  test('a node that was left without a root is brought back by a rollback, once the cluster bears it', async () => {
+  test('a node without a root volume is recovered by a rollback, once the cluster can spare it', async () => {
     const scenario = threeNodes();
     const plan = await scenario.mustPlan('upgrade', '2');
     scenario.world.roots.ends.push('failed-detached', 'failed-detached', 'failed-detached');
@@ -202,7 +202,7 @@ describe('a root volume is replaced', () => {
     expect(aftermath(scenario.world, back)).toEqual([]);
   });
 
-  test('an abort on the way back ends with the node back', async () => {
+  test('an abort during a rollback ends with the node healthy', async () => {
     const scenario = threeNodes();
     const plan = await scenario.mustPlan('upgrade', '2');
     scenario.world.roots.ends.push('failed-detached');
@@ -217,7 +217,7 @@ describe('a root volume is replaced', () => {
     expect(rootOf(scenario)).toMatchObject({ image: 'ami-1' });
   });
 
-  test('killed anywhere on the way back, it still ends with the node back', { timeout: 60_000 }, async () => {
+  test('a rollback that is killed at any point still recovers the node', { timeout: 60_000 }, async () => {
     for (let touch = 30; touch <= 80; touch += 1) {
       const scenario = threeNodes();
       const plan = await scenario.mustPlan('upgrade', '2');
@@ -230,12 +230,12 @@ describe('a root volume is replaced', () => {
   });
 });
 
-test('upgraded, gone back and upgraded again: the record tells what runs, not the image that the cloud shows', async () => {
+test('after upgrade, rollback and upgrade, the image comes from Moult’s record and not from the cloud', async () => {
   const scenario = threeNodes();
   expect(await scenario.runOnce(await scenario.mustPlan('upgrade', '2'))).toMatchObject({ kind: 'finished' });
   const nothing = await scenario.plan('upgrade', scenario.release('2'));
   expect(nothing).toMatchObject({ kind: 'nothing-to-do' });
-  // The way back is open as long as the data allows it; here the service has no say.
+  // Allow the downgrade, because this test is not about version rules.
   scenario.rules.wayBack = () => ({ kind: 'allowed' });
   const back = await scenario.mustPlan('rollback', '1');
   expect(back.moves.map(({ node, was }) => [node, was?.image, was?.snapshot])).toEqual([

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { seededRoot } from '../test-support/seeded-root.js';
 
-/** `COUNT=n` makes it shorter, `SEED=n` repeats one. */
+/** `COUNT=n` runs fewer seeds, and `SEED=n` repeats one. */
 const { SEED: only, COUNT: count = '3000' } = process.env;
 
-test('3 000 seeded replacements of root volumes end as they should', { timeout: 3_600_000 }, async () => {
+test('3 000 seeded root volume replacements finish correctly', { timeout: 3_600_000 }, async () => {
   const seeds =
     only === undefined ? Array.from({ length: Number(count) }, (_, at) => at + 1) : [Number(only)];
   expect(seeds.length).toBeGreaterThan(0);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Scenario } from '../simulator/index.js';
 import { costPerNode } from '../test-support/per-node.js';
 
-// An even count is refused, so the large sizes are the odd ones beside 50 and 500; the campaign has 501.
+// Even node counts are refused, hence 51 nodes here and 501 in the campaign.
 test(
   'effects and journal bytes per node stay within 10 % from 3 to 51 nodes',
   { timeout: 60_000 },
@@ -18,7 +18,7 @@ test(
   },
 );
 
-test('a look asks the cloud about as many nodes in a large cluster as in a small one', async () => {
+test('an observation queries as many nodes in a large cluster as in a small one', async () => {
   for (const nodes of [5, 21]) {
     const scenario = new Scenario({ seed: 4, nodes });
     const plan = await scenario.mustPlan('upgrade', '2');
@@ -31,7 +31,7 @@ test('a look asks the cloud about as many nodes in a large cluster as in a small
       return cloud(cluster, volumes, names);
     };
     expect(await scenario.runOnce(plan, hands)).toMatchObject({ kind: 'finished' });
-    // Two in hand, as the next one boots ahead, and two that may follow; all of them when none is left, for the last step.
+    // Two nodes in progress (the next one launches ahead) and two that may follow. The closing step queries all nodes.
     const whole = asked.indexOf(nodes);
     expect(Math.max(...asked.slice(0, whole)), `${String(nodes)} nodes`).toBe(4);
     expect(asked.length - whole).toBeLessThan(5);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { seededUpgrade } from '../test-support/seeded-upgrade.js';
 
-test('200 upgrades with everything chosen by a seed end as they should', { timeout: 60_000 }, async () => {
+test('200 seeded upgrades finish correctly', { timeout: 60_000 }, async () => {
   for (let seed = 1; seed <= 200; seed += 1) {
     const { end, wrong } = await seededUpgrade(seed);
     expect({ seed, end, wrong }).toEqual({ seed, end: 'finished', wrong: [] });

@@ -11,41 +11,38 @@ import { MemoryJournal } from '../testing/memory-journal.js';
 
 const folder = join(import.meta.dirname, '../../testdata/b7c8857');
 
-/** Written by the engine of commit b7c8857, which was stopped at once when this step had passed for the first time. */
+/** Journals written by the engine of commit b7c8857, each stopped right after the named step first passed. */
 const stored: readonly (readonly [name: string, strategy: StrategyName, step: StepName])[] = [
   ['upgrade-swap', 'swap', 'attach-volume'],
   ['upgrade-replace', 'replace', 'launch'],
   ['create', 'swap', 'start-service'],
 ];
 
-test.each(stored)(
-  'a run whose plan and journal are of a released engine goes on: %s',
-  async (name, strategy, step) => {
-    const forms = name === 'create';
-    const scenario = new Scenario({ seed: 2, nodes: 3, strategy, running: forms ? 'nothing' : '1' });
-    const hands = scenario.hands();
-    // Brings the world to where the released engine left its own.
-    await scenario.runOnce(
-      await scenario.mustPlan(forms ? 'create' : 'upgrade', forms ? '1' : '2'),
-      hands,
-      (event) => {
-        if (event.kind !== 'recorded' || event.entry.fact.kind !== 'step-passed') return;
-        if (event.entry.fact.step === step) hands.wish = 'now';
-      },
-    );
-    const journal = new MemoryJournal();
-    for (const line of readFileSync(join(folder, `${name}.jsonl`), 'utf8')
-      .trim()
-      .split('\n')) {
-      await journal.append(parseEntry(line));
-    }
-    scenario.world.journal = journal;
-    expect(await scenario.runOnce(null)).toEqual({ kind: 'finished', outcome: 'done', left: [] });
-    const [first] = await journal.read(0);
-    if (first?.fact.kind !== 'plan-accepted') throw new Error('a journal begins with its plan');
-    expect(aftermath(scenario.world, first.fact.plan)).toEqual([]);
-  },
-);
+test.each(stored)('a run stored by a published engine resumes: %s', async (name, strategy, step) => {
+  const forms = name === 'create';
+  const scenario = new Scenario({ seed: 2, nodes: 3, strategy, running: forms ? 'nothing' : '1' });
+  const hands = scenario.hands();
+  // Bring the simulation to the state in which the old engine stopped.
+  await scenario.runOnce(
+    await scenario.mustPlan(forms ? 'create' : 'upgrade', forms ? '1' : '2'),
+    hands,
+    (event) => {
+      if (event.kind !== 'recorded' || event.entry.fact.kind !== 'step-passed') return;
+      if (event.entry.fact.step === step) hands.wish = 'now';
+    },
+  );
+  const journal = new MemoryJournal();
+  for (const line of readFileSync(join(folder, `${name}.jsonl`), 'utf8')
+    .trim()
+    .split('\n')) {
+    await journal.append(parseEntry(line));
+  }
+  scenario.world.journal = journal;
+  expect(await scenario.runOnce(null)).toEqual({ kind: 'finished', outcome: 'done', left: [] });
+  const [first] = await journal.read(0);
+  if (first?.fact.kind !== 'plan-accepted') throw new Error('a journal begins with its plan');
+  expect(aftermath(scenario.world, first.fact.plan)).toEqual([]);
+});
 
 test('plans that a released engine stored are read to the letter', () => {
   for (const [name] of stored) {

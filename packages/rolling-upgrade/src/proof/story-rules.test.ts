@@ -19,13 +19,13 @@ describe('a run', () => {
     expect(world.effects.size).toBeGreaterThan(10);
   });
 
-  test('makes no call once the lease is somebody else’s', async () => {
+  test('makes no call once another runner holds the lease', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const plan = await scenario.mustPlan('upgrade', '2');
     const hands = scenario.hands();
     const end = await scenario.runOnce(plan, hands, (event) => {
       if (event.kind !== 'recorded' || event.entry.fact.kind !== 'effect-intended') return;
-      // A long sleep of the machine: the lease runs out, another takes it.
+      // The runner's computer sleeps until the lease expires and another runner acquires it.
       scenario.world.time.pass(plan.settings.leaseMs + 1);
       void scenario.world.lease.acquire('somebody-else', plan.settings.leaseMs);
     });
@@ -53,7 +53,7 @@ describe('a run', () => {
     expect(world.effects.get('stop-service') ?? 0).toBe(0);
   });
 
-  test('launches a replacement anew, under a new token, when the first one died', async () => {
+  test('launches again with a new token if the first replacement died', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const plan = await scenario.mustPlan('upgrade', '2');
     scenario.world.cloud.stillborn = 1;
@@ -72,7 +72,7 @@ describe('a run', () => {
     expect(scenario.world.service.isUp('kv-1')).toBe(true);
   });
 
-  test('whoever resumes may launch again: what failed before counts no more', async () => {
+  test('a resume resets the attempt limit', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const plan = await scenario.mustPlan('upgrade', '2');
     scenario.world.cloud.stillborn = 3;
@@ -82,7 +82,7 @@ describe('a run', () => {
     expect(aftermath(scenario.world, plan)).toEqual([]);
   });
 
-  test('a replacement that dies with the data in hand is replaced in turn', async () => {
+  test('a replacement that dies while it has the data is replaced in turn', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const plan = await scenario.mustPlan('upgrade', '2');
     const { cloud } = scenario.world;
@@ -107,7 +107,7 @@ describe('a run', () => {
     expect(scenario.world.effects.get('stop-service')).toBeUndefined();
   });
 
-  test('takes the next follower when the planned one leads meanwhile', async () => {
+  test('takes the next follower if the planned one has become leader', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 5 });
     const plan = await scenario.mustPlan('upgrade', '2');
     const order: string[] = [];
@@ -136,7 +136,7 @@ describe('a run', () => {
     expect(early).toEqual(['launch', 'test-replacement']);
   });
 
-  test('pauses with a reason between nodes, and goes on when told', async () => {
+  test('pauses between nodes with a reason, and continues on resume', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const plan = await scenario.mustPlan('upgrade', '2');
     let asked: Promise<unknown> | undefined;
@@ -158,7 +158,7 @@ describe('a run', () => {
     expect(wrongAfter({ scenario, plan })).toEqual([]);
   });
 
-  test('an abort removes what was launched ahead and puts the guard back', async () => {
+  test('an abort terminates instances launched ahead and restores the guard', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const plan = await scenario.mustPlan('upgrade', '2');
     let asked: Promise<unknown> | undefined;
@@ -179,7 +179,7 @@ describe('a run', () => {
     expect(scenario.world.service.guard).toEqual({ cleanup: 'true' });
   });
 
-  test('puts the guard back to what it was, however often it was killed around setting it', async () => {
+  test('restores the guard’s original settings however often it was killed while setting it', async () => {
     for (const touch of [4, 5, 6, 7, 8]) {
       const scenario = new Scenario({ seed: 2, nodes: 3 });
       scenario.world.service.guard = { cleanup: 'true', minQuorum: '7' };
@@ -189,7 +189,7 @@ describe('a run', () => {
     }
   });
 
-  test('halts with the node left as it was when the new image does not test well, and can be aborted', async () => {
+  test('halts with the node untouched if the new image fails its test, and can be aborted', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const plan = await scenario.mustPlan('upgrade', '2');
     scenario.world.cloud.badImages.add('ami-2');
@@ -205,7 +205,7 @@ describe('a run', () => {
     expect(alive.map((one) => one.image)).toEqual(['ami-1', 'ami-1', 'ami-1']);
   });
 
-  test('a member that never gets healthy halts at the canary, and a rollback mends it', async () => {
+  test('a member that never gets healthy halts at the canary, and a rollback repairs it', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const plan = await scenario.mustPlan('upgrade', '2');
     scenario.world.service.sickImages.add('ami-2');
@@ -215,7 +215,7 @@ describe('a run', () => {
       halt: {
         subject: 'kv-1',
         step: 'prove',
-        // Taken up again it would wait for the same image in vain: the way back stands first.
+        // Resuming would wait for the same bad image again, so rollback is suggested first.
         next: [{ command: 'rollback' }, { command: 'resume' }, { command: 'abort' }],
       },
     });
@@ -231,7 +231,7 @@ describe('a run', () => {
     expect(aftermath(scenario.world, back)).toEqual([]);
   });
 
-  test('an abort that leaves a node out leaves the guard on, and the next run puts it back', async () => {
+  test('an abort that leaves a node down leaves the guard on, and the next run restores it', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const { service } = scenario.world;
     service.guard = { cleanup: 'true', minQuorum: '7' };
@@ -240,7 +240,7 @@ describe('a run', () => {
     expect(await scenario.runOnce(plan)).toMatchObject({ kind: 'halted' });
     await scenario.ask('abort', 'the canary is sick');
     expect(await scenario.runToEnd(plan)).toMatchObject({ kind: 'finished', left: ['kv-1'] });
-    // Its process ends altogether, for long enough that an autopilot drops whom it may drop.
+    // The member stays down long enough for autopilot to remove it if the guard were off.
     scenario.world.lose('kv-1');
     scenario.world.time.pass(60_000);
     expect(service.voters).toEqual(['kv-1', 'kv-2', 'kv-3']);

@@ -3,7 +3,7 @@ import { subjectOf } from '../journal/progress.js';
 import { atStep, says, silence } from '../test-support/at-step.js';
 
 describe('before a node is taken down', () => {
-  test('an instance that nobody asked is asked, not stopped as one that is silent', async () => {
+  test('an instance that was not queried is not stopped as unreachable', async () => {
     const here = await atStep('take-down');
     const unasked = here.decide((seen) => {
       seen.guests = seen.guests.filter(({ instance }) => instance !== 'i-001');
@@ -16,7 +16,7 @@ describe('before a node is taken down', () => {
     expect(silent).toMatchObject({ kind: 'act', effect: { kind: 'stop-instance', instance: 'i-001' } });
   });
 
-  test('a node that a look was not about is not one without instances', async () => {
+  test('a node that an observation did not cover is not assumed to have no instances', async () => {
     const here = await atStep('take-down');
     const decision = here.decide((seen) => {
       seen.shown = ['kv-2', 'kv-3'];
@@ -25,7 +25,7 @@ describe('before a node is taken down', () => {
     expect(decision).toMatchObject({ kind: 'wait', waits: [{ for: [{ on: 'a-later-look' }] }] });
   });
 
-  test('nothing stands in the way when everybody is well', async () => {
+  test('nothing blocks it in a healthy cluster', async () => {
     const here = await atStep('take-down');
     expect(here.decide()).toMatchObject({ kind: 'act', subject: 'kv-1', effect: { kind: 'stop-service' } });
   });
@@ -35,7 +35,7 @@ describe('before a node is taken down', () => {
     const decision = here.decide((seen, plan) => {
       for (const node of ['kv-2', 'kv-3']) silence(seen, node);
       for (const move of plan.moves) if (move.node !== 'kv-1') move.place = 'unhealthy';
-      // Leadership as kv-1 sees it: elsewhere.
+      // Make kv-1 report another member as leader.
       says(seen, 'kv-1', (answer) => (answer.leader = 'kv-3'));
     });
     expect(decision).toMatchObject({
@@ -44,7 +44,7 @@ describe('before a node is taken down', () => {
     });
   });
 
-  test('a member that another has dropped from its list counts for nobody', async () => {
+  test('a member that another has removed from its voter list does not count', async () => {
     const here = await atStep('take-down', { nodes: 5 });
     const decision = here.decide((seen) => {
       const kept = ['kv-1', 'kv-2', 'kv-3'];
@@ -56,7 +56,7 @@ describe('before a node is taken down', () => {
     });
   });
 
-  test('nobody else may be away, even where the quorum could bear it', async () => {
+  test('no other member may be down, even if the quorum would survive', async () => {
     const here = await atStep('take-down', { nodes: 5 });
     const decision = here.decide((seen) => silence(seen, 'kv-4'));
     expect(decision).toMatchObject({
@@ -65,12 +65,12 @@ describe('before a node is taken down', () => {
     });
   });
 
-  test('a member that is up but not healthy counts as away', async () => {
+  test('a member that is up but unhealthy counts as down', async () => {
     const here = await atStep('take-down', { nodes: 5 });
     expect(here.decide((seen) => says(seen, 'kv-4', (answer) => (answer.healthy = false))).kind).toBe('wait');
   });
 
-  test('an old report is no report', async () => {
+  test('a stale status does not count', async () => {
     const here = await atStep('take-down');
     const decision = here.decide((seen) => {
       for (const member of seen.service.members) if (member.node === 'kv-2') member.at = seen.at - 5_001;
@@ -92,7 +92,7 @@ describe('before a node is taken down', () => {
     expect(here.decide((seen) => says(seen, 'kv-2', (answer) => (answer.leader = 'kv-2'))).kind).toBe('wait');
   });
 
-  test('a guard somebody switched off is switched on again', async () => {
+  test('a guard that was disabled is enabled again', async () => {
     const here = await atStep('take-down');
     const decision = here.decide(
       (seen) => (seen.service.guard = { kind: 'off', settings: { cleanup: 'true' } }),
@@ -111,7 +111,7 @@ describe('before a node is taken down', () => {
     });
   });
 
-  test('a deletion flag that was not read is not taken for off', async () => {
+  test('an unread DeleteOnTermination flag is not assumed to be off', async () => {
     const here = await atStep('take-down');
     const decision = here.decide((seen) => {
       for (const one of seen.cloud.instances) if (one.node === 'kv-1') one.deletesOnTermination = 'unread';
@@ -133,7 +133,7 @@ describe('before a node is taken down', () => {
     });
   });
 
-  test('credentials that end within the longest step are waited for', async () => {
+  test('credentials that expire within the longest step block it', async () => {
     const here = await atStep('take-down');
     const decision = here.decide((seen) => (seen.cloud.credentialsEnd = seen.at + 60_000));
     expect(decision).toMatchObject({ kind: 'wait', waits: [{ for: [{ on: 'credentials-last' }] }] });
@@ -157,7 +157,7 @@ describe('before a node is taken down', () => {
     expect(decision).toMatchObject({ kind: 'act', effect: { kind: 'stop-instance', instance: 'i-001' } });
   });
 
-  test('the deadline runs from the recorded start, not from when the runner came', async () => {
+  test('the deadline runs from the recorded start, not from when the runner attached', async () => {
     const here = await atStep('take-down');
     const started = subjectOf(here.progress, 'kv-1').steps['take-down']?.at ?? 0;
     expect(started).toBeGreaterThan(here.progress.attachedAt);
@@ -171,7 +171,7 @@ describe('before a node is taken down', () => {
     expect(at(600_001).kind).toBe('halt');
   });
 
-  test('a deadline ends also what could be tried for ever', async () => {
+  test('a deadline also ends endless retries', async () => {
     const here = await atStep('take-down');
     const decision = here.decide((seen) => {
       seen.at += 600_001;

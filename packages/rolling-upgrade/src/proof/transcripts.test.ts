@@ -25,7 +25,7 @@ async function runs(
   await scenario.runOnce(plan, scenario.hands(faults), (event) => out.hear(event));
 }
 
-test('a cluster is created from nothing, its nodes side by side', async () => {
+test('a new cluster’s nodes are created in parallel', async () => {
   await told('create', (scenario, out) => runs(scenario, out, ['create', '1']), { running: 'nothing' });
 });
 
@@ -66,7 +66,7 @@ test('another member is lost; no further node is touched until it is back', asyn
   });
 });
 
-test('a sick image halts at the canary; abort, and a rollback plan mends it', async () => {
+test('a bad image halts at the canary; an abort and a rollback plan repair it', async () => {
   await told('canary-and-rollback', async (scenario, out) => {
     scenario.world.service.sickImages.add('ami-2');
     await runs(scenario, out, ['upgrade', '2']);
@@ -78,7 +78,7 @@ test('a sick image halts at the canary; abort, and a rollback plan mends it', as
   });
 });
 
-test('answers are lost and calls throttled; everything is done once', async () => {
+test('responses are lost and calls are throttled; every effect happens once', async () => {
   const faults: Faults = { loseAnswers: 'all', throttle: 0.1 };
   await told('lost-answers', (scenario, out) => runs(scenario, out, ['upgrade', '2', faults]));
 });
@@ -95,7 +95,7 @@ test('three nodes get another root volume, and keep their instances', async () =
   });
 });
 
-test('a new root that never answers: the node goes back by itself, and is tried once more when told', async () => {
+test('a new root volume never boots: the node is rolled back, and retried on resume', async () => {
   const strategy = 'replace-root-volume';
   const tell = async (scenario: Scenario, out: Transcript): Promise<void> => {
     scenario.world.roots.ends.push('mute');

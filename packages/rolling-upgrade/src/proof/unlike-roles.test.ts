@@ -21,7 +21,7 @@ test('leadership is handed only to a member that the service would let lead', as
   expect(handedTo([first, second])).toBeNull();
 });
 
-test('a member that the new image makes unfit is not waited for, but on the way back from it', async () => {
+test('a member that the new image misconfigures halts an upgrade, but not a rollback', async () => {
   const { plan, progress, observation } = await atStep('prove');
   const [move] = plan.moves;
   if (move === undefined) throw new Error('no node is moved');
@@ -36,7 +36,7 @@ test('a member that the new image makes unfit is not waited for, but on the way 
   expect(judged('rollback')).toMatchObject({ kind: 'not-yet' });
 });
 
-test('a service whose copy is that of the volume is upgraded without a snapshot of its own', async () => {
+test('a service that relies on volume snapshots is upgraded without a snapshot of its own', async () => {
   const rules = simRules({ snapshot: 'volume' });
   const scenario = new Scenario({ seed: 2, nodes: 3, rules });
   scenario.world.service.snapshotCheck = 'there is none';

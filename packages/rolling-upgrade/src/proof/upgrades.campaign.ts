@@ -6,13 +6,13 @@ import { ringOf } from '../test-support/ring.js';
 import { costPerNode } from '../test-support/per-node.js';
 import { seededUpgrade } from '../test-support/seeded-upgrade.js';
 
-/** An hour: what the 10 000 upgrades are promised to fit into. */
+/** The time budget of the 10 000 upgrades: one hour. */
 const timeout = 3_600_000;
 
-/** `COUNT=n` makes it shorter, `SEED=n` repeats one. */
+/** `COUNT=n` runs fewer seeds, and `SEED=n` repeats one. */
 const { SEED: only, COUNT: count = '10000' } = process.env;
 
-test('10 000 seeded upgrades end as they should', { timeout }, async () => {
+test('10 000 seeded upgrades finish correctly', { timeout }, async () => {
   const seeds =
     only === undefined ? Array.from({ length: Number(count) }, (_, at) => at + 1) : [Number(only)];
   expect(seeds.length).toBeGreaterThan(0);
@@ -29,7 +29,7 @@ test('10 000 seeded upgrades end as they should', { timeout }, async () => {
   const seconds = (performance.now() - began) / 1_000;
   const { user, system } = process.cpuUsage(cpu);
   const worked = (user + system) / 1_000_000;
-  // By the processor's time too: the wall's says as much of the machine's other work as of this.
+  // Also print the CPU time, because wall-clock time depends on the host's other load.
   console.log(
     `${String(seeds.length)} upgrades in ${seconds.toFixed(0)} s, ${worked.toFixed(0)} s of processor time: ` +
       `${((seeds.length / worked) * 3_600).toFixed(0)} per hour of one core`,

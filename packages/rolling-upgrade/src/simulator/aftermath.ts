@@ -2,8 +2,8 @@ import type { Plan } from '../plan/plan.js';
 import type { World } from './world.js';
 
 /**
- * What is wrong once a run has finished: empty means every node has one machine with the planned image, its own
- * volume and address, all are voters, the guard is as it was, nothing is left over, and nothing unsafe was ever seen.
+ * Lists the problems after a finished run. Empty means: every node has one instance with the planned image, its volume and its address; all
+ * members are voters; the guard is restored; no resource is left over; and no safety rule was ever violated.
  */
 export function aftermath(world: World, plan: Plan): readonly string[] {
   const { cloud, service, sampler } = world;
@@ -42,7 +42,7 @@ export function aftermath(world: World, plan: Plan): readonly string[] {
   return problems;
 }
 
-/** Instances launched, or root volumes made, for a plan's nodes: one each, unless one died. */
+/** Counts the instances launched, or root volumes created, for a plan: one per node, unless one died. */
 export function launchesOf(world: World, plan: Plan): number {
   if (plan.strategy === 'replace-root-volume')
     return world.roots.madeOf.filter((image) => image === plan.image.id).length;

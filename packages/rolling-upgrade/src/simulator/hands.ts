@@ -8,17 +8,17 @@ import type { Faults } from './faults.js';
 import type { Turns } from './turns.js';
 import type { World } from './world.js';
 
-/** How long the calls themselves take, in milliseconds. */
+/** The simulated latency of each kind of call, in milliseconds. */
 const cost = { look: 50, append: 20, lease: 20, effect: 100 };
 
-/** One runner's hands: the ports of a run onto a simulated world, through which its faults happen. */
+/** One runner's ports into the simulation, with fault injection. */
 export class Hands {
   touches = 0;
-  /** What the operator wants, when a story sets it by hand. */
+  /** The operator's stop request, which a test may set directly. */
   wish: 'none' | 'safe-point' | 'now' = 'none';
   readonly ports: Ports;
   readonly stop: StopSignal;
-  /** Resolves when the runner was killed; it then never gets another answer. */
+  /** Resolves when the runner is killed. None of its calls returns after that. */
   readonly killed: Promise<'killed'>;
   readonly #world: World;
   readonly #turns: Turns;
@@ -85,7 +85,7 @@ export class Hands {
     };
   }
 
-  /** One touch of the world: it takes time, and the runner may die before it or after it. */
+  /** Performs one I/O call. It takes simulated time, and the runner may be killed before or after it. */
   async touch<Result>(ms: number, act: () => Result | Promise<Result>): Promise<Result> {
     this.touches += 1;
     const here = this.#faults.killAt?.touch === this.touches ? this.#faults.killAt.when : null;
@@ -98,7 +98,7 @@ export class Hands {
   async #effect(effect: Effect, call: Call): Promise<Outcome> {
     if (this.#freezes('before-call')) await this.#turns.take(Infinity);
     this.#effects += 1;
-    // What every adapter owes: a call whose lease has run out is not sent.
+    // Like every real adapter, do not send a call after the lease has expired.
     if (this.#world.time.now > call.notAfter)
       return { kind: 'again', because: 'the lease ran out before the call' };
     const { throttle = 0, loseShare = 0 } = this.#faults;
@@ -129,5 +129,5 @@ export class Hands {
   }
 }
 
-/** Somebody who reads a run's events. */
+/** A callback for a run's events. */
 export type Listener = (event: RunEvent) => void;

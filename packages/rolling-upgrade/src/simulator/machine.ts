@@ -1,6 +1,6 @@
 import type { InstanceSeen, VolumeSeen, VolumeSnapshotSeen } from '../model/observation.js';
 
-/** A root volume as it really is: what it is made of, and files that only this node's root has. */
+/** A simulated root volume: its image, and the files that exist only on this node. */
 export interface Root {
   readonly id: string;
   readonly image: string;
@@ -9,42 +9,42 @@ export interface Root {
   readonly startedEmpty?: true;
 }
 
-/** An instance as it really is. */
+/** The true state of a simulated instance, which cloud reads may lag behind. */
 export interface Machine {
   readonly id: string;
   readonly node: string;
   readonly zone: string;
-  /** The one that the cloud shows; what runs is told by the root. */
+  /** The image id that the cloud reports. The image that actually runs is the root volume's. */
   image: string;
-  /** Null after a replacement of it that failed half-way. */
+  /** Null after a root volume replacement that failed midway. */
   root: Root | null;
   readonly templateVersion: number;
   readonly token: string;
   state: InstanceSeen['state'];
   service: 'running' | 'stopped';
   mode: 'form' | 'rejoin';
-  /** The volume mounted inside, if any. */
+  /** The mounted data volume, if any. */
   mounted: string | null;
   addresses: Set<string>;
   deletes: readonly string[];
-  /** Cut off from everybody by an injected fault. */
+  /** Unreachable because of an injected fault. */
   lost: boolean;
-  /** Between two systems: nothing in it answers. */
+  /** Rebooting, and therefore unreachable. */
   booting: boolean;
   /** Its member has written to the data volume since the root was attached. */
   wroteData?: boolean;
 }
 
-/** A data volume as it really is, with what the service wrote on it. */
+/** The true state of a simulated data volume, including the service's data. */
 export interface Disk {
   readonly id: string;
   readonly zone: string;
   attachment: VolumeSeen['attachment'];
   history: VolumeSeen['history'];
   identity: { readonly cluster: string; readonly node: string } | null;
-  /** The last raft entry on it. */
+  /** The index of the last Raft entry on the volume. */
   applied: number;
-  /** The facts from its tags, other than its history. */
+  /** The values of the volume's tags, other than `history`. */
   marks?: Pick<VolumeSeen, 'founding' | 'restored' | 'version'>;
   /** `empty`: the member's files are gone. `stale`: they lack what it has acknowledged. */
   damage?: 'empty' | 'stale' | undefined;

@@ -1,4 +1,4 @@
-/** Seeded random numbers in [0, 1): the same seed, the same numbers. */
+/** A seeded generator of random numbers in [0, 1). */
 export type Prng = () => number;
 
 /** mulberry32 (Tommy Ettinger, public domain): 32 bits of state, good enough to choose faults, fast. */

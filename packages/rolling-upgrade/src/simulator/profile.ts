@@ -5,15 +5,15 @@ export interface Profile {
   readonly attachMs: number;
   readonly addressMs: number;
   readonly serviceMs: number;
-  /** The cloud's own reads are up to this old. */
+  /** The maximum staleness of cloud reads. */
   readonly staleMs: number;
   readonly electionMs: number;
-  /** A member away this long is dropped by autopilot while the guard is off. */
+  /** Autopilot removes a member that is down for this long while the guard is off. */
   readonly pruneMs: number;
   readonly stabilizationMs: number;
 }
 
-/** Everything quick: for matrices of many runs. Reads are stale here too: code that works only without that is wrong. */
+/** Short delays, for test matrices with many runs. Reads are still stale, so that code cannot depend on fresh ones. */
 export const quick: Profile = {
   bootMs: 1_500,
   stopMs: 500,
@@ -26,7 +26,7 @@ export const quick: Profile = {
   stabilizationMs: 10_000,
 };
 
-/** About what EC2 takes, as published and measured. */
+/** Delays that approximate EC2's published and measured ones. */
 export const ec2: Profile = {
   bootMs: 20_000,
   stopMs: 15_000,

@@ -5,18 +5,18 @@ import type { SimService } from './sim-service.js';
 import type { Timeline } from './timeline.js';
 
 /**
- * A member lost after the last look before a call cannot be known of. Here the look is at most a lease check and the
- * call itself old: 120 ms; an absence seen for longer than this before the call took effect was there to be seen.
+ * A runner cannot know of a member that failed after its last observation. In the simulation, that observation precedes a call's effect by
+ * at most 120 ms (lease check plus call), so any longer absence should have been noticed.
  */
 const unknowableMs = 150;
 
-/** Watches the world at every tick and at every effect, and writes down what must never be. */
+/** Checks the safety rules at every tick and every effect, and records violations. */
 export class Sampler {
   readonly violations: string[] = [];
   samples = 0;
   /** The most nodes that a runner had down at once. */
   mostOut = 0;
-  /** Nodes that are down because a runner took them down, until they are up again. */
+  /** The nodes that a runner took down and that are not up again yet. */
   readonly #ours = new Set<string>();
   readonly #awaySince = new Map<string, number>();
   readonly #cloud: SimCloud;
@@ -32,7 +32,7 @@ export class Sampler {
     time.everyTick(() => this.#sample());
   }
 
-  /** An effect stopped a node's service. Whoever does that must leave a quorum, and have nobody else away. */
+  /** Reports that an effect stopped a node's service. That must leave a quorum, and no other member may be down. */
   tookDown(node: string, wasUp: boolean): void {
     if (!wasUp || this.#service.voters.length === 0) return;
     this.#ours.add(node);

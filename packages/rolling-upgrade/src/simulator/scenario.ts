@@ -23,7 +23,7 @@ import { simRules } from './sim-rules.js';
 import { OnlyRunner, type Turns } from './turns.js';
 import { World } from './world.js';
 
-/** What a scenario starts from. */
+/** The initial conditions of a scenario. */
 export interface Setup {
   readonly seed: number;
   readonly nodes: number;
@@ -31,19 +31,19 @@ export interface Setup {
   readonly profile?: Profile;
   readonly settings?: Partial<Settings>;
   readonly rules?: ServiceRules;
-  /** The version running when the story begins; `nothing` for an empty place. */
+  /** The version that runs initially; `nothing` if no cluster exists yet. */
   readonly running?: '1' | '2' | 'nothing';
-  /** How many of the nodes exist when the story begins; all, unless said otherwise. */
+  /** How many of the nodes exist initially. Default: all. */
   readonly established?: number;
 }
 
-/** How a runner ended, killed included. */
+/** How a runner ended, including being killed. */
 export type Ended = RunEnd | { readonly kind: 'killed' };
 
-/** Short bakes, so that a matrix of thousands of runs takes seconds; still over two of the service's elections. */
+/** Short bake times, so that thousands of runs take seconds. They still cover two election timeouts. */
 const hasty: Partial<Settings> = { bakeMs: 2_000, canaryBakeMs: 3_000 };
 
-/** A story told on a simulated world: plan, run with faults, run again, and look at what is left. */
+/** A simulated cluster with helpers to plan, run with faults, resume, and inspect the result. */
 export class Scenario {
   readonly world: World;
   readonly rules: ServiceRules;
@@ -60,7 +60,7 @@ export class Scenario {
     if (running !== 'nothing') establish(this.world, `ami-${running}`, setup.established ?? setup.nodes);
   }
 
-  /** What should be, at a version. */
+  /** The desired state for a version. */
   release(version: string, changes: Partial<Release> = {}): Release {
     const settings = { ...defaultSettings, ...hasty, ...this.#setup.settings };
     return {
@@ -84,7 +84,7 @@ export class Scenario {
     return gather(ports, { cluster, nodes, strategy }, undefined, rootsInHand(progress));
   }
 
-  /** Plans on what is seen once reads have caught up, and opens a journal for it. */
+  /** Waits for stale reads to catch up, plans, and opens a new journal for the plan. */
   async plan(intent: Intent, release: Release, only?: Selection): Promise<Planned> {
     this.world.time.pass(2 * this.world.profile.staleMs + this.world.profile.stopMs * 2);
     const before = replay(nothingYet, await this.world.journal.read(0));
@@ -95,7 +95,7 @@ export class Scenario {
     return planned;
   }
 
-  /** The same, for stories in which a refusal would be a mistake. */
+  /** Like `plan`, but throws unless the result is a plan. */
   async mustPlan(intent: Intent, version: string): Promise<Plan> {
     const planned = await this.plan(intent, this.release(version));
     if (planned.kind !== 'planned') throw new Error(`expected a plan: ${JSON.stringify(planned)}`);
@@ -106,7 +106,7 @@ export class Scenario {
     return new Hands(this.world, this.rules, turns, faults);
   }
 
-  /** One runner from its start to whatever end it meets. */
+  /** Runs one runner until it ends or is killed. */
   async runOnce(
     plan: Plan | null,
     hands: Hands = this.hands(),
@@ -124,13 +124,13 @@ export class Scenario {
     return Promise.race([toTheEnd(), hands.killed.then(() => ({ kind: 'killed' }) as const)]);
   }
 
-  /** Runs again and again, each time with the next faults and then with none, until the run needs nothing more. */
+  /** Starts one runner after another, each with the next faults and finally with none, until one is not killed or interrupted. */
   async runToEnd(plan: Plan, faults: readonly Faults[] = [], listen?: Listener): Promise<Ended> {
     let end: Ended = { kind: 'killed' };
     for (let count = 0; count <= faults.length + 3; count += 1) {
       end = await this.runOnce(plan, this.hands(faults[count]), listen);
       if (end.kind !== 'killed' && end.kind !== 'interrupted' && end.kind !== 'busy') return end;
-      // A dead runner's lease has to run out first.
+      // A killed runner's lease has to expire first.
       this.world.time.pass(plan.settings.leaseMs);
     }
     return end;
@@ -150,7 +150,7 @@ function nodesOf(count: number): readonly NodeSpec[] {
   }));
 }
 
-/** Puts a healthy cluster of the first `count` nodes into an empty world, as if it had run for a while. The last leads. */
+/** Creates a healthy, settled cluster of the first `count` nodes. The last one is the leader. */
 function establish(world: World, image: string, count: number): void {
   const { cloud, service, time } = world;
   service.formsWith = count;

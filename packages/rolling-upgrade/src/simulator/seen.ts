@@ -1,9 +1,6 @@
 import type { Prng } from './prng.js';
 
-/**
- * A table as a cloud's API shows it: reads may show it as it was a moment ago. What was written is visible at the
- * latest after `staleMs`.
- */
+/** An eventually consistent table, like a cloud API's listing. A write is visible after `staleMs` at the latest. */
 export class SeenTable<Row> {
   readonly #past = new Map<string, { readonly at: number; readonly row: Row | null }[]>();
   readonly #staleMs: number;
@@ -12,7 +9,7 @@ export class SeenTable<Row> {
     this.#staleMs = staleMs;
   }
 
-  /** Records what a row is from now on. */
+  /** Records a row's new value; null deletes it. */
   write(key: string, row: Row | null, at: number): void {
     const past = this.#past.get(key) ?? [];
     const older = past.findLastIndex((one) => one.at <= at - this.#staleMs);
@@ -21,13 +18,13 @@ export class SeenTable<Row> {
     this.#past.set(key, kept);
   }
 
-  /** Every row as of some moment in the recent past, each of its own. */
+  /** Reads every row as of an independent random moment in the last `staleMs`. */
   read(now: number, random: Prng): Row[] {
     const rows: Row[] = [];
     for (const past of this.#past.values()) {
       const last = past.at(-1);
       if (last === undefined) continue;
-      // A row that has not changed lately looks the same however old the look is.
+      // A row that has not changed recently needs no random moment.
       const at = last.at <= now - this.#staleMs ? now : now - random() * this.#staleMs;
       const seen = last.at <= at ? last : past.findLast((one) => one.at <= at);
       if (seen !== undefined && seen.row !== null) rows.push(seen.row);

@@ -10,25 +10,25 @@ import type { Timeline } from './timeline.js';
 
 type GuestAnswer = Extract<GuestSeen['answer'], { readonly kind: 'answered' }>;
 
-/** What a simulated cloud is made of. */
+/** The dependencies of a simulated cloud. */
 export interface CloudParts {
   readonly time: Timeline;
   readonly random: Prng;
   readonly profile: Profile;
 }
 
-/** A cloud with instances, volumes and addresses, as strict as EC2 about what may be done to them. */
+/** A simulated cloud with instances, volumes and addresses, which enforces the same preconditions as EC2. */
 export class SimCloud {
   readonly machines: Map<string, Machine> = new Map<string, Machine>();
   readonly disks: Map<string, Disk> = new Map<string, Disk>();
   readonly snapshots: DiskSnapshot[] = [];
-  /** Images whose own test fails. */
+  /** Images whose self-test fails. */
   readonly badImages: Set<string> = new Set<string>();
   /** Images whose service is in a restart loop. */
   readonly crashingImages: Set<string> = new Set<string>();
-  /** Launches that will find no capacity. */
+  /** How many of the next launches fail for lack of capacity. */
   shortOfCapacity = 0;
-  /** Launches whose instance ends by itself right after it ran. */
+  /** How many of the next instances terminate right after their launch. */
   stillborn = 0;
   readonly #parts: CloudParts;
   readonly #instancesSeen: SeenTable<InstanceSeen>;
@@ -58,7 +58,7 @@ export class SimCloud {
 
   launch(effect: EffectOf<'launch'>, call: Pick<Call, 'token'>): Outcome {
     const known = this.#byToken.get(call.token);
-    // A token hands out the same instance for ever, dead or alive.
+    // A token always returns the same instance, even a terminated one.
     if (known !== undefined) return done({ instance: known.id });
     if (this.shortOfCapacity > 0) {
       this.shortOfCapacity -= 1;
@@ -113,7 +113,7 @@ export class SimCloud {
     return done();
   }
 
-  /** Ends a machine: it writes until it is gone; then its volumes are let go (or deleted with it), its addresses too. */
+  /** Terminates an instance. It can write until it is gone; then its addresses are released, and its volumes detached or deleted. */
   end(machine: Machine): void {
     this.#set(machine, 'shutting-down');
     this.#later(this.#parts.profile.stopMs, () => {
@@ -138,7 +138,7 @@ export class SimCloud {
     if (disk === undefined) return { kind: 'refused', because: 'InvalidVolume.NotFound' };
     if (disk.attachment.kind === 'free' || disk.attachment.instance !== instance) return done();
     const machine = this.machines.get(instance);
-    // A mounted disk does not let go: the call succeeds, the volume stays busy.
+    // As on EC2, detaching a mounted volume succeeds, but the volume stays busy.
     if (machine?.mounted === volume) return done();
     this.#attach(disk, { kind: 'detaching', instance });
     this.#later(
@@ -191,7 +191,7 @@ export class SimCloud {
     return done();
   }
 
-  /** Shows what was asked about and nothing else. */
+  /** Returns only the requested resources, possibly stale. */
   look(volumes: readonly string[], nodes?: readonly string[]): CloudSeen {
     const { time, random } = this.#parts;
     const wanted = new Set(volumes);
@@ -237,7 +237,7 @@ export class SimCloud {
     return { kind: 'mounted', cluster, node, ...(damage === 'empty' ? { empty: true } : {}) };
   }
 
-  /** Makes a change of a machine visible, in a while. */
+  /** Publishes an instance's change to the eventually consistent listing. */
   show(machine: Machine): void {
     const { id, node, image, templateVersion, zone, state, deletes } = machine;
     const row: InstanceSeen = {
@@ -252,7 +252,7 @@ export class SimCloud {
     this.#instancesSeen.write(id, row, this.#parts.time.now);
   }
 
-  /** Makes a change of a disk visible, in a while. */
+  /** Publishes a volume's change to the eventually consistent listing. */
   #show({ id, zone, attachment, history, marks }: Disk): void {
     this.#volumesSeen.write(id, { id, zone, attachment, history, ...marks }, this.#parts.time.now);
   }
@@ -280,7 +280,7 @@ export class SimCloud {
   }
 }
 
-/** Where its service's data lies: on the root, while no other volume is mounted there. */
+/** The instance's report of its root volume and of where its data is, which is the root volume while nothing is mounted. */
 function dataAndRoot({ root, mounted, wroteData }: Machine): Partial<GuestAnswer> {
   if (root === null) return {};
   const emptyStart = root.startedEmpty === true ? { emptyStart: 'the service started without its data' } : {};

@@ -13,11 +13,11 @@ const gossipMs = 1_000;
 export class SimRing {
   /** Replication factors by keyspace. */
   readonly keyspaces: Map<string, number> = new Map([['orders', 3]]);
-  /** By member, the peers that it keeps seeing down. */
+  /** For each member, the peers that it always sees as down. */
   readonly blindSpots: Map<string, readonly string[]> = new Map<string, readonly string[]>();
   /** Cluster-wide activity, as the driver reports it. */
   activity: readonly string[] = [];
-  /** By node, the plan that wrote its sentinel. */
+  /** For each node, the plan that wrote its marker key. */
   readonly #sentinels = new Map<string, string>();
   readonly #upSince = new Map<string, number>();
   readonly #names: readonly string[];

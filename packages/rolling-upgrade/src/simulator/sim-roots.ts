@@ -7,7 +7,7 @@ import type { Machine, Root } from './machine.js';
 import { SeenTable } from './seen.js';
 import type { CloudParts, SimCloud } from './sim-cloud.js';
 
-/** How a task that replaces a root volume ends: `mute` succeeds, and no machine ever answers. */
+/** How a root volume replacement task fails. With `mute`, the task succeeds but the instance never responds. */
 export type TaskEnd = 'failed' | 'failed-detached' | 'mute';
 
 interface RootSnapshot {
@@ -16,25 +16,25 @@ interface RootSnapshot {
   row: VolumeSnapshotSeen;
 }
 
-/** What happens to a machine while its root volume is replaced: it goes down, and boots as an ordinary image does. */
+/** Callbacks for the reboot of an instance during a root volume replacement. */
 export interface Reboots {
   down(machine: Machine): void;
   up(machine: Machine): void;
 }
 
-/** Root volumes, their snapshots and the tasks that replace them, as EC2 has them. */
+/** Simulates EC2's root volumes, their snapshots and their replacement tasks. */
 export class SimRoots {
-  /** How the next tasks end, in turn; those after them succeed. */
+  /** The failures of the next tasks, in order. Later tasks succeed. */
   readonly ends: TaskEnd[] = [];
-  /** Snapshots from now on that will fail. */
+  /** How many of the next snapshots fail. */
   badSnapshots = 0;
   /** How long a snapshot stays pending (ms); null: as long as a boot takes. */
   snapshotMs: number | null = null;
-  /** Tasks begun, one for each token. */
+  /** The tasks that were started, by token. */
   readonly tasks: Map<string, RootTaskSeen> = new Map<string, RootTaskSeen>();
-  /** The image of each root that a task was begun for. */
+  /** The image of each started task's new root volume. */
   readonly madeOf: string[] = [];
-  /** Roots that were replaced and not removed. */
+  /** The replaced root volumes that have not been deleted. */
   readonly free: Map<string, Root> = new Map<string, Root>();
   readonly #snapshots = new Map<string, RootSnapshot>();
   readonly #cloud: SimCloud;
@@ -129,7 +129,7 @@ export class SimRoots {
       const id = by.kind === 'volume' ? by.volume : `vol-root-${String(this.#made)}`;
       machine.root = end === 'failed-detached' ? null : { id, ...content };
       if (machine.root !== null) this.free.delete(id);
-      // The image that the cloud shows changes by an image only.
+      // As on EC2, the reported image id changes only if the source is an image.
       if (by.kind === 'image' && machine.root !== null) machine.image = by.image;
       this.#cloud.show(machine);
     }

@@ -1,7 +1,10 @@
 import type { ServiceTraits } from '../plan/plan.js';
 import type { Ruling, ServiceRules } from '../plan/service-rules.js';
 
-/** The rules of the simulated service: versions are numbers, one step up at a time, back only while mixed. */
+/**
+ * The simulated service's rules: versions are numbers, upgrades go one version at a time, and downgrades are allowed only while versions
+ * are mixed.
+ */
 export function simRules(traits: Partial<ServiceTraits> = {}): ServiceRules {
   return {
     traits: { name: 'kv', leadership: 'transfer', electionTimeoutMs: 1_000, ...traits },

@@ -6,19 +6,19 @@ import type { Machine } from './machine.js';
 import type { SimCloud } from './sim-cloud.js';
 import type { CloudParts } from './sim-cloud.js';
 
-/** A member as the service knows it. */
+/** A member of the simulated service. */
 interface Member {
   readonly node: NodeSpec;
   machine: Machine | null;
   since: number;
-  /** When it was last up; what autopilot and elections go by. */
+  /** When the member was last up, which autopilot and elections depend on. */
   lastUp: number;
 }
 
-/** Entries a member that is behind catches up per tick; a healthy cluster writes two. */
+/** How many entries a lagging member applies per tick. The cluster writes two per tick. */
 const catchUpPerTick = 200;
 
-/** Entries a member may be behind and still be healthy, as etcd's driver has it. */
+/** The largest lag (entries) at which a member is healthy, as in the etcd driver. */
 const healthyLag = 1_000;
 
 /** A replicated service: voters, terms, lag, elections, and an autopilot that drops absent members. */
@@ -38,19 +38,22 @@ export class SimService {
   readonly versionsBefore: Map<string, string> = new Map<string, string>();
   /** Nodes whose data was converted. */
   readonly converted: Set<string> = new Set<string>();
-  /** The node that was told to convert: until another one has a copy, or somebody undoes it (null), no other one leads. */
+  /**
+   * The node that was told to convert its data. It is the only possible leader until another member has a copy or the conversion is undone
+   * (null).
+   */
   converts: string | null = null;
-  /** Why data cannot be converted; null: it can. */
+  /** Why the data cannot be converted, or null if it can. */
   inconvertible: string | null = null;
   /** Images with which a member never becomes healthy. */
   readonly sickImages: Set<string> = new Set<string>();
-  /** Nodes to which the way leads to another one's member. */
+  /** Nodes whose connections are misrouted to another node's member. */
   readonly wrongWays: Map<string, string> = new Map<string, string>();
-  /** Members that no entry reaches. */
+  /** Members that receive no log entries. */
   readonly heldBack: Set<string> = new Set<string>();
-  /** What inspecting a snapshot says: `yes`, or what is wrong with it. */
+  /** The result of verifying a snapshot: `yes`, or the problem. */
   snapshotCheck = 'yes';
-  /** Nodes at work on their data: whoever asks a first time is told to ask again. */
+  /** The data operations in progress. Each returns `again` on its first call. */
   readonly #atWork = new Set<string>();
   readonly #members: ReadonlyMap<string, Member>;
   readonly #cloud: SimCloud;
@@ -75,7 +78,7 @@ export class SimService {
     return this.voters.filter((node) => this.isUp(node));
   }
 
-  /** A process was started on a machine: it becomes the member whose data and address the machine has. */
+  /** Registers a started service process as the member of its instance's node. */
   started(machine: Machine): void {
     const member = this.#members.get(machine.node);
     if (member === undefined) return;
@@ -90,14 +93,14 @@ export class SimService {
     return done();
   }
 
-  /** Writes the sentinel and saves; what was saved is inspected. */
+  /** Writes the marker key, then saves and verifies a snapshot. */
   saveSnapshot(): Outcome {
     if (this.leader === null) return { kind: 'again', because: 'no leader' };
     this.sentinelAt ??= this.index;
     return done({ inspected: this.snapshotCheck, index: this.index });
   }
 
-  /** Checks or changes the data of a node. It takes a while, in which its member is down. */
+  /** Checks, converts, copies or restores a node's data. That takes time, during which its member is down. */
   convert(act: 'check' | 'convert' | 'copy' | 'restore', node: string): Outcome {
     const member = this.#members.get(node);
     if (member === undefined || !this.isUp(node)) return { kind: 'again', because: 'no SSH banner' };
@@ -213,7 +216,7 @@ export class SimService {
     this.voters = [...this.#members.keys()].filter((node) => this.isUp(node));
   }
 
-  /** A leader that is gone, or has lost its quorum, is replaced after an election timeout by who is furthest. */
+  /** If the leader is down or has lost its quorum, elects the most up-to-date member after an election timeout. */
   #elect(now: number): void {
     const up = this.upVoters();
     const quorum = this.voters.length > 0 && up.length >= quorumOf(this.voters.length);
@@ -245,11 +248,11 @@ export class SimService {
       (node) => now - (this.#members.get(node)?.lastUp ?? now) > this.#parts.profile.pruneMs,
     );
     const rest = this.voters.filter((node) => !gone.includes(node));
-    // Autopilot never removes so many that the quorum would go with them.
+    // Autopilot never removes so many members that the quorum would be lost.
     if (gone.length > 0 && gone.length < this.voters.length / 2) this.voters = rest;
   }
 
-  /** A member that is not on the list becomes a voter after it was stable for a while. */
+  /** Promotes a new member to voter once it has been stable for a while. */
   #admit(now: number): void {
     if (this.voters.length === 0 || this.voters.length === this.#members.size) return;
     const known = new Set(this.voters);

@@ -4,7 +4,7 @@ interface Due {
   readonly run: () => void;
 }
 
-/** Virtual time. It advances in small ticks; what is due happens on the way, and every tick is sampled. */
+/** Virtual time, which advances in small ticks and runs scheduled callbacks on the way. */
 export class Timeline {
   static readonly tickMs = 250;
   now = 1_700_000_000_000;
@@ -13,12 +13,12 @@ export class Timeline {
   #order = 0;
   #nextTick = this.now + Timeline.tickMs;
 
-  /** Something to be done at every tick. */
+  /** Registers a callback for every tick. */
   everyTick(run: () => void): void {
     this.#onTick.push(run);
   }
 
-  /** Something that happens `ms` from now. */
+  /** Schedules a callback `ms` from now. */
   in(ms: number, run: () => void): void {
     this.#order += 1;
     const due = { at: this.now + ms, order: this.#order, run };
@@ -27,12 +27,12 @@ export class Timeline {
     else this.#due.splice(place, 0, due);
   }
 
-  /** Lets time pass. */
+  /** Advances the time by `ms`. */
   pass(ms: number): void {
     this.passUntil(this.now + ms);
   }
 
-  /** Lets time pass until an instant; earlier instants change nothing. */
+  /** Advances the time to `end`. An earlier time changes nothing. */
   passUntil(end: number): void {
     for (;;) {
       const due = this.#due[0];

@@ -1,7 +1,7 @@
 import type { Entry, Fact } from '../journal/fact.js';
 import type { RunEvent } from '../perform/events.js';
 
-/** Writes a run down as lines to be read: what passed and on what evidence, what was waited for, how it ended. */
+/** Renders a run as readable lines: passed steps with their evidence, waits, and the result. */
 export class Transcript {
   readonly #lines: string[] = [];
   #began: number | null = null;
@@ -12,7 +12,7 @@ export class Transcript {
     return `${this.#lines.join('\n')}\n`;
   }
 
-  /** A remark of the narrator. */
+  /** Adds a comment line to the transcript. */
   say(what: string): void {
     this.#lines.push('', `-- ${what}`, '');
   }
@@ -23,7 +23,7 @@ export class Transcript {
       this.#line(event.at, event.subject, `${event.effect.kind}: ${event.outcome.because}, tried again`);
     }
     if (event.kind !== 'waiting') return;
-    // A wait is told once, when somebody else is the reason; the usual ones would only make the story long.
+    // Only waits for other members are printed, once each, to keep the transcript short.
     const [first] = event.waits.flatMap(({ subject, for: on }) =>
       on.filter((one) => one.on === 'others-whole').map((one) => ({ subject, says: one.says })),
     );
@@ -51,7 +51,7 @@ type Phrases = {
 const asked = (fact: { readonly kind: string; readonly because: string }, by: string): string =>
   `${fact.kind} by ${by}: ${fact.because}`;
 
-/** Facts as phrases; those that only announce another have none. */
+/** The transcript's text for each kind of fact. Facts that only precede another have none. */
 const phrases: Phrases = {
   'plan-accepted': ({ plan }) =>
     `plan accepted: ${plan.intent} to ${plan.release}, ${plan.moves.map((move) => move.node).join(', ')}`,

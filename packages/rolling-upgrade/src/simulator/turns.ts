@@ -1,11 +1,11 @@
 import type { Timeline } from './timeline.js';
 
-/** Hands the world to one runner at a time. A turn costs time. */
+/** Schedules runners, one at a time. Each turn takes simulated time. */
 export interface Turns {
   take(ms: number): Promise<void>;
 }
 
-/** The only runner: its turn is always now. */
+/** The scheduler for a single runner, which never waits for another. */
 export class OnlyRunner implements Turns {
   readonly #time: Timeline;
 
@@ -24,7 +24,7 @@ interface Waiting {
   readonly go: () => void;
 }
 
-/** Several runners: whenever all of them wait, a seeded choice says who goes on. */
+/** The scheduler for several runners. Whenever all are waiting, a seeded random choice picks the next one. */
 export class Interleaved {
   readonly #time: Timeline;
   readonly #random: () => number;
@@ -37,7 +37,7 @@ export class Interleaved {
     this.#alive = runners;
   }
 
-  /** The turns of one runner. An infinite wait lasts until everybody else is done. */
+  /** The scheduler for one of the runners. An infinite wait lasts until all others are done. */
   of(name: string): Turns {
     return {
       take: (ms) =>
@@ -48,7 +48,7 @@ export class Interleaved {
     };
   }
 
-  /** A runner has ended. */
+  /** Reports that a runner has ended. */
   leave(): void {
     this.#alive -= 1;
     this.#pick();
@@ -57,7 +57,7 @@ export class Interleaved {
   #pick(): void {
     if (this.#alive === 0 || this.#waiting.size < this.#alive) return;
     const soonest = Math.min(...[...this.#waiting.values()].map((one) => one.wake));
-    // Half a second of slack: who is due at about the same time may go in any order.
+    // Runners that are due within half a second of each other may go in any order.
     const due = [...this.#waiting].filter(([, one]) => one.wake === soonest || one.wake <= soonest + 500);
     const chosen = due[Math.floor(this.#random() * due.length)];
     if (chosen === undefined) return;

@@ -17,7 +17,7 @@ import { Timeline } from './timeline.js';
 
 type Act<Kind extends Effect['kind']> = (effect: EffectOf<Kind>, call: Pick<Call, 'token'>) => Outcome;
 
-/** A cloud, the service that runs in it, a journal and a lease: everything but the runners. */
+/** The whole simulation except the runners: a cloud, a service, a journal and a lease. */
 export class World {
   readonly time: Timeline = new Timeline();
   readonly random: Prng;
@@ -27,9 +27,9 @@ export class World {
   readonly cloud: SimCloud;
   readonly roots: SimRoots;
   readonly service: SimService;
-  /** Present if the service has no leader. It then answers for the members that `service` runs. */
+  /** Present if the service has no leader. It then reports the status of the members that `service` runs. */
   readonly ring: SimRing | null;
-  /** Images whose system does not mount the data volume: the service then comes up on an empty folder. */
+  /** Images that do not mount the data volume, so that the service starts on an empty directory. */
   readonly forgetful: Set<string> = new Set<string>();
   /** Images that neither mount the data volume nor start the service without it. */
   readonly waitsForMount: Set<string> = new Set<string>();
@@ -40,9 +40,9 @@ export class World {
   readonly #drainsUntil = new Map<string, number>();
   readonly sampler: Sampler;
   readonly lease: MemoryLease;
-  /** The journal of the run in hand; a new plan begins a new one. */
+  /** The journal of the current run. Each plan starts a new one. */
   journal: MemoryJournal = new MemoryJournal();
-  /** Effects carried out, by kind. */
+  /** The number of effects performed, by kind. */
   readonly effects: Map<Effect['kind'], number> = new Map<Effect['kind'], number>();
 
   readonly #acts: { readonly [Kind in Effect['kind']]: Act<Kind> } = {
@@ -102,18 +102,18 @@ export class World {
     }
   }
 
-  /** A member is cut off from everybody, as when its machine hangs. */
+  /** Makes a node unreachable, as if its instance hung. */
   lose(node: string): void {
     for (const machine of this.cloud.machines.values())
       if (machine.node === node && machine.state === 'running') machine.lost = true;
   }
 
-  /** It comes back as it was. */
+  /** Makes a node reachable again, undoing `lose`. */
   mend(node: string): void {
     for (const machine of this.cloud.machines.values()) if (machine.node === node) machine.lost = false;
   }
 
-  /** Carries an effect out, at once. */
+  /** Performs an effect immediately. */
   carryOut(effect: Effect, call: Pick<Call, 'token'>): Outcome {
     this.effects.set(effect.kind, (this.effects.get(effect.kind) ?? 0) + 1);
     const act = this.#acts[effect.kind] as (effect: never, call: Pick<Call, 'token'>) => Outcome;
@@ -135,7 +135,7 @@ export class World {
     return done();
   }
 
-  /** An ordinary image mounts what its fstab names, and starts its service, whether or not there was anything to mount. */
+  /** Boots like an ordinary image: mounts what its fstab lists, and starts the service even if nothing was mounted. */
   #comeUp(machine: Machine): void {
     if (machine.state !== 'running') return;
     machine.booting = false;

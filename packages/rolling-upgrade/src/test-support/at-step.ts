@@ -7,19 +7,19 @@ import type { StepName } from '../model/step-name.js';
 import type { Plan } from '../plan/plan.js';
 import { Scenario, type Setup } from '../simulator/index.js';
 
-/** Anything read-only, made writable for a test that changes one thing in it. */
+/** Removes `readonly` recursively, so that a test can change one value. */
 export type Writable<T> = T extends readonly (infer Item)[]
   ? Writable<Item>[]
   : T extends object
     ? { -readonly [Key in keyof T]: Writable<T[Key]> }
     : T;
 
-/** A run stopped in front of a step of its first node, with the decision that would come next. */
+/** A run that is stopped at the start of a step of its first node. */
 export interface AtStep {
   readonly plan: Plan;
   readonly progress: Progress;
   readonly observation: Observation;
-  /** Decides, after one thing was changed. */
+  /** Returns the next decision after applying `change` to the observation or plan. */
   readonly decide: (
     change?: (seen: Writable<Observation>, plan: Writable<Plan>) => void,
     watch?: Watch,
@@ -59,19 +59,19 @@ export async function atStep(step: StepName, setup: Partial<Setup> = {}): Promis
   };
 }
 
-/** A streak that is long enough for anything. */
+/** A streak that is longer than any bake time. */
 export function longWatched(subject: string, { observation }: AtStep): Watch {
   return { [subject]: { passes: 100, since: observation.at - 600_000, last: observation.at - 1_000 } };
 }
 
-/** Makes a member silent in an observation. */
+/** Makes a member unreachable in an observation. */
 export function silence(seen: Writable<Observation>, node: string): void {
   for (const member of seen.service.members) {
     if (member.node === node) member.answer = { kind: 'silent', because: 'connection refused' };
   }
 }
 
-/** Changes what a member says. */
+/** Changes a member's status in an observation. */
 export function says(
   seen: Writable<Observation>,
   node: string,

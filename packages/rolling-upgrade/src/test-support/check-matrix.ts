@@ -51,7 +51,7 @@ const troubles: readonly Trouble[] = [
   },
 ];
 
-/** Declares one test for each kind of trouble: a kill on either side of every chosen touch, then the same command again. */
+/** Declares one test per misbehaving check. Each kills the runner before and after every chosen I/O call, and then runs it again. */
 export function checkMatrix(what: string, setup: Partial<Setup>, { first, every }: Points): void {
   for (const trouble of troubles) {
     test(`${what} with ${trouble.name} survives kills`, { timeout: 300_000 }, async () => {
@@ -82,7 +82,7 @@ interface Outcome {
   readonly wasKilled: boolean;
 }
 
-/** Runs to the pause, fixes its cause, and resumes. Touches are counted across both commands. */
+/** Runs to the pause, fixes its cause, and resumes. I/O calls are counted across both runs. */
 async function upgrade({ check }: Trouble, setup: Partial<Setup>, { killAt }: Faults): Promise<Outcome> {
   let isFixed = false;
   const answer: Script['answer'] = (event) =>
@@ -114,7 +114,7 @@ async function upgrade({ check }: Trouble, setup: Partial<Setup>, { killAt }: Fa
   return { ...count, problems: [...problems, ...wrongAtEnd(cluster)] };
 }
 
-/** Every trouble pauses the run between the canary and the second node. */
+/** Checks the pause, which every misbehaving check causes between the canary and the second node. */
 async function wrongAtPause(cluster: CheckedCluster, end: Ended): Promise<readonly string[]> {
   const stages = await cluster.stages();
   const isNotified = cluster.executions.some(({ at, state }) => at === 'run-halt' && state === 'finished');

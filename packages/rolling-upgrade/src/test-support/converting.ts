@@ -3,7 +3,7 @@ import type { ServiceRules } from '../plan/service-rules.js';
 import { Scenario, type Setup } from '../simulator/index.js';
 import { simRules } from '../simulator/sim-rules.js';
 
-/** A service whose versions have data of their own. */
+/** Rules of a service whose data must be converted between versions. */
 const rules: ServiceRules = {
   ...simRules(),
   versionPath: (from, to) =>
@@ -19,7 +19,7 @@ const rules: ServiceRules = {
 /** Three nodes that run version 2. */
 export const setup: Setup = { seed: 11, nodes: 3, running: '2', rules, settings: { launchAhead: 'none' } };
 
-/** A cluster that runs 2, and an image that has 2 and 3. */
+/** A cluster on version 2, and an image that contains versions 2 and 3. */
 export function scenarioHere(): Scenario {
   const scenario = new Scenario(setup);
   scenario.world.service.versionsBefore.set('ami-3', '2');
@@ -33,7 +33,7 @@ export async function planned(scenario: Scenario): Promise<Plan> {
   return plan.plan;
 }
 
-/** What each member runs; null for one that is not healthy. */
+/** Each member's version; null if it is unhealthy. */
 export const versions = async (scenario: Scenario): Promise<readonly (string | null)[]> =>
   (await scenario.observe()).service.members.map(({ answer }) =>
     answer.kind === 'answered' && answer.healthy ? answer.version : null,

@@ -5,18 +5,18 @@ import { type Kind, story, wrongAfter } from './story.js';
 
 const kinds: readonly Kind[] = ['create', 'upgrade', 'rollback'];
 
-/** Which touches of the world are points to kill at: the first, and each so many after it. */
+/** The I/O calls at which the runner is killed: number `first`, and every `every`th after it. */
 export interface Points {
   readonly first: number;
   readonly every: number;
 }
 
-/** Each touch there is. */
+/** Kills at every I/O call. */
 const everyPoint: Points = { first: 1, every: 1 };
 
 /**
- * Declares the crash matrix of one strategy and size: one kill at every chosen touch, on either side of it, then the same
- * command again. A file each, so that they spread over the workers.
+ * Declares the crash matrix of one strategy and cluster size: the runner is killed before and after every chosen I/O call, and then run
+ * again. Each matrix has its own test file, so that they run in parallel.
  */
 export function crashMatrix(
   strategy: StrategyName,
@@ -26,7 +26,7 @@ export function crashMatrix(
 ): void {
   const which = points.every === 1 ? 'every touch' : 'touches';
   for (const kind of kinds) {
-    // A node that does not exist yet has no root to replace.
+    // A new node has no root volume to replace.
     if (strategy === 'replace-root-volume' && kind === 'create') continue;
     const what = `${kind} of ${String(nodes)} nodes by ${strategy}`;
     test(`${what} survives a kill before and after ${which} of the world`, { timeout: 120_000 }, async () => {

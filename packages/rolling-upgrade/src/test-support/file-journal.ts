@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Entry } from '../journal/fact.js';
 import { type Journal, parseEntry } from '../journal/journal.js';
 
-/** A journal as numbered files in a folder: what an object store with `If-None-Match` does, on a disk. */
+/** A journal of numbered files in a directory, with the same semantics as an object store with `If-None-Match`. */
 export class FileJournal implements Journal {
   readonly #folder: string;
 

@@ -3,10 +3,10 @@ import type { StrategyName } from '../model/release.js';
 import { aftermath } from '../simulator/index.js';
 import { story } from './story.js';
 
-/** Long enough to notice and to be noticed, shorter than any deadline. */
+/** How long the member stays down: long enough to be noticed, and shorter than any deadline. */
 const awayMs = 30_000;
 
-/** Which losses are tried: at each so many touches of the world, each member or the next one in turn. */
+/** The failures to inject: at every `every`th I/O call, either each member or one member in rotation. */
 export interface Losses {
   readonly every: number;
   readonly of: 'each member' | 'the next in turn';

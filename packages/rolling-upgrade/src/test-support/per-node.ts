@@ -4,7 +4,7 @@ import { nothingYet } from '../journal/progress.js';
 import type { Observation } from '../model/observation.js';
 import { aftermath, Scenario } from '../simulator/index.js';
 
-/** What an upgrade of a cluster costs, per node. */
+/** The cost of an upgrade per node, in effects and journal bytes. */
 export interface PerNode {
   readonly nodes: number;
   readonly effects: number;
@@ -13,7 +13,7 @@ export interface PerNode {
   readonly text: string;
 }
 
-/** Upgrades a cluster of this size and counts; decisions are counted for `windowMs`. */
+/** Upgrades a cluster of this size and measures the cost. The decision rate is measured for `windowMs`. */
 export async function costPerNode(nodes: number, windowMs = 100): Promise<PerNode> {
   const scenario = new Scenario({ seed: 4, nodes });
   const plan = await scenario.mustPlan('upgrade', '2');
@@ -40,7 +40,7 @@ export async function costPerNode(nodes: number, windowMs = 100): Promise<PerNod
   return { nodes, effects, bytes, wrong, text };
 }
 
-/** How often the last node's `prove` can be decided in a second, gates of all members included. */
+/** Measures the decisions per second for the last node's `prove`, which evaluates gates for all members. */
 async function decisionsPerSecond(scenario: Scenario, windowMs: number): Promise<number> {
   const entries = await scenario.world.journal.read(0);
   const proven = entries.findLastIndex(({ fact }) => fact.kind === 'step-passed' && fact.step === 'prove');
@@ -55,7 +55,7 @@ async function decisionsPerSecond(scenario: Scenario, windowMs: number): Promise
   return Math.round((count * 1_000) / windowMs);
 }
 
-/** The same things seen, in arrays of their own: what is looked up once per look is looked up each time. */
+/** Copies an observation's arrays, so that indexes cached per observation are rebuilt each time. */
 function newLook({ at, cloud, guests, service }: Observation): Observation {
   return {
     at,

@@ -4,15 +4,15 @@ import type { StrategyName } from '../model/release.js';
 import { type Ended, type Faults, Interleaved, prng } from '../simulator/index.js';
 import { story, type Story, wrongAfter } from './story.js';
 
-/** What is special about a race. */
+/** The options of a race between two runners. */
 export interface Race {
   readonly faults: Faults;
   readonly lease?: (story: Story) => Lease;
-  /** How much later the second runner comes, in milliseconds; with none, chance says who is first. */
+  /** The second runner's start delay (ms). With 0, the first one is chosen at random. */
   readonly laterMs?: number;
 }
 
-/** Two runners with one journal. The second comes back until the lease is free. */
+/** Runs two runners against one journal. A runner that finds the lease taken retries until it is free. */
 export async function race(
   one: Story,
   seed: number,
@@ -38,7 +38,7 @@ export async function race(
   return Promise.all([enter('first', faults, 0), enter('second', {}, laterMs)]);
 }
 
-/** Declares the test of so many races, each with a seed of its own: by these strategies in turn. */
+/** Declares a test of `count` races, each with its own seed, rotating through the strategies. */
 export function races(
   count: number,
   strategies: readonly [StrategyName, ...StrategyName[]] = ['swap', 'replace'],

@@ -1,7 +1,7 @@
 import type { Entry } from '../journal/fact.js';
 import { ringRules, type Setup } from '../simulator/index.js';
 
-/** A ring whose zones may be replaced at once. */
+/** A leaderless cluster in which a whole zone may be replaced at once. */
 export function ringOf(nodes: number, maxUnavailable = nodes): Setup {
   return { seed: 5, nodes, rules: ringRules(), settings: { maxUnavailable } };
 }

@@ -1,12 +1,12 @@
 import { aftermath, type Ended, type Faults, prng, Scenario } from '../simulator/index.js';
 import type { SeededResult } from './seeded-upgrade.js';
 
-/** An operator says to go on so often; more halts than that have no cause in the world. */
+/** How often a halted run is resumed. The injected faults cannot explain more halts than this. */
 const resumes = 6;
 
 /**
- * One upgrade by `replace-root-volume` with everything chosen by the seed: tasks and snapshots that fail, images that mount nothing,
- * throttling, lost answers, up to two kills and a member lost for a while. Whoever finds it halted says to go on.
+ * Runs one `replace-root-volume` upgrade with seeded faults: failing tasks and snapshots, images that mount nothing, throttling, lost
+ * responses, up to two kills, and a temporarily lost member. Halts are resumed.
  */
 export async function seededRoot(seed: number): Promise<SeededResult> {
   const random = prng(seed * 2_246_822_519);

@@ -1,6 +1,6 @@
 import { aftermath, ec2, type Ended, type Faults, prng, quick, Scenario } from '../simulator/index.js';
 
-/** What one seed came to: everything needed to compare or to report it. */
+/** The result of one seeded upgrade. */
 export interface SeededResult {
   readonly seed: number;
   readonly end: Ended['kind'];
@@ -9,8 +9,8 @@ export interface SeededResult {
 }
 
 /**
- * One upgrade with everything chosen by the seed: size, strategy, latencies, throttling, lost answers, up to two kills
- * and a member lost for a while. The same seed gives the same journal, byte for byte.
+ * Runs one upgrade whose size, strategy, latencies and faults derive from the seed: throttling, lost responses, up to two kills, and a
+ * temporarily lost member. The same seed gives the same journal, byte for byte.
  */
 export async function seededUpgrade(seed: number): Promise<SeededResult> {
   const random = prng(seed * 2_654_435_761);

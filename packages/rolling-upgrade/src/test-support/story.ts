@@ -1,7 +1,7 @@
 import { aftermath, launchesOf, Scenario, type Setup } from '../simulator/index.js';
 import type { Plan } from '../plan/plan.js';
 
-/** What a runner is set to do in a story. */
+/** The operation that a test scenario runs. */
 export type Kind = 'create' | 'upgrade' | 'rollback';
 
 /** A scenario with its plan, ready to be run. */
@@ -10,7 +10,7 @@ export interface Story {
   readonly plan: Plan;
 }
 
-/** Sets a story up: create from nothing, upgrade 1 → 2, or go back from 2 to 1 after one node was upgraded. */
+/** Prepares a scenario and its plan: a new cluster, an upgrade from version 1 to 2, or a rollback after one node was upgraded. */
 export async function story(kind: Kind, setup: Setup): Promise<Story> {
   if (kind === 'create') {
     const scenario = new Scenario({ ...setup, running: 'nothing' });
@@ -23,7 +23,7 @@ export async function story(kind: Kind, setup: Setup): Promise<Story> {
   return { scenario, plan: await scenario.mustPlan('rollback', '1') };
 }
 
-/** Everything wrong after a story, the count of launches included. */
+/** Lists the problems after a scenario, including a wrong number of launches. */
 export function wrongAfter({ scenario, plan }: Story, launchedBefore = 0): readonly string[] {
   const launched = launchesOf(scenario.world, plan) - launchedBefore;
   const problems = aftermath(scenario.world, plan);
@@ -32,7 +32,7 @@ export function wrongAfter({ scenario, plan }: Story, launchedBefore = 0): reado
     : [...problems, `${String(launched)} launches for ${String(plan.moves.length)} moves`];
 }
 
-/** Aborts once the canary is proven, so that the cluster is mixed. */
+/** Aborts an upgrade once the canary is healthy, which leaves mixed versions. */
 async function upgradeTheFirstNode(scenario: Scenario, plan: Plan): Promise<void> {
   const canary = plan.moves[0]?.node;
   const hands = scenario.hands();

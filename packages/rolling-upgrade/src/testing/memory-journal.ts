@@ -1,7 +1,7 @@
 import type { Entry } from '../journal/fact.js';
 import { type Journal, parseEntry } from '../journal/journal.js';
 
-/** A journal in memory. Entries go through their stored text, as they would in a real store. */
+/** An in-memory journal for tests. Entries are serialized and parsed, as in a real store. */
 export class MemoryJournal implements Journal {
   readonly #lines: string[] = [];
   readonly #parsed: Entry[] = [];

@@ -1,6 +1,6 @@
 import type { Held, Lease, LeaseAnswer } from '../journal/lease.js';
 
-/** A lease in memory, by the clock it is given. */
+/** An in-memory lease for tests, on the given clock. */
 export class MemoryLease implements Lease {
   readonly #now: () => number;
   #held: Held | null = null;

@@ -2,7 +2,7 @@ import type { Mutation } from '../mutation.js';
 
 const tests = 'proof/conversion.test.ts';
 
-/** What must hold where the data of a cluster is converted for another version. */
+/** The safety rules of a data conversion. */
 export const dataRules: readonly Mutation[] = [
   {
     rule: 'a run is never left while members have unlike data',

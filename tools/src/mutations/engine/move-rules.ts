@@ -6,7 +6,7 @@ const tests = 'proof/move-rules.test.ts';
 const cleanDetach = 'proof/clean-detach.test.ts';
 const proofs = 'proof/prove-rules.test.ts';
 
-/** What must hold while volume and address move, and before the node counts as back. */
+/** The safety rules for moving a node's volume and address, and for verifying its health afterwards. */
 export const moveRules: readonly Mutation[] = [
   {
     rule: 'no volume is attached while another instance may write',

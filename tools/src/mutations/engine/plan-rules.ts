@@ -2,7 +2,7 @@ import type { Mutation } from '../mutation.js';
 
 const tests = 'plan/plan-upgrade.test.ts';
 
-/** What the planner refuses, and the order it keeps. */
+/** The planner's refusals, and its order of nodes. */
 export const planRules: readonly Mutation[] = [
   ...refusal('evenCount', 'an even count is refused', 'when the count is even'),
   ...refusal('tooManyAtOnce', 'more than one at a time is refused', 'when more than one node may be out'),

@@ -7,7 +7,7 @@ const tests = 'proof/root-rules.test.ts';
 const stories = 'proof/root-stories.test.ts';
 const plans = 'plan/root-volumes.test.ts';
 
-/** What must hold where the root volume of a node is replaced, beside what holds for every strategy. */
+/** The additional safety rules of root volume replacement. */
 export const rootRules: readonly Mutation[] = [
   {
     rule: 'root volumes are replaced only where the node stays the same one, and that can be proved',

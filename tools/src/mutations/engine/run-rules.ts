@@ -6,7 +6,7 @@ const limits = 'proof/limit-rules.test.ts';
 const waits = 'proof/endless-waits.test.ts';
 const journals = 'journal/advance.test.ts';
 
-/** What holds for a run as a whole, and for its journal. */
+/** The safety rules of a run as a whole, and of its journal. */
 export const runRules: readonly Mutation[] = [
   {
     rule: 'an intention is durable before its effect',

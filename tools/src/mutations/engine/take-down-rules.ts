@@ -3,7 +3,7 @@ import type { Mutation } from '../mutation.js';
 const file = 'decide/steps/move-state.ts';
 const tests = 'proof/take-down-rules.test.ts';
 
-/** What must hold before a node goes down. */
+/** The safety rules for taking a node down. */
 export const takeDownRules: readonly Mutation[] = [
   {
     rule: 'the rest of the cluster holds the quorum, each member asked itself',

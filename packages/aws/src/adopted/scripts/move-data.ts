@@ -1,6 +1,6 @@
 import { preamble } from './preamble.js';
 
-/** What copies the data: a unit of its own, which goes on when the connection that began it is lost. */
+/** The transient systemd unit that copies the data, so that the copy survives a lost SSH connection. */
 const job = 'moult-move-data';
 
 /**
@@ -10,9 +10,9 @@ const job = 'moult-move-data';
 export const fstabNote = '/var/lib/moult/fstab.cksum';
 
 /**
- * Moves the data of a service from the root volume to a volume of its own, which is mounted in its place from then on, also after a reboot.
- * The service stands still meanwhile and is started again whatever happens. Only a disk without a file system is formatted, or one of a copy
- * that was cut off. `done` once the service has its data on the volume; to be asked until then.
+ * A script that moves a service's data from the root volume to its own volume, mounted at the same path and across reboots. The service is
+ * stopped meanwhile, and restarted even on failure. It formats only a disk without a file system, and reuses one from an interrupted copy.
+ * Run it repeatedly until it answers `done`.
  */
 export const moveDataScript: string = `${preamble}
 [ "$(data_on)" != "$volume" ] || answer done

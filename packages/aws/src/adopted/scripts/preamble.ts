@@ -1,8 +1,8 @@
 import { savedFilesName } from './node-files.js';
 
 /**
- * The beginning of every script for a machine of an adopted cluster: how it answers, and what it finds out. Nothing but a shell, systemd
- * and util-linux is expected there.
+ * Shell functions shared by all scripts for adopted instances: JSON output, and queries about the unit and its data. They need only a POSIX
+ * shell, systemd and util-linux.
  */
 export const preamble: string = `set -u
 unit=$1

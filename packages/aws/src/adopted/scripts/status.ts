@@ -3,8 +3,8 @@ import { nodeFiles } from './node-files.js';
 import { preamble } from './preamble.js';
 
 /**
- * Prints what a machine says of itself. It has come up when its user data has run: until then somebody else is at work on it. Asked
- * every second while a node is out. Further arguments: the mount point, and optionally the epoch second at which the root was attached.
+ * A script that prints an instance's status; it runs every second while a node is down. The instance counts as booted only once its user
+ * data has finished. Further arguments: the mount point, and optionally the epoch second at which the root volume was attached.
  */
 export const statusScript: string = `${preamble}
 ${dataGuard}${nodeFiles}

@@ -2,7 +2,7 @@ import { mountData } from './mount.js';
 import { readNodeFiles, savedFilesName } from './node-files.js';
 import { preamble } from './preamble.js';
 
-/** Functions for both trials. */
+/** Shell functions that both trial scripts use. */
 const trialPreamble = `${preamble}
 is_user_data_pending() { [ -e /run/cloud-init/enabled ] && [ ! -e /run/cloud-init/result.json ]; }
 is_enabled() { [ "$(property UnitFileState)" = enabled ]; }

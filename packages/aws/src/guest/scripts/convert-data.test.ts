@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** What the script answers on a machine whose unit has these states, one for each time that it is asked; the last one stays. */
+/** Runs the script against a unit that reports these states, one per query; the last one repeats. */
 function answered(states: readonly string[], journal = 'your installation uses tables with OIDs'): unknown {
   writeFileSync(join(folder, 'states'), `${states.join('\n')}\n`);
   const programs = {
@@ -43,13 +43,13 @@ esac`,
 const noted = (what: 'begun' | 'acts'): string =>
   existsSync(join(folder, what)) ? readFileSync(join(folder, what), 'utf8') : '';
 
-test('the work is begun once, and done when its unit has ended well', () => {
+test('the work is started once, and done when its unit has succeeded', () => {
   expect(answered(['inactive', 'activating', 'active'])).toEqual({ kind: 'done', result: {} });
   expect(noted('begun')).toContain(`${folder}/convert-data check 17.2`);
   expect(noted('acts')).toBe('stop moult-data-check.service\n');
 });
 
-test('what an operator has to know comes with a success', () => {
+test('a success includes the notes for the operator', () => {
   const journal =
     'convert-data: copying\nconvert-data: note: there are no statistics yet\nconvert-data: done';
   expect(answered(['inactive', 'active'], journal)).toEqual({
@@ -58,14 +58,14 @@ test('what an operator has to know comes with a success', () => {
   });
 });
 
-test('a machine that has not mounted its data yet begins nothing', () => {
+test('an instance that has not mounted its data starts nothing', () => {
   writeFileSync(join(folder, 'unmounted'), '');
   expect(answered(['inactive'])).toMatchObject({ kind: 'again' });
   expect(noted('begun')).toBe('');
 });
 
-// Safety rule: begun a second time beside itself, it would change files that the first one changes.
-test('work that is under way is not begun again, and tells how far it is', () => {
+// Safety rule: two concurrent conversions would modify the same files.
+test('work in progress is not started again, and reports its progress', () => {
   expect(answered(['activating'])).toEqual({
     kind: 'again',
     because: expect.stringContaining('at work: your installation uses tables') as string,
@@ -73,7 +73,7 @@ test('work that is under way is not begun again, and tells how far it is', () =>
   expect(noted('begun')).toBe('');
 });
 
-test('work that failed is refused with its words, and can be begun again', () => {
+test('failed work is refused with its log, and can be started again', () => {
   expect(answered(['inactive', 'failed'])).toEqual({
     kind: 'refused',
     because: expect.stringContaining('uses tables with OIDs') as string,
@@ -81,7 +81,7 @@ test('work that failed is refused with its words, and can be begun again', () =>
   expect(noted('acts')).toBe('reset-failed moult-data-check.service\n');
 });
 
-test('work that a shutdown has ended is not refused, so that another machine can go on', () => {
+test('work that a shutdown interrupted is not refused, so that another instance can continue', () => {
   writeFileSync(join(folder, 'system'), 'stopping');
   expect(answered(['activating', 'activating', 'failed'])).toEqual({
     kind: 'again',
@@ -94,9 +94,9 @@ test('an image without such a program is refused', () => {
   expect(answered(['inactive'])).toMatchObject({ kind: 'refused' });
 });
 
-// Safety rule: a member that was never told would count as one that has its copy.
+// Safety rule: otherwise a member that never got the command would count as having its copy.
 test.each(['active', 'failed'])(
-  'work for an earlier order that ended as %s is no answer to this one',
+  'work for an earlier command that ended as %s is not taken as this one’s result',
   (state) => {
     writeFileSync(join(folder, 'order'), 'order-1');
     expect(answered([state, 'inactive', 'active'])).toMatchObject({ kind: 'done' });

@@ -1,8 +1,9 @@
 import { preamble } from './preamble.js';
 
 /**
- * Has the image's own program check or change the data of its member. It runs as a unit of its own, which neither this connection nor the end
- * of the run stops; who asks again meanwhile hears its last words. What it notes for the operator comes with its success. Waits some seconds at most.
+ * A script that runs the image's program to check or convert the member's data. The program runs as its own systemd unit, so it survives
+ * the SSH connection and the run. Repeated calls return its last log line, and a success returns its notes for the operator. Each call
+ * waits a few seconds at most.
  */
 export const convertDataScript: string = `${preamble}
 act=$1

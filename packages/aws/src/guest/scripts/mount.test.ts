@@ -15,8 +15,8 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 /**
- * What the script answers on a machine whose unit has these states, one for each time that it is asked; the last one stays, until
- * the unit is started, which mounts the volume if it is `mountable`. A unit that is starting is not started once more.
+ * Runs the script against a unit that reports these states, one per query. The last one repeats until the unit is started, which mounts the
+ * volume if it is `mountable`. Starting a unit that is already activating has no effect.
  */
 function answered(
   states: readonly string[],
@@ -56,7 +56,7 @@ test('a volume is mounted by the image’s own unit', () => {
   expect(answered(['inactive'])).toBe('done');
 });
 
-test('a mount that the image began by itself, before it saw the permission to format, does not count', () => {
+test('a mount that the image started before it saw the permission to format does not count', () => {
   expect(answered(['activating', 'activating', 'failed'])).toBe('done');
 });
 
@@ -65,16 +65,16 @@ test('a volume that was mounted a moment ago, and has no identity yet, is waited
   expect(answered(['activating', 'activating', 'active'])).toBe('done');
 });
 
-test('one that stays without an identity is nobody’s, and refused', () => {
+test('a volume that never gets an identity is refused', () => {
   writeFileSync(join(folder, 'mounted'), '');
   expect(answered(['active'])).toMatch(/^refused what is mounted at .* belongs to an unknown owner$/);
 });
 
-test('one that fails after the permission was seen is refused with its words', () => {
+test('a mount that fails after the permission was seen is refused with its log', () => {
   expect(answered(['inactive'], 'refused')).toBe('refused vol-1 was not mounted: its last words');
 });
 
-/** Plants data of the service, which belongs to whoever runs this test. */
+/** Creates service data that is owned by the user running this test. */
 const plantData = (): string => {
   const data = join(folder, 'data/kv');
   mkdirSync(join(data, 'raft'), { recursive: true });
@@ -85,17 +85,17 @@ const plantData = (): string => {
 const given = (): string =>
   existsSync(join(folder, 'given')) ? readFileSync(join(folder, 'given'), 'utf8') : '';
 
-// Safety rule: without it the first node on another image, and the way back from it, ends with "permission denied".
-test('data of a machine on which the service’s user had another number is given to this machine’s', () => {
+// Safety rule: otherwise the first node on another image, and its rollback, would fail with "permission denied".
+test('data owned by another user id is given to this instance’s service user', () => {
   const data = plantData();
   expect(answered(['inactive'], 'mountable', 'daemon')).toBe('done');
   expect(given()).toBe(`-R daemon:daemon ${data}\n`);
-  // Also where the image has mounted the volume by itself before.
+  // This also applies if the image has already mounted the volume.
   expect(answered(['active'], 'mountable', 'daemon')).toBe('done');
   expect(given()).toBe(`-R daemon:daemon ${data}\n`.repeat(2));
 });
 
-test('data that is this machine’s own is left alone, and so is that of a service without a user', () => {
+test('ownership is unchanged if it is already right, or if the service has no user', () => {
   plantData();
   expect(answered(['inactive'])).toBe('done');
   expect(answered(['active'], 'mountable', '')).toBe('done');

@@ -1,11 +1,11 @@
 import { metadata, preamble } from './preamble.js';
 
 /**
- * Mounts the volume by the image's own rules. Nothing starts before the machine's metadata shows the tags this depends
- * on: `moult:volume` names this volume, and `moult:initialise` names it exactly when it may be formatted.
+ * A script that mounts the data volume through the image's own unit. It first waits for the instance metadata to show the tags:
+ * `moult:volume` must name this volume, and `moult:initialise` must name it exactly if it may be formatted.
  *
- * The service's data becomes that of this machine's user: a volume knows a number, and two images may give the same name two of them.
- * Done here, because images that were made before know nothing of it, and because the way back to one of them leads here too.
+ * It then changes the data's owner to the service's user, whose id may differ between images. That is done here because older images do not
+ * do it, and a rollback to them also runs this script.
  */
 export const mountScript: string = `${preamble}
 ${metadata}

@@ -1,6 +1,6 @@
 import { dataPath } from '../protocol.js';
 
-/** The beginning of every changing script: how it answers. */
+/** Shell functions shared by all mutating scripts: JSON output, and queries about systemd units. */
 export const preamble: string = `set -u
 data=${dataPath}
 answer() { # kind, because
@@ -12,7 +12,7 @@ is_stopped() { case $(state_of "$1") in inactive | failed) return 0 ;; esac; ret
 last_words() { journalctl -q -u "$1.service" -n 3 -o cat --no-pager 2>/dev/null | tr '\\n' ' ' | head -c 500; }
 `.trimStart();
 
-/** Metadata of the instance itself, IMDSv2; the token travels on standard input, not in an argument list. */
+/** Shell functions that read the instance metadata with IMDSv2. The token is passed on standard input, never as an argument. */
 export const metadata: string = `imds_base=http://169.254.169.254/latest
 imds_token=
 imds_login() {

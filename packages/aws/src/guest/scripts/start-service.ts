@@ -1,8 +1,8 @@
 import { metadata, preamble } from './preamble.js';
 
 /**
- * Starts the service on its mounted volume and address. Only `form` may found a cluster, and what tells the image so is
- * the tag `moult:initialise`; it must be seen to be gone before anything else is started.
+ * A script that starts the service once its volume and address are present. The tag `moult:initialise` permits the image to bootstrap a
+ * cluster, so the metadata must show it in the mode `form`, and must not show it otherwise.
  */
 export const startServiceScript: string = `${preamble}
 ${metadata}

@@ -25,7 +25,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** What the metadata service gives for the one token that is good; each question and login is noted. */
+/** A fake metadata service that accepts one token, and logs every request and login. */
 const metadataService = (): string => `case "$*" in
 *PUT*) echo login >>${folder}/asked; echo good ;;
 *) echo question >>${folder}/asked; grep -q ': good"' && printf '10.0.1.5\\n10.0.1.77' ;;
@@ -42,7 +42,7 @@ SubState=exited
 ActiveState=inactive
 `;
 
-/** The answer of a machine whose interface has these addresses, and whose systemd says this of the test and of the service. */
+/** The status of an instance with these addresses on its interface, and this `systemctl show` output for the boot test and the service. */
 function status(
   onInterface: string,
   disks: string = df('overlay 8000 1000 7000 13% /'),
@@ -72,7 +72,7 @@ function status(
 
 const asked = (): string => readFileSync(join(folder, 'asked'), 'utf8').trim().replaceAll('\n', ' ');
 
-test('a machine without a volume tells its test, its service and its addresses', () => {
+test('an instance without a volume reports its test, service and addresses', () => {
   expect(status('10.0.1.5/24 10.0.1.77/32')).toEqual({
     imageTest: 'passed',
     service: 'stopped',
@@ -82,7 +82,7 @@ test('a machine without a volume tells its test, its service and its addresses',
   });
 });
 
-test('a full data volume is told; a figure that df does not give is left out, and is no error', () => {
+test('a full data volume is reported, and a figure that df omits causes no error', () => {
   const data = `/dev/loop3 8000 8000 0 100% ${folder}/data`;
   expect(status('', df('overlay 8000 1000 7000 13% /', data)).disks).toEqual({
     root: { bytes: 8000, freeBytes: 7000 },
@@ -92,18 +92,18 @@ test('a full data volume is told; a figure that df does not give is left out, an
   expect(status('', 'echo unrecognized option; exit 1').disks).toEqual({});
 });
 
-test('the answer of a script that knew no disks, or told them wrongly, is read all the same', () => {
+test('a status with missing or invalid disk figures is still parsed', () => {
   const { disks, ...old } = status('10.0.1.5/24');
   expect(disks).toBeDefined();
   expect(guestStatusSchema.parse(old)).toEqual(old);
   expect(guestStatusSchema.parse({ ...old, disks: { root: { bytes: 0 } } })).toEqual({ ...old, disks: {} });
 });
 
-test('an address that is not yet on the interface, or not any more its own, is not there', () => {
+test('an address counts only if it is both in the metadata and on the interface', () => {
   expect(status('10.0.1.5/24 metric 100 10.0.1.7/32').addresses).toEqual(['10.0.1.5']);
 });
 
-test('the volume is told by its identity, whose first line for a thing counts', () => {
+test('the volume is identified by its identity file, in which the first line for a key wins', () => {
   writeFileSync(join(folder, 'data/identity'), 'environment=prod\ncluster=kv\nnode=kv-1\nnode=kv-2\n');
   expect(status('').volume).toEqual({ kind: 'mounted', environment: 'prod', cluster: 'kv', node: 'kv-1' });
 });
@@ -127,12 +127,12 @@ test.each(readdirSync(released))('the identity that an image of %s wrote is read
   });
 });
 
-test('an identity with anything that is no name is somebody else’s', () => {
+test('an identity with invalid characters is treated as foreign', () => {
   writeFileSync(join(folder, 'data/identity'), 'environment=prod\ncluster=k"v\nnode=kv-1 \n');
   expect(status('').volume).toEqual({ kind: 'mounted', environment: 'prod', cluster: '?', node: '?' });
 });
 
-test('the token of the metadata service is kept for the next look, and fetched anew when it is good no more', () => {
+test('the metadata token is cached, and fetched again once it has expired', () => {
   status('');
   expect(asked()).toBe('question login question');
   status('');
@@ -145,7 +145,7 @@ test('the token of the metadata service is kept for the next look, and fetched a
 const acts = (): string =>
   existsSync(join(folder, 'acts')) ? readFileSync(join(folder, 'acts'), 'utf8').trim() : '';
 
-test('a boot test that failed is told for half a minute, and run again for whoever asks later', () => {
+test('a failed boot test is reported for half a minute, and then run again', () => {
   const seconds = Number(readFileSync('/proc/uptime', 'utf8').split(' ')[0]);
   const failedAt = (at: number): string =>
     `LoadState=loaded\nActiveState=failed\nSubState=failed\nStateChangeTimestampMonotonic=${String(Math.round(at * 1e6))}\n\nActiveState=inactive\n`;
@@ -155,7 +155,7 @@ test('a boot test that failed is told for half a minute, and run again for whoev
   expect(acts()).toBe('reset-failed moult-boot-test.service\nrun');
 });
 
-test('data that the service’s user may not read is told, because its number is another one here', () => {
+test('data that is owned by another user id is reported', () => {
   writeFileSync(join(folder, 'data/identity'), 'environment=prod\ncluster=kv\nnode=kv-1\n');
   const mounted = { kind: 'mounted', environment: 'prod', cluster: 'kv', node: 'kv-1' };
   expect(status('', undefined, `${well}User=daemon\n`).volume).toEqual({

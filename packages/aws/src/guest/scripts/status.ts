@@ -2,12 +2,11 @@ import { dataPath } from '../protocol.js';
 import { metadata } from './preamble.js';
 
 /**
- * Prints a `GuestStatus`. The image's test is started by the first question and runs once per boot, when the machine
- * has come up: asked earlier it would report what only needed another second. What is not known for certain counts as
- * "running". A failed test may have met a moment's fault of AWS, so whoever asks later than half a minute after it has it run again:
- * that is who resumes a run that it halted, or just looks.
+ * A script that prints a `GuestStatus`. The first query starts the image's self-test, which runs once per boot after the system is up; an
+ * uncertain result counts as `running`. A failure may be a transient AWS fault, so a query more than half a minute later (such as after
+ * `resume`) runs the test again.
  *
- * It is asked many times while a node is out, on a machine that has other things to do: as few processes as can be.
+ * The script runs frequently while a node is down, so it starts as few processes as possible.
  */
 export const statusScript: string = `set -u
 service=$1

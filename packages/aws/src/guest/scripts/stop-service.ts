@@ -1,9 +1,9 @@
 import { preamble } from './preamble.js';
 
 /**
- * Ends the service and unmounts the volume: SIGTERM by systemd, never a `leave`. Waits 14 s at most; what takes longer is
- * asked about again. A disk that something still uses is left mounted, and the users of it are named. With a second argument
- * `--no-block` it does not wait at all.
+ * A script that stops the service (SIGTERM through systemd, never a `leave`) and unmounts the volume. It waits 14 s at most, and then
+ * answers `again`. A busy volume stays mounted, and the answer names the processes that use it. With the second argument `--no-block`, it
+ * does not wait.
  */
 export const stopServiceScript: string = `${preamble}
 service=$1

@@ -47,13 +47,10 @@ test('every engine rule names exactly one test', () => {
   expect(ambiguous).toEqual([]);
 });
 
-test('the engine’s table of invariants lists its mutations', () => {
-  expect(firstTable(read('packages/rolling-upgrade/docs/invariants.md'))).toEqual(
-    engineRules.map(({ rule, file, test: [testFile, name] }) => [
-      rule,
-      `\`${file}\``,
-      `\`${testFile}\`: ${name.trim()}`,
-    ]),
+test('the engine’s page of safety rules lists its mutations, in order', () => {
+  const lines = read('packages/rolling-upgrade/docs/invariants.md').split('\n');
+  expect(lines.filter((line) => line.startsWith('- '))).toEqual(
+    engineRules.map(({ rule }) => `- ${rule.charAt(0).toUpperCase()}${rule.slice(1)}.`),
   );
 });
 

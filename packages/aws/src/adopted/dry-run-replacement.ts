@@ -27,7 +27,7 @@ export async function dryRunReplacement(
   });
   try {
     await ec2.send(command);
-    return { kind: 'unknown', because: 'EC2 did not answer the dry run as one' };
+    return { kind: 'unknown', because: 'EC2 did not treat the request as a dry run' };
   } catch (error) {
     if (!(error instanceof Error)) throw error;
     if (error.name === 'DryRunOperation') return { kind: 'allowed' };

@@ -32,13 +32,16 @@ export class AdoptedGuests implements Guests {
 
   mount({ instance, root, format }: EffectOf<'mount-volume'>, call: Call): Promise<Outcome> {
     if (format !== 'never')
-      return Promise.resolve({ kind: 'refused', because: 'Nothing of an adopted cluster is formatted.' });
+      return Promise.resolve({
+        kind: 'refused',
+        because: 'Volumes of an adopted cluster are never formatted.',
+      });
     return this.#act({ instance, root, script: mountScript, more: mountArguments }, call);
   }
 
   startService({ instance, root, mode }: EffectOf<'start-service'>, call: Call): Promise<Outcome> {
     if (mode !== 'rejoin')
-      return Promise.resolve({ kind: 'refused', because: 'An adopted cluster exists, and is not formed.' });
+      return Promise.resolve({ kind: 'refused', because: 'An adopted cluster is never bootstrapped.' });
     return this.#act({ instance, root, script: startScript }, call);
   }
 

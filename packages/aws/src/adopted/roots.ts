@@ -97,7 +97,7 @@ export class Ec2Roots implements Roots {
     const [found] = await describeInstances(ec2Reads, { Filters }).catch(() => []);
     if (found === undefined || found.root !== undefined) return refused;
     const to = `--instance-id ${instance} --device ${found.rootDevice ?? '/dev/xvda'}`;
-    const because = `${instance} has no root volume, and EC2 replaces none that is missing. Attach the old one, which is kept: aws ec2 stop-instances --instance-ids ${instance}, aws ec2 attach-volume ${to} --volume-id ID, aws ec2 start-instances --instance-ids ${instance}; then resume. EC2 says: ${refused.because}`;
+    const because = `${instance} has no root volume, and EC2 cannot replace a missing one. Attach the old one, which is kept: aws ec2 stop-instances --instance-ids ${instance}, aws ec2 attach-volume ${to} --volume-id ID, aws ec2 start-instances --instance-ids ${instance}; then resume. EC2 says: ${refused.because}`;
     return { ...refused, because };
   }
 

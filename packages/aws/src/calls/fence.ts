@@ -7,7 +7,7 @@ export class LeaseEnded extends Error {
   /** `yes` if an earlier attempt of the same call was sent, in which case its outcome is unknown. */
   readonly sent: 'yes' | 'no';
   constructor(sent: 'yes' | 'no') {
-    super('The lease ended before the call could be sent.');
+    super('The lease expired before the call could be sent.');
     this.sent = sent;
   }
 }

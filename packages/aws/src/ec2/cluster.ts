@@ -56,7 +56,7 @@ export function foreignOwner(
   const cluster = tagOf(thing.tags, tagKeys.cluster);
   if (environment === site.environment && cluster === site.cluster) return null;
   if (environment === undefined && cluster === undefined) {
-    return { kind: 'again', because: `${thing.id} shows no owner yet.` };
+    return { kind: 'again', because: `${thing.id} has no owner tags yet.` };
   }
   const owner = `${environment ?? '?'}/${cluster ?? '?'}`;
   return {

@@ -197,7 +197,7 @@ test('tags of AWS and Moult are not carried over', () => {
   });
 });
 
-const keptIfAllowed = 'the same where these credentials may launch with it, else none';
+const keptIfAllowed = 'kept if these credentials may use it, otherwise none';
 
 test('settings that a launch cannot keep are reported with old and new values', () => {
   const [primary] = launched.NetworkInterfaces ?? [];

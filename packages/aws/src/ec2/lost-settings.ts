@@ -30,7 +30,7 @@ export function lostSettings(old: InstanceSettings, node: NodeOwns, instanceType
 /** The instance type is lost only if another one is requested explicitly. */
 function otherType({ InstanceType }: Instance, asked: string | undefined): readonly Loss[] {
   if (asked === undefined || InstanceType === undefined || InstanceType === asked) return [];
-  return [lost('the instance type', InstanceType, asked, 'It is asked for by name.')];
+  return [lost('the instance type', InstanceType, asked, 'It was requested explicitly.')];
 }
 
 function addresses({ NetworkInterfaces = [] }: Instance, { serviceAddress }: NodeOwns): readonly Loss[] {
@@ -97,8 +97,8 @@ function usedByLaunch({ instance, template }: InstanceSettings): readonly Loss[]
   );
   const group = instance.Placement?.GroupName ?? '';
   const isOwn = group === (template?.Placement?.GroupName ?? '');
-  const after = 'the same where these credentials may launch with it, else none';
-  const next = 'Look at the new machine afterwards.';
+  const after = 'kept if these credentials may use it, otherwise none';
+  const next = 'Check the new instance afterwards.';
   const licences = (instance.Licenses ?? []).flatMap(({ LicenseConfigurationArn: arn = '' }) =>
     template?.LicenseSpecifications?.some((one) => one.LicenseConfigurationArn === arn) === true ? [] : [arn],
   );
@@ -114,7 +114,7 @@ function profile({ instance, template }: InstanceSettings): readonly Loss[] {
   const now = instance.IamInstanceProfile?.Arn?.split('/').at(-1);
   const was = own?.Name ?? own?.Arn?.split('/').at(-1);
   if (now === undefined || was === undefined || now === was) return [];
-  const next = `Give ${was} what the machine needs: through it a node reads its secrets.`;
+  const next = `Add the permissions that the instance needs to ${was}, with which a node reads its secrets.`;
   return [lost('the instance profile', now, was, next)];
 }
 
@@ -141,7 +141,7 @@ function rebootMigration({ MaintenanceOptions }: Instance): readonly Loss[] {
 
 function metadata({ MetadataOptions, State }: Instance): readonly Loss[] {
   if (State?.Name === 'terminated') return [];
-  const next = 'A machine finds its node through it.';
+  const next = 'The image needs it to identify its node.';
   return [
     ...(MetadataOptions?.HttpEndpoint === 'disabled'
       ? [lost('the metadata service', 'disabled', 'enabled', next)]

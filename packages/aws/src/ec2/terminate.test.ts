@@ -15,7 +15,7 @@ test('an instance that would delete a data volume is not terminated', async () =
   });
   expect(await new Ec2Machines(parts).terminate(effect, testCall)).toEqual({
     kind: 'again',
-    because: 'vol-1 would still end with i-1.',
+    because: 'vol-1 would still be deleted with i-1.',
   });
   expect(changes()).toEqual(['ModifyInstanceAttribute']);
 });

@@ -34,7 +34,7 @@ export async function terminate(
     // The description may predate the change, so the run retries.
     if (after.length > 0) {
       const volumes = after.map(({ volume }) => volume).join(', ');
-      return { kind: 'again', because: `${volumes} would still end with ${seen.id}.` };
+      return { kind: 'again', because: `${volumes} would still be deleted with ${seen.id}.` };
     }
   }
   await takeAddressBack(parts, call, seen);

@@ -50,13 +50,13 @@ export async function removeResource(
         const gone = await Promise.all((thing.endpoints ?? []).map((id) => removeEndpoint(ec2, id)));
         return !gone.includes(false) && (await removers[thing.kind](ec2, thing.id))
           ? { kind: 'done', value: undefined }
-          : { kind: 'not-yet', because: `${thing.id} is still ending` };
+          : { kind: 'not-yet', because: `${thing.id} is still being deleted` };
       } catch (error) {
         if (isNotFound(error)) return { kind: 'done', value: undefined };
         throw error;
       }
     },
-    { ...patience, deadlineMs, what: `the end of ${thing.kind} ${thing.id}`, signal },
+    { ...patience, deadlineMs, what: `the deletion of ${thing.kind} ${thing.id}`, signal },
   );
 }
 

@@ -50,5 +50,5 @@ export async function queryGuest<Answer>(session: SshSession, question: GuestQue
 }
 
 function lastLine(text: string): string {
-  return text.trim().split('\n').at(-1)?.slice(0, 300) || 'it said nothing';
+  return text.trim().split('\n').at(-1)?.slice(0, 300) || 'no output';
 }

@@ -56,6 +56,6 @@ async function limitOf(
   code: { readonly ServiceCode: string; readonly QuotaCode: string },
 ): Promise<Omit<Quota, 'used'>> {
   const { Quota } = await quotas.send(new GetServiceQuotaCommand(code));
-  if (Quota?.Value === undefined) throw new Error(`AWS names no limit ${code.QuotaCode}`);
+  if (Quota?.Value === undefined) throw new Error(`AWS reports no value for the quota ${code.QuotaCode}`);
   return { name: Quota.QuotaName ?? code.QuotaCode, limit: Quota.Value };
 }

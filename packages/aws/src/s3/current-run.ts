@@ -55,7 +55,9 @@ export class S3CurrentRun {
     if (noneSchema.safeParse(json).success) return { record: null, etag: stored.etag };
     const parsed = recordSchema.safeParse(json);
     if (parsed.success) return { record: parsed.data, etag: stored.etag };
-    throw new Error(`${this.#objects.name(name)} names no run: ${z.prettifyError(parsed.error)}`);
+    throw new Error(
+      `${this.#objects.name(name)} is not a valid run record: ${z.prettifyError(parsed.error)}`,
+    );
   }
 
   /** Records that there is no run. Overwritten instead of deleted, so that a stale reader's conditional write fails. */

@@ -32,7 +32,7 @@ export class S3Journal implements Journal {
     const names = await this.#objects.list(from === 0 ? '' : nameOf(from - 1), this.#longest - from);
     if (from + names.length > this.#longest)
       throw new Error(
-        `The journal ${this.#objects.name('')} has more than ${this.#longest} entries, which no run makes.`,
+        `The journal ${this.#objects.name('')} has more than ${this.#longest} entries, which is too many for a run.`,
       );
     names.forEach((name, index) => {
       if (name === nameOf(from + index)) return;

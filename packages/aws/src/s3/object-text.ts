@@ -15,5 +15,7 @@ export async function objectText(
   if (ContentLength <= longestObject * 1024 * 1024) return Body?.transformToString();
   // An unread body would keep its connection open.
   if (Body instanceof Readable) Body.destroy();
-  throw new Error(`${name} is longer than ${longestObject} MiB, so it is another object`);
+  throw new Error(
+    `${name} is longer than ${longestObject} MiB, which is too large for a Moult record or a Terraform state`,
+  );
 }

@@ -42,7 +42,7 @@ export class S3Pins implements Pins {
     try {
       raw = JSON.parse(body);
     } catch (cause) {
-      throw new Error(`${where} is not JSON, so ${instance} is not dialled.`, { cause });
+      throw new Error(`${where} is not JSON, so Moult does not connect to ${instance}.`, { cause });
     }
     const parsed = pinSchema.safeParse(raw);
     if (!parsed.success) throw new Error(`${where} holds no host keys: ${z.prettifyError(parsed.error)}`);

@@ -15,7 +15,7 @@ export async function removeObjects(
     );
     const [first] = Errors;
     if (first !== undefined)
-      throw new Error(`s3://${Bucket}/${first.Key ?? ''} stays: ${first.Message ?? ''}`);
+      throw new Error(`s3://${Bucket}/${first.Key ?? ''} was not deleted: ${first.Message ?? ''}`);
     removed += Objects.length;
   }
   return removed;

@@ -93,7 +93,9 @@ test('a machine that shows another host key is refused before any key is offered
 
 test('a host whose keys are unknown is not contacted', async () => {
   await using server = await startServer(answer);
-  await expect(connect({ ...server.target, hostKeys: [] })).rejects.toThrow('not known; it is not dialled');
+  await expect(connect({ ...server.target, hostKeys: [] })).rejects.toThrow(
+    'not known, so Moult does not connect to it',
+  );
   expect(server.logins()).toBe(0);
 });
 

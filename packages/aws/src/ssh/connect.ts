@@ -28,7 +28,10 @@ export async function connect(
   options: { readonly signal?: AbortSignal } = {},
 ): Promise<SshSession> {
   if (target.hostKeys.length === 0) {
-    throw new SshFailed('host-key', `The host keys of ${target.name} are not known; it is not dialled.`);
+    throw new SshFailed(
+      'host-key',
+      `The host keys of ${target.name} are not known, so Moult does not connect to it.`,
+    );
   }
   options.signal?.throwIfAborted();
   // Reject an unusable private key before connecting.
@@ -180,7 +183,7 @@ function configFor(target: SshTarget): ConnectConfig {
 
 function notAttempted({ name }: SshTarget, cause: unknown): SshFailed {
   const because = errorMessage(cause);
-  return new SshFailed('unreachable', `${name} cannot be dialled: ${because}.`, {
+  return new SshFailed('unreachable', `Cannot connect to ${name}: ${because}.`, {
     cause,
     repeating: 'is-useless',
   });
@@ -221,7 +224,7 @@ function refusalOf(
   { level, message }: Error & { level?: string },
 ): string | undefined {
   if (level === 'agent' && auth.kind === 'agent')
-    return `refuses the login: the SSH agent cannot be asked: ${message}`;
+    return `refuses the login: the SSH agent is unreachable: ${message}`;
   if (level === 'client-authentication' || level === 'agent')
     return `refuses the login: the key is not among the authorized keys of ${user}`;
   // OpenSSH reports "too many authentication failures" and disconnects; other servers just disconnect. Only a timeout has its own level.

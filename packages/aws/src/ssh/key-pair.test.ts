@@ -13,7 +13,9 @@ test('a pair that is one byte short is generated again', () => {
 });
 
 test('the number of attempts is limited', () => {
-  expect(() => newLoginKey('operator', () => pair(50))).toThrow('No usable key pair came of 20 draws');
+  expect(() => newLoginKey('operator', () => pair(50))).toThrow(
+    'No usable key pair was generated in 20 attempts',
+  );
 });
 
 test('four hundred pairs are all of the right length', () => {

@@ -23,7 +23,7 @@ export function newLoginKey(comment: string, draw: typeof drawPair = drawPair): 
       return { privateKey, publicKey };
     }
   }
-  throw new Error(`No usable key pair came of ${String(draws)} draws.`);
+  throw new Error(`No usable key pair was generated in ${String(draws)} attempts.`);
 }
 
 function drawPair(comment: string): { readonly private: string; readonly public: string } {

@@ -32,7 +32,7 @@ async function agentKeys(socket: string): Promise<readonly string[]> {
     const timer = setTimeout(() => give(`the SSH agent at ${socket} does not answer`), agentMs);
     agentOffering(socket, undefined).getIdentities((error, keys) => {
       clearTimeout(timer);
-      if (error) give(`the SSH agent at ${socket} cannot be asked: ${error.message}`);
+      if (error) give(`the SSH agent at ${socket} is unreachable: ${error.message}`);
       else resolve((keys ?? []).flatMap((key) => readable(key)));
     });
   });

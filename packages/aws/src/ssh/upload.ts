@@ -25,10 +25,7 @@ export async function upload(
   if (!file.path.startsWith('/'))
     throw new UploadFailed(file.path, `${file.path}: the path must be absolute.`);
   if (file.content.length > uploadLimitBytes) {
-    throw new UploadFailed(
-      file.path,
-      `${file.path}: ${file.content.length} bytes are more than an upload may have.`,
-    );
+    throw new UploadFailed(file.path, `${file.path}: ${file.content.length} bytes exceed the upload limit.`);
   }
   const [path, owner] = [quoted(file.path), quoted(file.owner ?? 'root:root')];
   const script = [
@@ -44,7 +41,7 @@ export async function upload(
   const outcome = await session.exec(`sudo -n sh -c ${quoted(script)}`, { ...options, input: file.content });
   if (outcome.ended.kind === 'exited' && outcome.ended.code === 0) return;
   const said = outcome.stderr.trim() || outcome.ended.kind;
-  throw new UploadFailed(file.path, `${file.path} could not be placed on ${session.target.name}: ${said}`);
+  throw new UploadFailed(file.path, `${file.path} could not be uploaded to ${session.target.name}: ${said}`);
 }
 
 /** Quotes a word for a POSIX shell. */

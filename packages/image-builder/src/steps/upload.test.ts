@@ -25,7 +25,7 @@ function machine(fails?: string): { readonly machine: Machine; readonly placed: 
       place: (files) => {
         if (files.some(({ path }) => path === fails)) {
           return Promise.reject(
-            new UploadFailed(fails ?? '', `${fails ?? ''} could not be placed on i-1: disk full`),
+            new UploadFailed(fails ?? '', `${fails ?? ''} could not be uploaded to i-1: disk full`),
           );
         }
         placed.push(...files);
@@ -92,6 +92,6 @@ test("a failed upload is reported with its field and the machine's error", async
   await expect(uploaded(machine('/etc/b.conf').machine, 'root:root')).rejects.toMatchObject({
     name: 'BuildRefused',
     kind: 'provisioning',
-    message: 'image.ts of demo v1: files[1]: /etc/b.conf could not be placed on i-1: disk full.',
+    message: 'image.ts of demo v1: files[1]: /etc/b.conf could not be uploaded to i-1: disk full.',
   });
 });

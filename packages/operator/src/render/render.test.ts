@@ -127,9 +127,7 @@ describe('the end of a run', () => {
       'also: npx nx run infra-v2:resume -- --because "…"',
       'also: npx nx run infra-v2:abort -- --because "…"',
     ]);
-    expect(lines).toContain(
-      '  rollback: to end the run here and go back to the previous image by a new plan',
-    );
+    expect(lines).toContain('  rollback: to end the run here and roll back to the previous image');
   });
 
   test.each<[RunEnd, number]>([

@@ -49,5 +49,5 @@ test('a status warns of credentials that end, also where there is no cluster', a
   const elsewhere = { ...session, config: { ...session.config, environment: 'new' } };
   expect(await status(elsewhere, () => undefined)).toBe(0);
   expect(said.slice(0, -1)).toEqual(['no run is on record here', 'there is no cluster in new']);
-  expect(said.at(-1)).toMatch(/^warning: The AWS credentials end in (29|30) min/);
+  expect(said.at(-1)).toMatch(/^warning: The AWS credentials expire in (29|30) min/);
 });

@@ -32,10 +32,10 @@ export function decideStep(situation: Situation, { subject, step }: Active, watc
 }
 
 /** An observation taken before a call cannot confirm the call's result, even if it looks like success. */
-const tooEarly: Verdict = notYet('a-later-look', 'it was called just now');
+const tooEarly: Verdict = notYet('a-later-look', 'waiting for an observation after the call');
 
 /** If an observation did not cover a node's instances, their absence does not prove that none can write. */
-const notShown: Verdict = notYet('a-later-look', 'this look was not about it');
+const notShown: Verdict = notYet('a-later-look', 'waiting for an observation that covers this node');
 
 interface Underway {
   readonly step: BoundStep;
@@ -132,7 +132,7 @@ export function goBack(
   const { maxAttempts } = situation.plan.settings;
   if (attempt - (before.forgiven[verdict.from] ?? 0) <= maxAttempts)
     return { kind: 'reopen', subject: owner, step: verdict.from, attempt, because: verdict.says };
-  const because = `${verdict.from} was taken ${String(maxAttempts)} times: ${verdict.says}`;
+  const because = `${verdict.from} was attempted ${String(maxAttempts)} times: ${verdict.says}`;
   return {
     kind: 'halt',
     halt: haltFor(situation, { subject, step: verdict.from, because, evidence: [verdict] }),

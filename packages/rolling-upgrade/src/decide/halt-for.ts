@@ -41,12 +41,12 @@ function whatIsNext(situation: Situation, { subject, step }: Stuck): readonly Ne
   };
   const rollback: NextCommand = {
     command: 'rollback',
-    when: 'to end the run here and go back to the previous image by a new plan',
+    when: 'to end the run here and roll back to the previous image',
   };
   if (stage === 'before') return [resume, abort];
   // The node is already on its old root volume, so it needs no rollback plan.
   if (stage === 'proven' && root?.course === 'back')
-    return [{ ...resume, when: `once the cause is fixed: ${subject} gets the new root once more` }, abort];
+    return [{ ...resume, when: `once the cause is fixed: ${subject} gets the new root volume again` }, abort];
   const isCanary = plan.moves.some((move) => move.canary && move.node === subject);
   // Resuming with a bad image would halt again, so suggest a rollback first. That does not apply to a rollback or a new cluster.
   const isOnTrial = isCanary && trialSteps.has(step) && plan.forms === 'no' && plan.intent === 'upgrade';
@@ -58,7 +58,7 @@ function abortWithout(node: string): NextCommand {
   const undo = 'sudo /usr/lib/moult/convert-data undo';
   return {
     command: 'abort',
-    when: `if ${node} cannot come back: first type ${undo} on another node, which goes on with the data from before`,
+    when: `if ${node} cannot come back: first run ${undo} on another node, which continues with the unconverted data`,
   };
 }
 

@@ -51,7 +51,7 @@ test('a replaced node whose old instance cannot be terminated is not reported as
 
 test('a halt at the end of a run reports a node that is still down', async () => {
   const at = await atStep('prove');
-  expect(whatIsSafe(at, 'cluster.closing')).toEqual(['kv-1 is in hand and a healthy voter.']);
+  expect(whatIsSafe(at, 'cluster.closing')).toEqual(['kv-1 is in progress and is a healthy voter.']);
   const seen = structuredClone(at.observation) as Writable<Observation>;
   silence(seen, 'kv-1');
   expect(whatIsSafe({ ...at, observation: seen }, 'cluster.closing')).toEqual([

@@ -19,10 +19,10 @@ function ofData(situation: Situation): readonly string[] {
   if (half === null) return [];
   return [
     half === opening
-      ? 'The members go back to the data from before the conversion one after the other; what was written since stays on their volumes.'
+      ? 'The members return to the unconverted data one at a time; later writes stay on their volumes.'
       : hasPassed(situation.progress, half, 'convert-data')
-        ? 'One member has the converted data; the others keep the data from before until they have a copy.'
-        : 'The member that converts its data goes back to it by itself if it fails; nothing is written until it is done.',
+        ? 'One member has the converted data; the others keep the old data until they have a copy.'
+        : 'If the conversion fails, the member reverts its data automatically; writes are unavailable until it is done.',
   ];
 }
 
@@ -42,7 +42,7 @@ function ofNodes(situation: Situation, subject: Subject): readonly string[] {
   const others = plan.forms === 'yes' ? [] : nodesOut(situation).filter((name) => name !== subject);
   const outToo = others.map((name) =>
     isHealthyVoter(observation, name, plan.settings.freshMs)
-      ? `${name} is in hand and ${healthyMember(plan.service)}.`
+      ? `${name} is in progress and is ${healthyMember(plan.service)}.`
       : `${name} is out, and is kept as it is.`,
   );
   if (node === undefined || move === undefined) return outToo.length === 0 ? ['No node is out.'] : outToo;
@@ -62,7 +62,7 @@ function ofNode(situation: Situation, node: NodeSpec, move: Move): readonly stri
   switch (subjectOf(progress, name).stage) {
     case 'before':
       return move.change === 'join'
-        ? [`${name} is no member yet; its volume is ${volume}.`]
+        ? [`${name} is not a member yet; its volume is ${volume}.`]
         : [`${name} was not taken down.`, `Its data is on ${volume}.`];
     case 'proven':
       return [
@@ -74,7 +74,7 @@ function ofNode(situation: Situation, node: NodeSpec, move: Move): readonly stri
       ];
     case 'out':
       if (isHealthy)
-        return [`${name} is in hand and ${healthy}; no other node is touched before it is done.`];
+        return [`${name} is in progress and is ${healthy}; no other node is touched before it is done.`];
       return [
         `${name} is out; no other node is touched until it is back.`,
         `Its data is on ${volume}.`,
@@ -95,7 +95,7 @@ function instancesOf(situation: Situation, move: Move): readonly string[] {
   return [
     ...lingering(here).map(({ id }) =>
       loose.has(id)
-        ? `Its old instance ${id} may still write; nothing else gets the data before it cannot.`
+        ? `Its old instance ${id} may still write; the data volume does not move until that has stopped.`
         : `Its old instance ${id}, unable to write, is kept.`,
     ),
     ...(replacement === null ? [] : [`Its replacement is ${replacement}.`]),
@@ -118,6 +118,6 @@ function oldRootOf({ progress, observation }: Situation, { node, from }: Move): 
   return [
     ...(isInUse ? [`It has its old root volume ${old}.`] : []),
     ...(isThere && !isInUse ? [`Its old root volume ${old} is kept.`] : []),
-    ...(snapshot === null ? [] : [`The snapshot ${snapshot} is of that root.`]),
+    ...(snapshot === null ? [] : [`The snapshot ${snapshot} is a copy of that root volume.`]),
   ];
 }

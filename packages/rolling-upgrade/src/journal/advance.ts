@@ -16,7 +16,7 @@ type Transition<Kind extends Fact['kind']> = (
 const transitions: { readonly [Kind in Fact['kind']]: Transition<Kind> } = {
   'plan-accepted': (progress, { plan }, entry) => {
     // Only the exact plan that was approved may run, even if the journal was edited manually.
-    if (!isSealed(plan)) throw new IllegalFact(entry, 'the plan is not the one its hash was made of');
+    if (!isSealed(plan)) throw new IllegalFact(entry, 'the plan does not match its hash');
     return { ...progress, plan, acceptedAt: entry.at };
   },
   'runner-attached': (progress, { epoch }, entry) => {

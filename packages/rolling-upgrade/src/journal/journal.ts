@@ -27,5 +27,5 @@ export function parseEntry(text: string): Entry {
   }
   const parsed = entrySchema.safeParse(raw);
   if (parsed.success) return parsed.data;
-  throw new UnreadableDocument('journal', `A journal entry is wrong: ${z.prettifyError(parsed.error)}`);
+  throw new UnreadableDocument('journal', `A journal entry is invalid: ${z.prettifyError(parsed.error)}`);
 }

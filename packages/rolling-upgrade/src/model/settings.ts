@@ -112,7 +112,7 @@ const d = defaultSettings;
 export const settingsSchema: z.ZodType<Settings> = z
   .strictObject({
     maxUnavailable: z.int().positive().default(d.maxUnavailable),
-    passes: z.int().min(2, 'one pass is no proof').max(100).default(d.passes),
+    passes: z.int().min(2, 'must be at least 2').max(100).default(d.passes),
     bakeMs: ms.default(d.bakeMs),
     canaryBakeMs: ms.default(d.canaryBakeMs),
     pollMs: ms.default(d.pollMs),

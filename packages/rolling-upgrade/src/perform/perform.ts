@@ -11,7 +11,7 @@ type Send<Kind extends Effect['kind']> = (
 
 const noRoots: Promise<Outcome> = Promise.resolve({
   kind: 'refused',
-  because: 'this program has no port for root volumes',
+  because: 'this program cannot replace root volumes',
 });
 
 const noConversion: Promise<Outcome> = Promise.resolve({

@@ -32,11 +32,11 @@ export function parsePlan(text: string): Plan {
   }
   const parsed = planSchema.safeParse(raw);
   if (!parsed.success)
-    throw new UnreadableDocument('plan', `The plan is wrong: ${z.prettifyError(parsed.error)}`);
+    throw new UnreadableDocument('plan', `The plan is invalid: ${z.prettifyError(parsed.error)}`);
   if (!isSealed(parsed.data)) {
     throw new UnreadableDocument(
       'plan',
-      'The plan was changed after it was made: its content does not match its hash.',
+      'The plan was modified after it was created: its content does not match its hash.',
     );
   }
   return parsed.data;

@@ -126,7 +126,7 @@ describe('a plan', () => {
 describe('a plan is refused', () => {
   test('when the count is even', async () => {
     expect(await refusals({ nodes: 4 })).toEqual([
-      '4 nodes survive no more losses (1) than 3: choose an odd count.',
+      '4 nodes tolerate no more failures (1) than 3: choose an odd count.',
     ]);
   });
 
@@ -149,7 +149,7 @@ describe('a plan is refused', () => {
   test('when the bake time is shorter than two election timeouts', async () => {
     const settings = { ...defaultSettings, bakeMs: 1_999 };
     expect(await refusals({ release: { settings } })).toEqual([
-      'bakeMs 1999 is shorter than two election timeouts (2000 ms): a lost election would go unseen.',
+      'bakeMs 1999 is shorter than two election timeouts (2000 ms): a lost election would go unnoticed.',
     ]);
   });
 
@@ -172,7 +172,7 @@ describe('a plan is refused', () => {
       if (member !== undefined) member.answer = { kind: 'silent', because, heard: 'no-rights' };
     };
     expect(await refusals({ change })).toEqual([
-      `kv-2 answer, but do not report their health (${because}): a token or a login is missing, and no node is replaced because of that.`,
+      `kv-2 answer, but do not report their health (${because}): a token or password is missing, and replacing nodes would not fix that.`,
     ]);
   });
 
@@ -192,7 +192,7 @@ describe('a plan is refused', () => {
     const change = (seen: Writable<Observation>): void =>
       ['kv-1', 'kv-2'].forEach((node) => silence(seen, node));
     expect(await refusals({ change })).toEqual([
-      '2 members are not healthy (kv-1: connection refused; kv-2: connection refused); this cluster survives 1.',
+      '2 members are not healthy (kv-1: connection refused; kv-2: connection refused); this cluster tolerates 1.',
     ]);
   });
 
@@ -254,13 +254,13 @@ describe('a plan is refused', () => {
     const scenario = new Scenario({ seed: 1, nodes: 5 });
     const nodes = scenario.release('2').nodes.slice(0, 3);
     expect(await refusals({ nodes: 5, release: { nodes } })).toEqual([
-      'kv-4, kv-5 would have to leave the cluster; removing members is not done by a roll.',
+      'kv-4, kv-5 would have to leave the cluster; a rolling upgrade never removes members.',
     ]);
   });
 
   test('when create finds a cluster, or data without one', async () => {
     expect(await refusals({ intent: 'create' })).toEqual([
-      'Members kv-1, kv-2, kv-3 answer already: create is for an empty place.',
+      'Members kv-1, kv-2, kv-3 are already running: create is only for a new cluster.',
     ]);
     const change = (seen: Writable<Observation>): void =>
       seen.cloud.volumes.slice(0, 1).forEach((one) => (one.history = 'initialised'));

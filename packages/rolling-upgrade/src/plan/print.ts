@@ -40,6 +40,6 @@ function conversionLines({ conversion, service, serviceVersion }: Plan): readonl
   return [
     way === 'forth'
       ? `then the data is converted: ${service.name} ${from} → ${serviceVersion}`
-      : `first the members take up the data from before the conversion to ${from}`,
+      : `first the members return to the data from before the conversion to ${from}`,
   ];
 }

@@ -80,11 +80,11 @@ type Sentence<Kind extends Refusal['kind']> = (refusal: Extract<Refusal, { reado
 const sentences: { readonly [Kind in Refusal['kind']]: Sentence<Kind> } = {
   'unhealthy-beyond-tolerance': ({ unhealthy, tolerance, because = {} }) => {
     const each = unhealthy.map((node) => [node, because[node]].filter((one) => one !== undefined).join(': '));
-    return `${String(unhealthy.length)} members are not healthy (${each.join('; ')}); this cluster survives ${String(tolerance)}.`;
+    return `${String(unhealthy.length)} members are not healthy (${each.join('; ')}); this cluster tolerates ${String(tolerance)}.`;
   },
   'disk-full': ({ node, freeBytes }) => describeDisk({ node, disk: 'data', state: 'full', freeBytes }),
   'not-let-in': ({ members }) =>
-    `${members.map(({ node }) => node).join(', ')} answer, but do not report their health (${[...new Set(members.map(({ because }) => because))].join('; ')}): a token or a login is missing, and no node is replaced because of that.`,
+    `${members.map(({ node }) => node).join(', ')} answer, but do not report their health (${[...new Set(members.map(({ because }) => because))].join('; ')}): a token or password is missing, and replacing nodes would not fix that.`,
   'zone-lost': (refusal) =>
     `${refusal.unhealthy.join(' and ')} are both unhealthy in zone ${refusal.zone}: the zone may be lost, and new instances would go into it.`,
   'version-path': (refusal) =>
@@ -92,7 +92,7 @@ const sentences: { readonly [Kind in Refusal['kind']]: Sentence<Kind> } = {
   'no-way-back': (refusal) =>
     `Going back from ${refusal.from} to ${refusal.to} is not possible: ${refusal.because}.`,
   'even-count': (refusal) =>
-    `${String(refusal.count)} nodes survive no more losses (${String(refusal.tolerance)}) than ${String(refusal.count - 1)}: choose an odd count.`,
+    `${String(refusal.count)} nodes tolerate no more failures (${String(refusal.tolerance)}) than ${String(refusal.count - 1)}: choose an odd count.`,
   'too-many-at-once': ({ asked, allowed, strategy }) =>
     strategy === undefined
       ? `maxUnavailable ${String(asked)} is refused for a quorum service: at most ${String(allowed)} node may be out.`
@@ -105,7 +105,7 @@ const sentences: { readonly [Kind in Refusal['kind']]: Sentence<Kind> } = {
     `${refusal.setting.node}: ${refusal.setting.setting} = ${refusal.setting.value} is unsafe: ${refusal.setting.because}.`,
   'bake-too-short': (refusal) =>
     refusal.service === undefined
-      ? `bakeMs ${String(refusal.bakeMs)} is shorter than two election timeouts (${String(refusal.neededMs)} ms): a lost election would go unseen.`
+      ? `bakeMs ${String(refusal.bakeMs)} is shorter than two election timeouts (${String(refusal.neededMs)} ms): a lost election would go unnoticed.`
       : `bakeMs ${String(refusal.bakeMs)} is too short: ${refusal.service} needs ${String(refusal.neededMs)} ms to show whether a node has caught up.`,
   'volume-in-other-zone': (refusal) =>
     `${refusal.node} belongs in zone ${refusal.zone}, its volume is in ${refusal.volumeZone}.`,
@@ -115,10 +115,10 @@ const sentences: { readonly [Kind in Refusal['kind']]: Sentence<Kind> } = {
     `${nodes.join(', ')} cannot be rebuilt: ${String(healthy)} other members are healthy, and a quorum needs ${String(needed)}.`,
   'other-node-out': ({ nodes }) => `No healthy node is taken down while ${nodes.join(', ')} is out.`,
   'would-remove-members': (refusal) =>
-    `${refusal.nodes.join(', ')} would have to leave the cluster; removing members is not done by a roll.`,
+    `${refusal.nodes.join(', ')} would have to leave the cluster; a rolling upgrade never removes members.`,
   'root-not-replaceable': ({ node, because }) => `The root volume of ${node} cannot be replaced: ${because}.`,
   'cluster-exists': (refusal) =>
-    `Members ${refusal.members.join(', ')} answer already: create is for an empty place.`,
+    `Members ${refusal.members.join(', ')} are already running: create is only for a new cluster.`,
   'data-without-cluster': (refusal) =>
     `No member answers, although the volumes of ${refusal.nodes.join(', ')} hold data: check that the machines are reachable and the service runs.`,
 };

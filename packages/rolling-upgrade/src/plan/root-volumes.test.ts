@@ -62,7 +62,7 @@ describe('replacing root volumes is refused', () => {
     [
       'where a node has no instance',
       (seen) => seen.cloud.volumes.forEach((one) => (one.attachment = { kind: 'free' })),
-      'no instance has its data volume vol-1, and this strategy starts none',
+      'no instance has its data volume vol-1, and this strategy cannot launch one',
     ],
   ])('%s', async (_, change, because) => {
     expect(await refused(change)).toContain(because);
@@ -79,7 +79,7 @@ describe('a node’s image', () => {
     expect(stale).toMatchObject({ kind: 'planned', plan: { moves: [{ was: { image: 'ami-1' } }, {}, {}] } });
   });
 
-  test('is its own member, and not one that came up beside its data', async () => {
+  test('does not make an empty member count as the original one', async () => {
     const roots = [{ node: 'kv-1', volume: 'vol-root-of-i-001', image: 'ami-1', member: 'the-first' }];
     const wasOf = async (change?: (seen: Seen) => void): Promise<string | undefined> => {
       const answer = await planned(change, { roots });

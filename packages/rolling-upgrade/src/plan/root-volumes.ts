@@ -110,9 +110,9 @@ function obstacle(
 ): string | null {
   const { spec, instance, surplus, health, member } = state;
   if (instance === null)
-    return `no instance has its data volume ${spec.volume}, and this strategy starts none`;
+    return `no instance has its data volume ${spec.volume}, and this strategy cannot launch one`;
   if (surplus.length > 0)
-    return `it has ${String(surplus.length + 1)} instances, and this strategy ends none`;
+    return `it has ${String(surplus.length + 1)} instances, and this strategy cannot terminate one`;
   if (instance.state !== 'running') return `${instance.id} is ${instance.state}, and must run`;
   if (state.root === undefined) return `the root volume of ${instance.id} was not seen`;
   if (needsId && health === 'healthy' && member === null)

@@ -6,7 +6,7 @@ import { planUpgrade } from './plan-upgrade.js';
 import { warningsOf } from './warnings.js';
 
 const protectionAdvice =
-  'a roll would halt at it. Switch the protection off first, and on again for the machine that replaces it.';
+  'an upgrade would halt there. Switch the protection off first, and on again for the machine that replaces it.';
 
 test('a plan warns of termination protection and of nearly full disks', async () => {
   const scenario = new Scenario({ seed: 1, nodes: 3 });
@@ -109,13 +109,13 @@ test('a plan warns of stop protection and of settings that the replacement will 
   expect(warningsOf({ cloud, guests })).toEqual([]);
 });
 
-const credentialsAdvice = 'renew them before a roll, which takes up to an hour.';
+const credentialsAdvice = 'renew them before an upgrade, which takes up to an hour.';
 
 test.each([
   ['never', []],
   [61, []],
-  [59, [`The AWS credentials end in 59 min: ${credentialsAdvice}`]],
-  [0, [`The AWS credentials have ended: ${credentialsAdvice}`]],
+  [59, [`The AWS credentials expire in 59 min: ${credentialsAdvice}`]],
+  [0, [`The AWS credentials have expired: ${credentialsAdvice}`]],
 ] as const)('credentials that expire in %s minutes', async (minutes, warnings) => {
   const { at, cloud, guests } = await new Scenario({ seed: 1, nodes: 3 }).observe();
   const credentialsEnd = minutes === 'never' ? minutes : at + minutes * 60_000;

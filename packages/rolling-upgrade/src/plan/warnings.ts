@@ -56,8 +56,8 @@ export function warningsOf(
 /** Warns if the credentials expire before an upgrade would usually finish. Pure. */
 export function credentialsWarnings(end: Instant | 'never', now: Instant): readonly string[] {
   if (end === 'never' || end - now >= rollMs) return [];
-  const left = end <= now ? 'have ended' : `end in ${String(Math.floor((end - now) / 60_000))} min`;
-  return [`The AWS credentials ${left}: renew them before a roll, which takes up to an hour.`];
+  const left = end <= now ? 'have expired' : `expire in ${String(Math.floor((end - now) / 60_000))} min`;
+  return [`The AWS credentials ${left}: renew them before an upgrade, which takes up to an hour.`];
 }
 
 /** Stop protection is listed first, because the strategy `replace` runs into it before the node is down. */
@@ -68,7 +68,7 @@ function protectionWarnings({ id, node, protection, stopProtection }: InstanceSe
   ];
   return kinds.map(
     (kind) =>
-      `${id} of ${node} is protected against ${kind}: a roll would halt at it. Switch the protection off first, and on again for the machine that replaces it.`,
+      `${id} of ${node} is protected against ${kind}: an upgrade would halt there. Switch the protection off first, and on again for the machine that replaces it.`,
   );
 }
 

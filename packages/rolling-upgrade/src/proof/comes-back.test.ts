@@ -24,7 +24,7 @@ describe('a cluster without instances', () => {
     expect(service.upVoters()).toHaveLength(3);
   });
 
-  test('a node whose machine lives is left alone', async () => {
+  test('a node whose instance is running is left alone', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     const { cloud } = scenario.world;
     const [first, ...others] = cloud.machines.values();

@@ -39,7 +39,7 @@ for (const strategy of strategyNames) {
   });
 }
 
-test('a leader that cannot be relieved is not stopped while others can go before it', async () => {
+test('a leader that cannot transfer leadership is not stopped while other nodes remain', async () => {
   const { plan, progress, observation } = await atStep('take-down', { rules });
   const seen = structuredClone(observation) as Writable<typeof observation>;
   for (const { name } of plan.nodes) says(seen, name, (answer) => (answer.leader = 'kv-1'));

@@ -57,7 +57,7 @@ describe.each(['swap', 'replace', 'replace-root-volume'] as const)('%s', (strate
   );
 });
 
-test('where no machine can be had for it, the run can be aborted once another member goes on', async () => {
+test('if no instance can be launched for it, the run can be aborted once another member leads', async () => {
   const scenario = scenarioHere();
   const ends = endConverting(scenario, 'at work');
   const end = await scenario.runOnce(await planned(scenario), scenario.hands(), (event) => {
@@ -118,7 +118,7 @@ test.each([
   ['terminate', 'while it goes back'],
   ['stop-instance', 'before its turn'],
 ] as const)(
-  'on the way back, a standby whose machine is lost (%s) %s does not hold up the other one',
+  'in a rollback, a standby whose instance is lost (%s) %s does not delay the other one',
   async (kind, when) => {
     const scenario = impatient();
     expect(await scenario.runToEnd(await planned(scenario))).toMatchObject({ outcome: 'done' });

@@ -131,7 +131,7 @@ describe('while the volume and address move', () => {
     });
     expect(decision).toMatchObject({
       kind: 'halt',
-      halt: { because: 'the volume says it belongs to kv-2 of sim/kv' },
+      halt: { because: 'the volume belongs to kv-2 of sim/kv' },
     });
   });
 

@@ -127,7 +127,7 @@ describe('a root volume is replaced', () => {
       kind: 'halted',
       halt: { subject: 'kv-1', step: 'replace-root', next: [{ command: 'resume' }, {}, {}] },
     });
-    expect(safeIn(end)).toContain('The snapshot snap-root-1 is of that root.');
+    expect(safeIn(end)).toContain('The snapshot snap-root-1 is a copy of that root volume.');
     await scenario.ask('resume', 'the volumes can be attached again');
     expect(await scenario.runOnce(null)).toMatchObject(wentBack(/without a root/));
     expect(rootOf(scenario)).toMatchObject({ image: 'ami-1', files: ['made-by-hand'] });

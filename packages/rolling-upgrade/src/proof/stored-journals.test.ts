@@ -44,7 +44,7 @@ test.each(stored)('a run stored by a published engine resumes: %s', async (name,
   expect(aftermath(scenario.world, first.fact.plan)).toEqual([]);
 });
 
-test('plans that a released engine stored are read to the letter', () => {
+test('plans stored by a published engine are parsed unchanged', () => {
   for (const [name] of stored) {
     const [line = ''] = readFileSync(join(folder, `${name}.jsonl`), 'utf8').split('\n');
     const { plan } = (JSON.parse(line) as { readonly fact: { readonly plan: Plan } }).fact;

@@ -33,7 +33,7 @@ describe('a run', () => {
     expect([...scenario.world.effects]).toEqual([]);
   });
 
-  test('looks once more between the intention to take a node down and the call', async () => {
+  test('observes again between the intention to take a node down and the call', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 5 });
     const plan = await scenario.mustPlan('upgrade', '2');
     const { world } = scenario;

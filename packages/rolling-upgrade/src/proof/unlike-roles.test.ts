@@ -6,7 +6,7 @@ import { Scenario, simRules } from '../simulator/index.js';
 import { atStep, says, type Writable } from '../test-support/at-step.js';
 import { wrongAfter } from '../test-support/story.js';
 
-test('leadership is handed only to a member that the service would let lead', async () => {
+test('leadership is transferred only to an eligible member', async () => {
   const { plan, progress, observation } = await atStep('take-down');
   const [first, second] = ['kv-1', 'kv-2'];
   const move = plan.moves.find(({ place }) => place === 'leader');

@@ -11,7 +11,7 @@ version=$2
 order=\${3:-$act $version}
 program=/usr/lib/moult/convert-data
 unit=moult-data-$act
-[ -x "$program" ] || answer refused 'the image of this machine has one version only, and converts no data'
+[ -x "$program" ] || answer refused 'the image of this machine has only one version, so it cannot convert data'
 # While a machine boots, its data seems to be that of a new node.
 mountpoint -q "$data" || answer again 'the data volume is not mounted yet'
 # What it did for an earlier order, which nobody came back for, is no answer to this one.
@@ -47,7 +47,7 @@ while [ $tries -lt 40 ]; do
     [ "$(systemctl is-system-running)" != stopping ] || answer again 'the machine is shutting down'
     because=$(says 3)
     systemctl reset-failed "$unit.service"
-    answer refused "\${because:-$unit failed, and says no reason}"
+    answer refused "\${because:-$unit failed without a message}"
     ;;
   esac
   sleep 0.1

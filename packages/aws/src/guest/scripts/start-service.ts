@@ -16,9 +16,9 @@ imds_login
 [ -n "$imds_token" ] || answer again 'the metadata service does not answer'
 initialise=$(imds tags/instance/moult:initialise || :)
 if [ "$mode" = form ]; then
-  [ -n "$initialise" ] || answer again 'the tag that allows founding a cluster has not reached the machine yet'
+  [ -n "$initialise" ] || answer again 'the tag that allows bootstrapping a cluster has not reached the machine yet'
 else
-  [ -z "$initialise" ] || answer again 'the tag that allows founding a cluster has not left the machine yet'
+  [ -z "$initialise" ] || answer again 'the tag that allows bootstrapping a cluster has not left the machine yet'
 fi
 # A volume that was enlarged while its node had no instance may be too full for the service to start.
 resize2fs "$(findmnt -no SOURCE --mountpoint "$data")" </dev/null >/dev/null 2>&1 || :

@@ -38,7 +38,7 @@ async function cautions(expiration: () => Date): Promise<readonly string[]> {
 
 test('a plan warns of credentials that end, and not of those that their source renews', async () => {
   const end = new Date(Date.now() + 30 * minute);
-  expect(await cautions(() => end)).toEqual([expect.stringContaining('The AWS credentials end in')]);
+  expect(await cautions(() => end)).toEqual([expect.stringContaining('The AWS credentials expire in')]);
   let renewed = end.getTime();
   expect(await cautions(() => new Date((renewed += minute)))).toEqual([]);
 });

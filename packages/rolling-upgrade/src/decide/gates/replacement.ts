@@ -65,7 +65,7 @@ export function identityMatches(here: NodeSite): Verdict {
   if (volume === undefined || volume.kind === 'unmounted') return notYet(on, 'the volume is not mounted yet');
   const { cluster, node, data } = volume;
   if (cluster !== here.plan.cluster || node !== here.node.name)
-    return no(on, `the volume says it belongs to ${node} of ${cluster}`, { cluster, node });
+    return no(on, `the volume belongs to ${node} of ${cluster}`, { cluster, node });
   // An image may mount the volume itself. The mount step still has to run, because it fixes the ownership of the data.
   return data === 'of-another-user'
     ? notYet(on, `the data of ${node} belongs to another user of the machine`)

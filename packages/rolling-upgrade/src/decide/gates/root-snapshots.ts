@@ -19,7 +19,7 @@ export function dataSnapshotTaken(here: NodeSite): Verdict {
 export function rootSnapshotTaken(here: NodeSite): Verdict {
   const root = rootProgress(here);
   if (root === undefined && rootVolume(here) === null)
-    return holds('root-snapshot', 'it has no root to keep');
+    return holds('root-snapshot', 'it has no root volume to snapshot');
   return taken(here, { id: root?.snapshot ?? null, seen: rootSnapshots(here), step: 'snapshot-root' });
 }
 
@@ -34,7 +34,7 @@ export function rootSnapshotComplete(
     const on = 'root-snapshot-complete';
     const root = rootProgress(here);
     if (root === undefined || root.old === null || root.old === rootVolume(here))
-      return holds(on, 'no root volume goes');
+      return holds(on, 'no root volume is deleted');
     const { old, snapshot } = root;
     const state = rootSnapshots(here).find(({ id }) => id === snapshot)?.state ?? 'not visible';
     if (state === 'completed') return holds(on, `${snapshot ?? ''} holds ${old}`);

@@ -28,7 +28,7 @@ import { volumeOf } from './volume.js';
 export function rootReplaceable(here: NodeSite): Verdict {
   const on = 'root-replaceable';
   const { node, move } = here;
-  if (here.observation.cloud.roots === undefined) return no(on, 'this program has no port for root volumes');
+  if (here.observation.cloud.roots === undefined) return no(on, 'this program cannot replace root volumes');
   const at = dataVolumeHere(here);
   if (at.kind !== 'holds') return at;
   const guest = rootGuest(here);
@@ -223,8 +223,8 @@ export function newRootKept(here: NodeSite): Verdict {
   const { course = 'forth', because = '' } = rootProgress(here) ?? {};
   if (course === 'forth') return holds(on, 'no other root volume is left');
   // For an abort, a completed rollback is enough.
-  if (here.progress.phase.kind === 'aborting') return holds(on, 'it went back to the root that it had');
+  if (here.progress.phase.kind === 'aborting') return holds(on, 'it was rolled back to its old root volume');
   return course === 'anew'
-    ? reopen(on, 'save-snapshot', 'the run was resumed: the node gets the new root once more')
-    : no(on, `${here.node.name} went back to the root that it had: ${because}`);
+    ? reopen(on, 'save-snapshot', 'the run was resumed: the node gets the new root volume again')
+    : no(on, `${here.node.name} was rolled back to its old root volume: ${because}`);
 }

@@ -20,7 +20,7 @@ export function settingsSafe({ observation, plan }: Situation): Verdict {
 export function credentialsLast({ observation, plan }: Situation): Verdict {
   const on = 'credentials-last';
   const { credentialsEnd } = observation.cloud;
-  if (credentialsEnd === 'never') return holds(on, 'no end of them is known');
+  if (credentialsEnd === 'never') return holds(on, 'no expiry is known');
   const leftMs = credentialsEnd - observation.at;
   const neededMs = Math.max(...Object.values(plan.settings.deadlinesMs));
   // Round to minutes, because a message that changes with every observation would be printed every time.
@@ -53,7 +53,7 @@ export function snapshotInspected(here: NodeSite): Verdict {
   if (result['inspected'] === 'yes')
     return holds(on, `saved and inspected at index ${String(result['index'] ?? '?')}`);
   if (plan.service.snapshot === 'volume' && result['index'] !== undefined)
-    return holds(on, `${markerText(here, String(result['index']))}; the copy is that of the volume`);
+    return holds(on, `${markerText(here, String(result['index']))}; the volume snapshot is the backup`);
   if (result['inspected'] === undefined) return notYet(on, 'no snapshot was saved');
   return no(on, `the saved snapshot is not good: ${String(result['inspected'])}`);
 }

@@ -90,6 +90,6 @@ function guardRestored(here: Site): Verdict {
   if (guard.kind === 'unread' || guard.kind === 'not-needed') return notYet(on, `the guard is ${guard.kind}`);
   const same = Object.entries(found).every(([name, value]) => guard.settings[name] === value);
   return same
-    ? holds(on, 'the settings are what they were')
+    ? holds(on, 'the original settings are restored')
     : notYet(on, 'the settings still differ', guard.settings);
 }

@@ -206,7 +206,7 @@ function answeredByAll(here: Site, step: DataStep): Verdict {
   const isLast = subjectOf(here.progress, here.subject).steps[step]?.kind === 'acted';
   return last !== null && isLast && last.then.length === 0
     ? holds(on, 'every member’s data can be converted')
-    : notYet(on, `${last?.node ?? 'nobody'} was asked last`);
+    : notYet(on, `checking the data of ${last?.node ?? 'the leader'}`);
 }
 
 function snapshotBegun({ progress, subject, observation }: Site): Verdict {
@@ -257,7 +257,7 @@ function unlessBegun(step: DataStep, gates: readonly Gate<Site>[]): readonly Gat
     const last = lastOrder(here, step);
     // During a rollback of the data, there is no leader until every member has switched.
     const isAtWork = step === 'restore-data' || last?.instance === instanceOf(here, last?.node ?? '');
-    return last !== null && isAtWork ? holds('begun', `${last.node} was told`) : gate(here);
+    return last !== null && isAtWork ? holds('begun', `${last.node} has received the command`) : gate(here);
   });
 }
 

@@ -1,6 +1,6 @@
 import { tagKeys } from '../ec2/tags.js';
 import type { PolicyDocument, Statement } from '../permissions/policy-document.js';
-import { adoptedLooks } from './actions.js';
+import { adoptedReadActions } from './actions.js';
 import { adoptedEnvironment, type AdoptedSite } from './site.js';
 import { trialStatements } from './trial-policy.js';
 
@@ -40,7 +40,7 @@ export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
   const statements: readonly Omit<Statement, 'Effect'>[] = [
     {
       Sid: 'Look',
-      Action: [...adoptedLooks, ...(scope.readsAlarms === true ? ['cloudwatch:DescribeAlarms'] : [])],
+      Action: [...adoptedReadActions, ...(scope.readsAlarms === true ? ['cloudwatch:DescribeAlarms'] : [])],
       Resource: ['*'],
     },
     {
@@ -81,8 +81,8 @@ export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
       Resource: [snapshots],
       Condition: { StringEquals: tagged('aws:ResourceTag') },
     },
-    ...holdingGroups(scope),
-    ...readingParameter(scope),
+    ...groupStatements(scope),
+    ...parameterStatements(scope),
     ...(scope.checksImages === true ? trialStatements(scope) : []),
     {
       Sid: 'Records',
@@ -97,7 +97,7 @@ export function adoptedPolicy(scope: AdoptedScope): PolicyDocument {
 }
 
 /** Permissions to suspend Auto Scaling processes that would replace a node while it reboots. */
-function holdingGroups({
+function groupStatements({
   partition,
   account,
   region,
@@ -119,7 +119,7 @@ function holdingGroups({
   ];
 }
 
-function readingParameter({
+function parameterStatements({
   partition,
   account,
   region,

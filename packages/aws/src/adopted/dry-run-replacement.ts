@@ -1,5 +1,5 @@
 import { CreateReplaceRootVolumeTaskCommand, type EC2Client } from '@aws-sdk/client-ec2';
-import { failureOf, worded } from '../calls/failure-of.js';
+import { failureOf, errorLine } from '../calls/failure-of.js';
 import { ownerTags } from '../ec2/cluster.js';
 import { toTags } from '../ec2/tags.js';
 import { type AdoptedSite, siteOf } from './site.js';
@@ -31,7 +31,7 @@ export async function dryRunReplacement(
   } catch (error) {
     if (!(error instanceof Error)) throw error;
     if (error.name === 'DryRunOperation') return { kind: 'allowed' };
-    const because = worded(error).replace(/\s*Encoded authorization failure message.*$/, '');
+    const because = errorLine(error).replace(/\s*Encoded authorization failure message.*$/, '');
     if (error.name === 'UnauthorizedOperation') return { kind: 'denied', because };
     return { kind: failureOf(error).kind === 'refused' ? 'rejected' : 'unknown', because };
   }

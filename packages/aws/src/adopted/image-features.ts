@@ -1,5 +1,5 @@
 import { DescribeInstanceTypesCommand, type EC2Client, type Image, type Instance } from '@aws-sdk/client-ec2';
-import { worded } from '../calls/failure-of.js';
+import { errorLine } from '../calls/failure-of.js';
 
 // The rules are those of https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/replace-root.html#replace-ami
 
@@ -110,7 +110,7 @@ export async function bootModeProblems(
     );
   } catch (error) {
     if (!(error instanceof Error)) throw error;
-    const says = `The image changes the boot mode to ${mode}. Check that ${types.join(', ')} supports it; Moult could not (${worded(error)}).`;
+    const says = `The image changes the boot mode to ${mode}. Check that ${types.join(', ')} supports it; Moult could not (${errorLine(error)}).`;
     return [{ kind: 'unchecked', says }];
   }
 }

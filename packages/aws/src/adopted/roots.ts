@@ -16,7 +16,7 @@ import {
   type RootTaskSeen,
 } from '@moult/rolling-upgrade';
 import { z } from 'zod';
-import { failureOf, worded } from '../calls/failure-of.js';
+import { failureOf, errorLine } from '../calls/failure-of.js';
 import { fenced } from '../calls/fence.js';
 import { byIds } from '../ec2/by-ids.js';
 import { ownerTags } from '../ec2/cluster.js';
@@ -125,7 +125,7 @@ export class Ec2Roots implements Roots {
     } catch (error) {
       // IAM sees a new tag with some delay, so retry until the step's deadline.
       if (isMarked && error instanceof Error && error.name === 'UnauthorizedOperation')
-        return { kind: 'again', because: worded(error) };
+        return { kind: 'again', because: errorLine(error) };
       return error instanceof Error && error.name === 'InvalidVolume.NotFound' ? done() : failureOf(error);
     }
   }

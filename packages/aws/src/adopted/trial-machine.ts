@@ -97,7 +97,7 @@ function otherVolumes({
 
 async function launch(request: TrialRequest, like: Instance, devices: BlockDeviceMapping[]): Promise<string> {
   const tags = request.machineTags?.() ?? request.tags;
-  const group = await groupLike({ ...request, tags }, like);
+  const group = await createTrialGroup({ ...request, tags }, like);
   const { SubnetId } = like;
   // Only default subnets assign public addresses by themselves, and asking for one needs a described interface.
   const network =
@@ -148,7 +148,7 @@ export async function userDataOf(ec2Reads: EC2Client, instance: string): Promise
 }
 
 /** Creates a security group without egress, which allows SSH from the same sources as the node's groups. */
-async function groupLike(request: TrialRequest, like: Instance): Promise<string> {
+async function createTrialGroup(request: TrialRequest, like: Instance): Promise<string> {
   const { ec2, ec2Reads, tags } = request;
   const { GroupId = '' } = await ec2.send(
     new CreateSecurityGroupCommand({
@@ -168,7 +168,7 @@ async function groupLike(request: TrialRequest, like: Instance): Promise<string>
   });
   const ids = (like.SecurityGroups ?? []).flatMap((one) => one.GroupId ?? []);
   const ways = (await groupsOf(ec2Reads, ids)).flatMap(({ IpPermissions = [] }) =>
-    IpPermissions.flatMap(forSsh),
+    IpPermissions.flatMap(sshRules),
   );
   if (ways.length > 0)
     await ec2.send(new AuthorizeSecurityGroupIngressCommand({ GroupId, IpPermissions: distinct(ways) }));
@@ -182,7 +182,7 @@ async function groupsOf(ec2Reads: EC2Client, ids: string[]): Promise<readonly Se
 }
 
 /** Narrows an ingress rule to SSH; empty if the rule does not cover port 22. */
-function forSsh({ IpProtocol, FromPort = 0, ToPort = 65_535, ...from }: IpPermission): IpPermission[] {
+function sshRules({ IpProtocol, FromPort = 0, ToPort = 65_535, ...from }: IpPermission): IpPermission[] {
   const isSsh = IpProtocol === '-1' || (IpProtocol === 'tcp' && FromPort <= 22 && ToPort >= 22);
   const { IpRanges = [], Ipv6Ranges = [], PrefixListIds = [], UserIdGroupPairs = [] } = from;
   const port = { IpProtocol: 'tcp', FromPort: 22, ToPort: 22 };

@@ -22,7 +22,7 @@ export const throttled: ReadonlySet<string> = new Set([
 ]);
 
 /** Capacity errors. Quotas are included, because during an upgrade an instance that is still terminating often counts against them. */
-export const noRoom: ReadonlySet<string> = new Set([
+export const capacityErrors: ReadonlySet<string> = new Set([
   'InstanceLimitExceeded',
   'InsufficientAddressCapacity',
   'InsufficientCapacity',

@@ -1,6 +1,6 @@
 import type { Outcome } from '@moult/rolling-upgrade';
 import { isFatalAwsError } from '../wait/fatal.js';
-import { noRoom, notYet, throttled } from './error-codes.js';
+import { capacityErrors, notYet, throttled } from './error-codes.js';
 import { LeaseEnded } from './fence.js';
 
 /** Every outcome but `done`. */
@@ -23,9 +23,14 @@ export function failureOf(error: unknown): Failure {
   if (error instanceof LeaseEnded) {
     return { kind: error.sent === 'yes' ? 'unknown' : 'again', because: error.message };
   }
-  const because = worded(error);
+  const because = errorLine(error);
   if (isFatalAwsError(error)) return { kind: 'refused', because: `${because} ${adviceFor(error.name)}` };
-  if (throttled.has(error.name) || noRoom.has(error.name) || notYet.has(error.name) || isNewProfile(error)) {
+  if (
+    throttled.has(error.name) ||
+    capacityErrors.has(error.name) ||
+    notYet.has(error.name) ||
+    isNewProfile(error)
+  ) {
     return { kind: 'again', because };
   }
   return unlisted(error, because);
@@ -52,7 +57,7 @@ function unlisted(error: Error & AwsFault, because: string): Failure {
 }
 
 /** Formats an error as one short line, because EC2 appends kilobytes of encoded detail to a denial. */
-export function worded(error: Error): string {
+export function errorLine(error: Error): string {
   const message = error.message.replaceAll(/\s+/g, ' ').slice(0, 300);
   return message.startsWith(error.name) ? message : `${error.name}: ${message}`;
 }

@@ -66,7 +66,7 @@ export function retryingRefusedConnections<Client extends object>(
         if (endpoint === undefined) throw error;
         if (outage === undefined) tell?.(endpoint);
         outage ??= { since: startedAt };
-        if (now() - outage.since >= limitMs) throw givenUp(endpoint, onGone);
+        if (now() - outage.since >= limitMs) throw giveUp(endpoint, onGone);
         await pause(pauseMs, options?.abortSignal);
       }
     }
@@ -75,7 +75,7 @@ export function retryingRefusedConnections<Client extends object>(
   return Object.create(client, { send: { value: send } }) as Client;
 }
 
-function givenUp(endpoint: string, onGone: RefusalOptions['onGone']): EndpointGone {
+function giveUp(endpoint: string, onGone: RefusalOptions['onGone']): EndpointGone {
   const gone = new EndpointGone(endpoint);
   onGone?.(gone);
   return gone;

@@ -1,6 +1,6 @@
 import { AttachVolumeCommand } from '@aws-sdk/client-ec2';
 import { done, type Call, type EffectOf, type Outcome } from '@moult/rolling-upgrade';
-import { failureOf, worded } from '../calls/failure-of.js';
+import { failureOf, errorLine } from '../calls/failure-of.js';
 import { fenced } from '../calls/fence.js';
 import { foreignOwner } from './cluster.js';
 import { freeDeviceName } from './device-name.js';
@@ -36,7 +36,7 @@ export async function attach(
   } catch (error) {
     // The description may have been stale: an earlier call may already have attached the volume or taken the device name.
     if (error instanceof Error && /unixDevice|already in use/.test(error.message)) {
-      return { kind: 'again', because: worded(error) };
+      return { kind: 'again', because: errorLine(error) };
     }
     const failure = failureOf(error);
     if (failure.kind !== 'again') return failure;

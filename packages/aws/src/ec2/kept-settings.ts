@@ -71,9 +71,9 @@ export function keptSettings(
 
 function keptTags(old: InstanceSettings): KeptSettings['tags'] {
   return {
-    instance: tagsOfOthers((old.instance.Tags ?? []).filter(({ Key = '' }) => isReadableKey(Key))),
-    volume: tagsOfOthers(rootOf(old)?.Tags ?? []),
-    networkInterface: tagsOfOthers(old.interfaceTags),
+    instance: userTags((old.instance.Tags ?? []).filter(({ Key = '' }) => isReadableKey(Key))),
+    volume: userTags(rootOf(old)?.Tags ?? []),
+    networkInterface: userTags(old.interfaceTags),
   };
 }
 
@@ -230,7 +230,7 @@ export function isReadableKey(key: string): boolean {
 }
 
 /** Tags that are neither AWS's own nor Moult's. */
-export function tagsOfOthers(tags: readonly Tag[]): Readonly<Record<string, string>> {
+export function userTags(tags: readonly Tag[]): Readonly<Record<string, string>> {
   return Object.fromEntries(
     tags.flatMap(({ Key = '', Value = '' }) => (/^(aws|moult):/.test(Key) ? [] : [[Key, Value] as const])),
   );

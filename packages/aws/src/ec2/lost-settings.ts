@@ -1,7 +1,7 @@
 import type { Instance, InstanceNetworkInterface } from '@aws-sdk/client-ec2';
 import type { Loss } from '@moult/rolling-upgrade';
 import type { InstanceSettings } from './instance-settings.js';
-import { isReadableKey, tagsOfOthers } from './kept-settings.js';
+import { isReadableKey, userTags } from './kept-settings.js';
 import { tagKeys, tagOf } from './tags.js';
 
 /** The resources that belong to a node, and move to its next instance. */
@@ -18,12 +18,12 @@ export function lostSettings(old: InstanceSettings, node: NodeOwns, instanceType
     ...addresses(instance, node),
     ...otherInterfaces(instance),
     ...otherVolumes(old, node),
-    ...usedByLaunch(old),
+    ...permissionDependent(old),
     ...profile(old),
     ...reservation(instance),
     ...rebootMigration(instance),
     ...metadata(instance),
-    ...tagsNotTaken(old),
+    ...invalidTags(old),
   ];
 }
 
@@ -90,7 +90,7 @@ function otherVolumes({ instance, volumes }: InstanceSettings, { volumeId }: Nod
 }
 
 /** Settings that are kept only if the operator may use their resources. Moult's own IAM policy allows only the cluster's. */
-function usedByLaunch({ instance, template }: InstanceSettings): readonly Loss[] {
+function permissionDependent({ instance, template }: InstanceSettings): readonly Loss[] {
   const known = template?.SecurityGroupIds;
   const added = (instance.SecurityGroups ?? []).flatMap(({ GroupId = '' }) =>
     known === undefined || known.includes(GroupId) ? [] : [GroupId],
@@ -152,8 +152,8 @@ function metadata({ MetadataOptions, State }: Instance): readonly Loss[] {
   ];
 }
 
-function tagsNotTaken({ instance }: InstanceSettings): readonly Loss[] {
-  const others = Object.keys(tagsOfOthers(instance.Tags ?? [])).filter((key) => !isReadableKey(key));
+function invalidTags({ instance }: InstanceSettings): readonly Loss[] {
+  const others = Object.keys(userTags(instance.Tags ?? [])).filter((key) => !isReadableKey(key));
   const next =
     'EC2 takes letters, digits and + - = . , _ : @ in keys that a machine can read: use another key.';
   return others.map((key) => lost('the tag', key, 'none', next));

@@ -26,18 +26,18 @@ export async function terminate(
   const refusal = foreignOwner(site, seen);
   if (refusal !== null) return refusal;
   if (seen.state === 'terminated' || seen.state === 'shutting-down') return done();
-  const launched = await launchedWith(parts, seen);
-  const stakes = atStake(seen, launched);
+  const launched = await imageVolumes(parts, seen);
+  const stakes = volumesAtRisk(seen, launched);
   if (stakes.length > 0) {
     await ec2.send(fenced(keep(seen.id, stakes), call, now));
-    const after = atStake(await describeInstance(ec2Reads, seen.id), launched);
+    const after = volumesAtRisk(await describeInstance(ec2Reads, seen.id), launched);
     // The description may predate the change, so the run retries.
     if (after.length > 0) {
       const volumes = after.map(({ volume }) => volume).join(', ');
       return { kind: 'again', because: `${volumes} would still be deleted with ${seen.id}.` };
     }
   }
-  await takeAddressBack(parts, call, seen);
+  await parkAddress(parts, call, seen);
   await keepProtected(parts, call, seen);
   await ec2.send(fenced(new TerminateInstancesCommand({ InstanceIds: [seen.id] }), call, now));
   return done();
@@ -47,7 +47,7 @@ export async function terminate(
  * In an existing VPC, a terminated instance's addresses become free for any resource. So a service address that it still has is moved to
  * the holder interface until the next instance exists.
  */
-async function takeAddressBack(
+async function parkAddress(
   { ec2, site, now }: Ec2Parts,
   call: Call,
   { interface: card, zone }: InstanceFacts,
@@ -66,7 +66,7 @@ type Device = InstanceFacts['data'][number];
  * The disposable volumes that came from the instance's image, recognized by the launch's token tag. Volumes that were attached later lack
  * it, and a node's data volume is never included.
  */
-async function launchedWith(
+async function imageVolumes(
   { ec2Reads, site }: Ec2Parts,
   { data, tags }: InstanceFacts,
 ): Promise<ReadonlySet<string>> {
@@ -83,7 +83,7 @@ async function launchedWith(
 }
 
 /** The volumes that terminating the instance would, or might, wrongly delete. */
-function atStake({ data }: InstanceFacts, launched: ReadonlySet<string>): readonly Device[] {
+function volumesAtRisk({ data }: InstanceFacts, launched: ReadonlySet<string>): readonly Device[] {
   return data.filter((one) => one.endsWithInstance !== 'no' && !launched.has(one.volume));
 }
 

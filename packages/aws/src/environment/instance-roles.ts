@@ -43,7 +43,7 @@ export async function listInstanceRoles(iam: IAMClient): Promise<readonly Instan
       const one = roleFound(RoleName, Path, Tags);
       found.set(
         RoleName,
-        one.region === null ? { ...one, region: await regionByPolicy(iam, RoleName) } : one,
+        one.region === null ? { ...one, region: await regionFromPolicy(iam, RoleName) } : one,
       );
     }
   }
@@ -65,7 +65,7 @@ async function tagsOfProfile(iam: IAMClient, InstanceProfileName: string): Promi
     const { InstanceProfile } = await iam.send(new GetInstanceProfileCommand({ InstanceProfileName }));
     tags.push(...(InstanceProfile?.Tags ?? []));
   };
-  await unlessGone(read());
+  await ignoreMissing(read());
   return tags;
 }
 
@@ -75,7 +75,7 @@ const below = { PathPrefix: rolePath };
  * Derives a role's region from the SSM parameter ARNs in its inline policy, for paths without one. Null if the policy is missing or
  * unreadable.
  */
-async function regionByPolicy(iam: IAMClient, name: string): Promise<string | null> {
+async function regionFromPolicy(iam: IAMClient, name: string): Promise<string | null> {
   try {
     const policy = new GetRolePolicyCommand({ RoleName: name, PolicyName: name });
     const { PolicyDocument = '' } = await iam.send(policy);
@@ -102,27 +102,27 @@ export async function detachPolicies(iam: IAMClient, RoleName: string): Promise<
   const detach = async (): Promise<void> => {
     for await (const page of paginateListAttachedRolePolicies({ client: iam }, { RoleName })) {
       for (const { PolicyArn } of page.AttachedPolicies ?? [])
-        await unlessGone(iam.send(new DetachRolePolicyCommand({ RoleName, PolicyArn })));
+        await ignoreMissing(iam.send(new DetachRolePolicyCommand({ RoleName, PolicyArn })));
     }
   };
-  await unlessGone(detach());
+  await ignoreMissing(detach());
 }
 
 /** Deletes the instance profile, policies and role with this name. Idempotent. */
 export async function removeInstanceRole(iam: IAMClient, name: string): Promise<void> {
   await removeInstanceProfile(iam, name);
   await detachPolicies(iam, name);
-  await unlessGone(removePolicies(iam, name));
-  await unlessGone(iam.send(new DeleteRoleCommand({ RoleName: name })));
+  await ignoreMissing(removePolicies(iam, name));
+  await ignoreMissing(iam.send(new DeleteRoleCommand({ RoleName: name })));
 }
 
 /** Deletes only the instance profile, and keeps its role. A partly created profile may have no role. */
 export async function removeInstanceProfile(iam: IAMClient, name: string): Promise<void> {
   for (const RoleName of await rolesIn(iam, name)) {
     const ids = { InstanceProfileName: name, RoleName };
-    await unlessGone(iam.send(new RemoveRoleFromInstanceProfileCommand(ids)));
+    await ignoreMissing(iam.send(new RemoveRoleFromInstanceProfileCommand(ids)));
   }
-  await unlessGone(iam.send(new DeleteInstanceProfileCommand({ InstanceProfileName: name })));
+  await ignoreMissing(iam.send(new DeleteInstanceProfileCommand({ InstanceProfileName: name })));
 }
 
 async function rolesIn(iam: IAMClient, name: string): Promise<readonly string[]> {
@@ -131,7 +131,7 @@ async function rolesIn(iam: IAMClient, name: string): Promise<readonly string[]>
     const { InstanceProfile } = await iam.send(new GetInstanceProfileCommand({ InstanceProfileName: name }));
     found.push(...(InstanceProfile?.Roles ?? []).map(({ RoleName = '' }) => RoleName));
   };
-  await unlessGone(read());
+  await ignoreMissing(read());
   return found;
 }
 
@@ -142,7 +142,7 @@ async function removePolicies(iam: IAMClient, RoleName: string): Promise<void> {
   }
 }
 
-async function unlessGone(call: Promise<unknown>): Promise<void> {
+async function ignoreMissing(call: Promise<unknown>): Promise<void> {
   try {
     await call;
   } catch (error) {

@@ -28,7 +28,7 @@ export interface SshPoolOptions {
 const consoleMs = 60_000;
 
 /** A connection with a limited lifetime is replaced after this fraction of it. Its open channels can use the remainder. */
-const partOfLife = 0.75;
+const renewAtFraction = 0.75;
 
 /** One SSH session per instance, opened on first use and kept while it works. */
 export class SshPool implements AsyncDisposable {
@@ -85,7 +85,7 @@ export class SshPool implements AsyncDisposable {
         this.#refusals.delete(instance);
         // Forget a closed session, so that the next caller gets a new one.
         void over?.then(() => this.#forget(instance, opening));
-        this.#renewInTime(instance, opening);
+        this.#renewBeforeExpiry(instance, opening);
       },
       (error: unknown) => {
         this.#refusals.set(instance, errorMessage(error));
@@ -101,7 +101,7 @@ export class SshPool implements AsyncDisposable {
   }
 
   /** Replaces a session before its lifetime ends, so that the instance never appears unreachable. */
-  #renewInTime(instance: string, session: Promise<SshSession>): void {
+  #renewBeforeExpiry(instance: string, session: Promise<SshSession>): void {
     const { lastsMs } = this.#parts.login;
     if (lastsMs === undefined) return;
     setTimeout(() => {
@@ -116,12 +116,12 @@ export class SshPool implements AsyncDisposable {
           this.#replaced.add(session);
           this.#sessions.set(instance, next);
           void over?.then(() => this.#forget(instance, next));
-          this.#renewInTime(instance, next);
+          this.#renewBeforeExpiry(instance, next);
         },
         // The old session works for a while yet, and the next caller after that opens a new one.
         () => undefined,
       );
-    }, lastsMs * partOfLife).unref();
+    }, lastsMs * renewAtFraction).unref();
   }
 
   #notYet(instance: string): string {

@@ -12,7 +12,7 @@ const read =
  * The AWS configuration's `ca_bundle` becomes `AWS_CA_BUNDLE`, because neither the SDK nor Terraform reads that setting.
  */
 export function commandEnvironment(given: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  const environment = withCaBundle(meantEnvironment(given));
+  const environment = withCaBundle(cleanEnvironment(given));
   if (given !== process.env) return environment;
   for (const [name, value] of Object.entries(environment)) {
     if (value !== undefined && value !== given[name]) process.env[name] = value;
@@ -21,7 +21,7 @@ export function commandEnvironment(given: NodeJS.ProcessEnv): NodeJS.ProcessEnv 
 }
 
 /** Removes stray quotes, spaces and carriage returns from the variables that commands read. */
-function meantEnvironment(environment: Environment): Record<string, string | undefined> {
+function cleanEnvironment(environment: Environment): Record<string, string | undefined> {
   const meant = (name: string, value: string | undefined): string | undefined =>
     value === undefined || !read.test(name) ? value : savedValue(value, existsSync);
   return Object.fromEntries(Object.entries(environment).map(([name, value]) => [name, meant(name, value)]));

@@ -4,7 +4,7 @@ import type { Environment } from './variables.js';
 import { proxyAgent } from './proxy-agent.js';
 
 /** Hop-by-hop headers. They are not signed, and undici sets its own. */
-const ofTheConnection = /^(expect|connection|transfer-encoding)$/i;
+const hopByHopHeaders = /^(expect|connection|transfer-encoding)$/i;
 
 /** An AWS SDK request handler that uses the proxy and certificate authorities from the environment variables. */
 export class OutsideHandler {
@@ -35,7 +35,7 @@ export class OutsideHandler {
         path: query === '' ? path : `${path}?${query}`,
         method,
         headers: Object.fromEntries(
-          Object.entries(request.headers).filter(([name]) => !ofTheConnection.test(name)),
+          Object.entries(request.headers).filter(([name]) => !hopByHopHeaders.test(name)),
         ),
         body: body ?? null,
         headersTimeout: this.#requestMs,
@@ -55,7 +55,7 @@ export class OutsideHandler {
       };
     } catch (error) {
       signal?.throwIfAborted();
-      throw asTheSdkKnowsIt(error, origin);
+      throw toSdkError(error, origin);
     }
   }
 
@@ -65,7 +65,7 @@ export class OutsideHandler {
 }
 
 /** Renames undici's errors, because the SDK decides by name whether to retry. */
-function asTheSdkKnowsIt(error: unknown, origin: string): unknown {
+function toSdkError(error: unknown, origin: string): unknown {
   if (!(error instanceof Error) || !('code' in error)) return error;
   if (/^UND_ERR_\w+_TIMEOUT$/.test(String(error.code))) {
     return Object.assign(new Error(`${origin} does not answer: ${error.message}`), { name: 'TimeoutError' });

@@ -92,7 +92,7 @@ export class AwsObserver implements Observer {
     const { ec2Reads, site, now, doors: sshPool } = this.#parts;
     const at = now();
     const isWhole = nodes === undefined || site.nodes.length <= smallCluster;
-    const beside = nodes === undefined ? [] : this.#placesInTurn(volumes, at);
+    const beside = nodes === undefined ? [] : this.#volumesToRefresh(volumes, at);
     const [seen, credentialsEnd] = await Promise.all([
       lookAtCloud(ec2Reads, site, { volumes, beside, nodes: isWhole ? undefined : nodes }),
       this.#credentials.end(),
@@ -108,7 +108,7 @@ export class AwsObserver implements Observer {
    * The additional volumes to describe, so that connections to members know where each volume is attached. For a small cluster that is all
    * of them. In a large one, each is refreshed twice per `placeMs`, so that no separate call is needed.
    */
-  #placesInTurn(volumes: readonly string[], at: number): readonly string[] {
+  #volumesToRefresh(volumes: readonly string[], at: number): readonly string[] {
     const { size } = this.#volumes;
     const sinceMs = at - this.#lookedAt;
     this.#lookedAt = at;

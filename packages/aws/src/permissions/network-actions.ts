@@ -31,7 +31,7 @@ export const ownVpcActions: ReadonlySet<string> = new Set([
 ]);
 
 /** The actions that use an existing VPC and its subnets, which lack the cluster's tags. None of them changes those resources. */
-export const insideOthers: readonly string[] = [
+export const existingVpcActions: readonly string[] = [
   'ec2:CreateNetworkInterface',
   'ec2:CreateSecurityGroup',
   'ec2:RunInstances',

@@ -5,7 +5,7 @@ import { parameterFolders } from '../ssm/parameter-folders.js';
 import { type CreatingActions, creatingActions } from './creating-actions.js';
 import {
   guestActions,
-  insideOthers,
+  existingVpcActions,
   ownVpcActions,
   recordActions,
   reservationActions,
@@ -56,7 +56,7 @@ export function operatorPolicy(scope: PolicyScope): PolicyDocument {
       ],
       ['*'],
     ),
-    ...thingStatements(scope),
+    ...resourceStatements(scope),
     ...launchStatements(scope),
     ...networkStatements(scope),
     ...roleStatements(scope),
@@ -86,7 +86,7 @@ function actionsOn({ network, defined }: PolicyScope, ...limits: readonly Limit[
 }
 
 /** Existing resources must have the cluster's tags, and new ones must be created with them. */
-function thingStatements(scope: PolicyScope): readonly Statement[] {
+function resourceStatements(scope: PolicyScope): readonly Statement[] {
   const used = actionsOn(scope, 'owned by tag', 'made inside its own', 'launch template and its parts');
   const owned = { StringEquals: ownerTags('aws:ResourceTag', scope) };
   const tagged = { StringEquals: ownerTags('aws:RequestTag', scope) };
@@ -101,7 +101,7 @@ function thingStatements(scope: PolicyScope): readonly Statement[] {
     allow('Keep', ['ec2:CreateTags'], [thing(scope, 'image')], {
       'ForAllValues:StringEquals': { 'aws:TagKeys': [tagKeys.keepUntil] },
     }),
-    ...makersFor(scope).map(({ Sid, actions, things }) =>
+    ...creatingActionsFor(scope).map(({ Sid, actions, things }) =>
       allow(
         Sid,
         actions,
@@ -113,7 +113,7 @@ function thingStatements(scope: PolicyScope): readonly Statement[] {
   ];
 }
 
-function makersFor({ network }: PolicyScope): readonly CreatingActions[] {
+function creatingActionsFor({ network }: PolicyScope): readonly CreatingActions[] {
   if (network === undefined) return creatingActions;
   return creatingActions.map(({ Sid, actions, things }) => ({
     Sid,
@@ -135,7 +135,7 @@ function networkStatements(scope: PolicyScope): readonly Statement[] {
       : [
           allow(
             'Use',
-            [...insideOthers, ...(isReserving(scope) ? [reservationActions.create] : [])],
+            [...existingVpcActions, ...(isReserving(scope) ? [reservationActions.create] : [])],
             [thing(scope, 'vpc', network.vpc), ...network.subnets.map((id) => thing(scope, 'subnet', id))],
           ),
         ]),

@@ -59,7 +59,7 @@ export async function deniedCalls(ec2: EC2Client, made: PlannedResources): Promi
 
 function vpcDenied(ec2: EC2Client, TagSpecifications: TagSpecification[]): Promise<DeniedCall | null> {
   const command = new CreateVpcCommand({ DryRun: true, CidrBlock: '10.0.0.0/16', TagSpecifications });
-  return whyNot('ec2:CreateVpc', () => ec2.send(command));
+  return dryRun('ec2:CreateVpc', () => ec2.send(command));
 }
 
 /** Dry-runs the creation of a data volume like the stack's. */
@@ -70,7 +70,7 @@ function volumeDenied(
 ): Promise<DeniedCall | null> {
   const disk = { Size: 8, VolumeType: 'gp3', Encrypted: true } as const;
   const command = new CreateVolumeCommand({ ...disk, DryRun: true, AvailabilityZone, TagSpecifications });
-  return whyNot('ec2:CreateVolume', () => ec2.send(command));
+  return dryRun('ec2:CreateVolume', () => ec2.send(command));
 }
 
 async function launchDenied(
@@ -105,7 +105,7 @@ async function launchDenied(
     MaxCount: 1,
     TagSpecifications,
   });
-  const denied = await whyNot('ec2:RunInstances', () => ec2.send(command));
+  const denied = await dryRun('ec2:RunInstances', () => ec2.send(command));
   if (denied === null || from !== null) return denied;
   // The stand-in lacks the cluster's template, security group and profile. A policy may allow only those, so an implicit deny means nothing.
   return denied.because.includes('explicit deny') ? { ...denied, standIn: true } : null;
@@ -121,7 +121,7 @@ function placeOf({
   return { NetworkInterfaces: [card] };
 }
 
-async function whyNot(action: string, call: () => Promise<unknown>): Promise<DeniedCall | null> {
+async function dryRun(action: string, call: () => Promise<unknown>): Promise<DeniedCall | null> {
   try {
     await call();
   } catch (error) {

@@ -18,14 +18,14 @@ export interface Owner {
 export type OwnerState = 'alive' | 'dead' | 'unknown';
 
 /** The inode number of the initial PID namespace: `PROC_PID_INIT_INO` in Linux's `proc_ns.h`. */
-const everyProcess = '4026531836';
+const initialPidNamespace = '4026531836';
 
 /**
  * The host name, qualified by the PID namespace inside a container. A container may share its host's name but sees only its own processes,
  * so a live process elsewhere would otherwise seem dead.
  */
 export function processHost(namespace: string = pidNamespace()): string {
-  return namespace === everyProcess || namespace === '' ? hostname() : `${hostname()}.pid${namespace}`;
+  return namespace === initialPidNamespace || namespace === '' ? hostname() : `${hostname()}.pid${namespace}`;
 }
 
 /** The inode number of this process's PID namespace; empty on systems without namespaces. */

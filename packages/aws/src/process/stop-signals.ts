@@ -15,15 +15,15 @@ export function onStopSignals(heard: () => void): Disposable {
  * Signals within this many milliseconds count as one request. A single Ctrl-C may arrive twice, because the terminal signals the whole
  * process group and `npx` forwards its own signal.
  */
-const sameWishMs = 500;
+const duplicateSignalMs = 500;
 
 /** Wraps a callback so that duplicate signals for one stop request call it only once. `now` is any millisecond clock. */
 export function oncePerWish(wished: () => void, now: () => number = () => performance.now()): () => void {
-  let lastWish = -Infinity;
+  let lastSignalAt = -Infinity;
   return () => {
     const at = now();
-    if (at - lastWish < sameWishMs) return;
-    lastWish = at;
+    if (at - lastSignalAt < duplicateSignalMs) return;
+    lastSignalAt = at;
     wished();
   };
 }

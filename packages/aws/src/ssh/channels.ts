@@ -8,7 +8,7 @@ const defaultKeepBytes = 64 * 1024;
  * After a command exits, its output counts as complete once there has been none for this long (ms). The channel itself closes only when all
  * background processes have closed their output, which may be never.
  */
-const lastWordsMs = 1_000;
+const outputQuietMs = 1_000;
 
 /** The limit (ms) for reading output after the exit, because a background process may write forever. */
 const atMostMs = 5_000;
@@ -56,14 +56,14 @@ async function endOf(
       signal?.removeEventListener('abort', abort);
     };
     /** The command has exited, and its remaining output is still arriving. */
-    const listenOut = (channel: ClientChannel): void => {
+    const drainOutput = (channel: ClientChannel): void => {
       clearTimeout(timer);
       const settle = (): void => {
         finish();
         channel.close();
         resolve(ended);
       };
-      quiet = setTimeout(settle, lastWordsMs);
+      quiet = setTimeout(settle, outputQuietMs);
       longest = setTimeout(settle, atMostMs);
       for (const source of [channel, channel.stderr]) source.on('data', () => quiet?.refresh());
     };
@@ -88,7 +88,7 @@ async function endOf(
       // Attach all listeners before this callback returns, because a short command's exit may be in the same packet.
       channel.on('exit', (code: number | null, name?: string) => {
         ended = code === null ? { kind: 'signalled', signal: name ?? 'unknown' } : { kind: 'exited', code };
-        if (!isOver) listenOut(channel);
+        if (!isOver) drainOutput(channel);
       });
       // The channel usually closes right after the exit, and then all output has arrived.
       channel.on('close', () => {

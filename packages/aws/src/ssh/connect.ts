@@ -20,7 +20,7 @@ const keepalive = { keepaliveInterval: 15_000, keepaliveCountMax: 3 };
 const promptMs = 2_000;
 
 /** The time (ms) within which a live host closes its side of a connection. */
-const goodbyeMs = 2_000;
+const closeTimeoutMs = 2_000;
 
 /** Attempts one SSH login. The server must present one of the pinned host keys; this check cannot be disabled. Throws {@link SshFailed}. */
 export async function connect(
@@ -39,7 +39,7 @@ export async function connect(
   const carrier = await carrierOf(target);
   const client = await (carrier === null || target.directly === 'never'
     ? logIn({ target, sock: carrier }, options.signal)
-    : eitherWay(target, carrier, options.signal));
+    : connectFastest(target, carrier, options.signal));
   let closed = false;
   let prompt: Promise<unknown> | undefined;
   const over = new Promise<void>((resolve) => client.once('close', () => resolve()));
@@ -49,7 +49,7 @@ export async function connect(
     over,
     exec: (command, execOptions) => execOn(client, command, execOptions),
     forward: async (host, port) => {
-      await (prompt ??= promptAnswers(client));
+      await (prompt ??= disableServerDelay(client));
       return forwardOn(client, host, port);
     },
     [Symbol.asyncDispose]: () => (closed ? Promise.resolve() : hangUp(client)),
@@ -68,7 +68,7 @@ function hangUp(client: Client): Promise<void> {
       // ssh2's `destroy` does nothing after `end`, and there is no public access to its socket.
       (client as Client & { readonly _sock?: Duplex })._sock?.destroy();
       resolve();
-    }, goodbyeMs).unref();
+    }, closeTimeoutMs).unref();
   });
 }
 
@@ -76,7 +76,7 @@ function hangUp(client: Client): Promise<void> {
  * Runs a no-op command so that sshd sets TCP_NODELAY. It does so only at a connection's first command (OpenSSH's
  * `ssh_packet_set_interactive`), and a tunnel-only connection has none. Without it, one in ten concurrent responses was delayed by 40 ms.
  */
-async function promptAnswers(client: Client): Promise<unknown> {
+async function disableServerDelay(client: Client): Promise<unknown> {
   // A failure is harmless, because this only reduces latency.
   return execOn(client, ':', { deadlineMs: promptMs }).catch(() => undefined);
 }
@@ -94,7 +94,7 @@ async function carrierOf(target: SshTarget): Promise<Duplex | null> {
  * Logs in through the jump host and directly in parallel, and uses the first success. A bastion that is configured for all hosts may not
  * reach this one, whose port may be open only to the operator. The pinned host key is checked on both routes.
  */
-async function eitherWay(target: SshTarget, carrier: Duplex, signal?: AbortSignal): Promise<Client> {
+async function connectFastest(target: SshTarget, carrier: Duplex, signal?: AbortSignal): Promise<Client> {
   const late = new AbortController();
   const ended = signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]);
   const ways = [carrier, null].map((sock) => logIn({ target, sock }, ended));

@@ -5,13 +5,13 @@ import type { Environment } from '../network/variables.js';
 import { userJump } from './user-ssh-route.js';
 
 /** AWS's service that returns the caller's public IP address (AWS, "Authorize inbound traffic"). */
-const whatIsMyAddress = 'https://checkip.amazonaws.com';
+const checkIpUrl = 'https://checkip.amazonaws.com';
 
 /** The timeout of the lookup (ms). */
 const answerMs = 5_000;
 
 /** A documentation address (RFC 5737) that stands for an instance that does not exist yet. Nothing is sent to it. */
-const someMachine = '203.0.113.1';
+const placeholderAddress = '203.0.113.1';
 
 /**
  * The public IPv4 address from which this computer's direct SSH connections reach AWS. The lookup bypasses any HTTPS proxy, whose address
@@ -19,17 +19,17 @@ const someMachine = '203.0.113.1';
  */
 export async function egressAddress(environment: Environment): Promise<string> {
   const signal = AbortSignal.timeout(answerMs);
-  const answer = await fetchDirectly(whatIsMyAddress, { signal }, environment)
+  const answer = await fetchDirectly(checkIpUrl, { signal }, environment)
     .then((response) => response.text())
     .catch((cause: unknown) => {
       const says = errorMessage(cause);
-      throw new Error(`${whatIsMyAddress} does not answer without a proxy, and SSH uses no proxy (${says})`, {
+      throw new Error(`${checkIpUrl} does not answer without a proxy, and SSH uses no proxy (${says})`, {
         cause,
       });
     });
   const address = answer.trim();
   if (isIPv4(address)) return address;
-  throw new Error(`${whatIsMyAddress} returned no IP address`);
+  throw new Error(`${checkIpUrl} returned no IP address`);
 }
 
 /**
@@ -38,7 +38,7 @@ export async function egressAddress(environment: Environment): Promise<string> {
  */
 export async function refuseJump(
   ssh: Environment,
-  { user, host = someMachine }: { readonly user: string; readonly host?: string },
+  { user, host = placeholderAddress }: { readonly user: string; readonly host?: string },
 ): Promise<void> {
   const jump = await userJump(ssh, { host, port: 22, user });
   if (jump === null) return;

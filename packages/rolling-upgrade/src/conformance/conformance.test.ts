@@ -164,11 +164,11 @@ describe('the suite detects a driver that', () => {
   });
 
   test('saves a snapshot without verifying it', async () => {
-    const hasty = (driver: ServiceDriver): ServiceDriver => ({
+    const shortBakeTimes = (driver: ServiceDriver): ServiceDriver => ({
       ...driver,
       saveSnapshot: () => Promise.resolve({ kind: 'done', result: {} }),
     });
-    expect(await failing(() => simulated(hasty))).toEqual([
+    expect(await failing(() => simulated(shortBakeTimes))).toEqual([
       'a snapshot is saved and inspected, and its sentinel is readable on every member',
       'without a quorum nobody is healthy, who answers knows no leader, and a change waits',
     ]);

@@ -3,7 +3,7 @@ import { notYet } from '../journal/verdict.js';
 import { answerOf, isHealthyVoter } from '../model/health.js';
 import type { Decided, Decision, Watch } from './decision.js';
 import { downgradeRefusal } from './downgrade.js';
-import { calledFor, noEmptyStart } from './gates/root.js';
+import { intendedReplacement, noEmptyStart } from './gates/root.js';
 import {
   emptyStartOf,
   mayServeUnseen,
@@ -35,19 +35,19 @@ export function withoutSilences(watch: Watch): Watch {
  * down, if its member is serving, or if the old version may not read the data that the new one has written.
  */
 export function abortToOldRoot(situation: Situation, watch: Watch): Decided | null {
-  const here = nodeOnItsWay(situation);
+  const here = nodeBeingReplaced(situation);
   if (here === null) return null;
   const { subject, progress } = here;
   const back: Decided = { decision: reopening(here), watch: {} };
   // A replacement task that may have been created must finish first, because EC2 runs one at a time.
-  if (!hasPassed(progress, subject, 'replace-root')) return calledFor(here) === null ? back : null;
+  if (!hasPassed(progress, subject, 'replace-root')) return intendedReplacement(here) === null ? back : null;
   if (emptyStartOf(here) !== null) return noEmptyStart(here).kind === 'reopen' ? back : null;
   if (memberServes(here) || downgradeRefusal(here) !== null) return null;
-  return isKnownDown(here) ? back : backAfterSilence(here, watch);
+  return isKnownDown(here) ? back : rollbackIfUnreachable(here, watch);
 }
 
 /** One failed query does not show that a member is down. */
-function backAfterSilence(here: NodeSite, watch: Watch): Decided | null {
+function rollbackIfUnreachable(here: NodeSite, watch: Watch): Decided | null {
   const { subject, observation, plan } = here;
   const { settings } = plan;
   const streak = advanceStreak(watch[silenceKey], countsAsSilence(here), { at: observation.at, settings });
@@ -72,7 +72,7 @@ export function isLeftToRollback(here: NodeSite): boolean {
 }
 
 /** The node that is down and has reached `replace-root`. A node that was unhealthy before has no working root volume to return to. */
-function nodeOnItsWay(situation: Situation): NodeSite | null {
+function nodeBeingReplaced(situation: Situation): NodeSite | null {
   const { plan, progress } = situation;
   if (progress.phase.kind !== 'aborting' || plan.strategy !== 'replace-root-volume') return null;
   const move = plan.moves.find(({ node, place }) => {

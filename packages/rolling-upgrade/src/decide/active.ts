@@ -60,7 +60,7 @@ export function active(situation: Situation, wish: StopWish): readonly Active[] 
   const { phase } = progress;
   // A half-converted cluster cannot work, so the conversion continues even after a stop, pause or abort.
   const half = halfConverted(situation);
-  if (half !== null) return broughtBack(situation) ?? [clusterEnd(situation, half)];
+  if (half !== null) return recoverySteps(situation) ?? [clusterEnd(situation, half)];
   if (phase.kind === 'aborting') return whileAborting(situation);
   const settling = phase.kind === 'paused' || wish === 'safe-point';
   if (settling && isSafePoint(situation)) return [];
@@ -77,7 +77,7 @@ export function active(situation: Situation, wish: StopWish): readonly Active[] 
 }
 
 /** The recovery steps for a node that lost its instance during a data conversion. Null if every node has an instance. */
-function broughtBack(situation: Situation): readonly Active[] | null {
+function recoverySteps(situation: Situation): readonly Active[] | null {
   const node = nodeWithoutMachine(situation)?.name;
   if (node === undefined) return null;
   const move = moveOf(situation.plan, node);
@@ -88,7 +88,7 @@ function broughtBack(situation: Situation): readonly Active[] | null {
 }
 
 /** The nodes that the run has taken down and not finished, except the halted ones. A wave finishes them before it halts. */
-export function begunBesides(situation: Situation, halted: readonly Subject[]): readonly Active[] {
+export function startedExcept(situation: Situation, halted: readonly Subject[]): readonly Active[] {
   return unfinished(situation)
     .filter(({ node, wave }) => wave !== undefined && !halted.includes(node))
     .filter(({ node }) => subjectOf(situation.progress, node).stage !== 'before')

@@ -1,7 +1,7 @@
 import type { Halt } from '../journal/halt.js';
 import type { Subject } from '../model/step-name.js';
 import { abortToOldRoot, withoutSilences } from './abort-root.js';
-import { type Active, active, begunBesides, type StopWish } from './active.js';
+import { type Active, active, startedExcept, type StopWish } from './active.js';
 import type { Decided, Decision, Wait, Watch } from './decision.js';
 import { decideStep } from './decide-step.js';
 import { haltFor } from './halt-for.js';
@@ -28,28 +28,28 @@ export function decide(input: DecideInput): Decided {
   const back = abortToOldRoot(input, input.watch);
   if (back !== null) return back;
   const [held] = input.heldHalts ?? [];
-  if (held !== undefined) return beforeHalting(input, held);
+  if (held !== undefined) return finishWaveOrHalt(input, held);
   const subjects = active(input, input.wish);
-  if (subjects.length === 0) return { decision: atTheEnd(input), watch: {} };
+  if (subjects.length === 0) return { decision: finalDecision(input), watch: {} };
   // The abort is recorded in the journal, so an interrupted abort can be continued later.
   if (phase.kind === 'aborting' && input.wish === 'safe-point' && isSafePoint(input))
     return { decision: { kind: 'stop', because: 'interrupted' }, watch: {} };
-  return firstThatMoves(input, subjects);
+  return firstDecision(input, subjects);
 }
 
 /** Safety rule: no further node is taken down, and the run halts once no other node of the wave can make progress. */
-function beforeHalting(input: DecideInput, first: Halt): Decided {
+function finishWaveOrHalt(input: DecideInput, first: Halt): Decided {
   const halted = (input.heldHalts ?? []).map(({ subject }) => subject);
-  const others = begunBesides(input, halted);
-  if (others.length > 0) return firstThatMoves(input, others);
+  const others = startedExcept(input, halted);
+  if (others.length > 0) return firstDecision(input, others);
   return { decision: { kind: 'halt', halt: haltFor(input, first) }, watch: {} };
 }
 
 /** Returns the decision of the first node that can make progress, or a wait if none can. */
-function firstThatMoves(input: DecideInput, subjects: readonly Active[]): Decided {
+function firstDecision(input: DecideInput, subjects: readonly Active[]): Decided {
   let watch: Watch = withoutSilences(input.watch);
   const waits: Wait[] = [];
-  const isAnyoneInHand = subjects.some(({ turn }) => turn === 'now');
+  const hasCurrentNode = subjects.some(({ turn }) => turn === 'now');
   for (const subject of subjects) {
     if (input.yielded?.has(subject.subject) === true) continue;
     const decided = decideStep(input, subject, watch);
@@ -57,14 +57,14 @@ function firstThatMoves(input: DecideInput, subjects: readonly Active[]): Decide
     const { decision } = decided;
     if (decision.kind === 'wait') waits.push(...decision.waits);
     // A failure of a replacement that was launched ahead never halts the current node. It is reported when its own turn comes.
-    else if (decision.kind === 'halt' && subject.turn === 'ahead' && isAnyoneInHand)
-      waits.push(troubleAhead(decision));
+    else if (decision.kind === 'halt' && subject.turn === 'ahead' && hasCurrentNode)
+      waits.push(deferredHalt(decision));
     else return decided;
   }
   return { decision: { kind: 'wait', waits }, watch };
 }
 
-function atTheEnd(input: DecideInput): Decision {
+function finalDecision(input: DecideInput): Decision {
   const { phase } = input.progress;
   const left = nodesOut(input);
   if (phase.kind === 'aborting') return { kind: 'finish', outcome: 'aborted', left };
@@ -74,7 +74,7 @@ function atTheEnd(input: DecideInput): Decision {
     : { kind: 'finish', outcome: 'done', left };
 }
 
-function troubleAhead({ halt }: Extract<Decision, { kind: 'halt' }>): Wait {
+function deferredHalt({ halt }: Extract<Decision, { kind: 'halt' }>): Wait {
   return { subject: halt.subject, step: halt.step, for: halt.evidence };
 }
 

@@ -17,14 +17,14 @@ interface Stuck {
 
 /** Builds a halt for the operator, with the evidence, the current state of the data, and the commands to run next. */
 export function haltFor(situation: Situation, stuck: Stuck): Halt {
-  return { ...stuck, safe: whatIsSafe(situation, stuck.subject), next: whatIsNext(situation, stuck) };
+  return { ...stuck, safe: whatIsSafe(situation, stuck.subject), next: nextCommands(situation, stuck) };
 }
 
 /** The steps that test the image. If the first node halts in one of them, the image is probably bad. */
 const trialSteps: ReadonlySet<StepName> = new Set<StepName>(['start-service', 'prove']);
 
 /** The commands to suggest after a halt, most likely remedy first. */
-function whatIsNext(situation: Situation, { subject, step }: Stuck): readonly NextCommand[] {
+function nextCommands(situation: Situation, { subject, step }: Stuck): readonly NextCommand[] {
   const { plan, progress } = situation;
   const resume: NextCommand = {
     command: 'resume',

@@ -16,7 +16,7 @@ export function rootProgress({ progress, subject }: NodeSite): RootProgress | un
 }
 
 /** Whether the node is being rolled back to its old root volume. */
-export function goesBack(here: NodeSite): boolean {
+export function isRollingBack(here: NodeSite): boolean {
   const course = rootProgress(here)?.course ?? 'forth';
   return course !== 'forth';
 }
@@ -64,7 +64,7 @@ export function reachesOthers({ plan, observation, subject }: NodeSite): boolean
 }
 
 /** The root volumes, snapshots and tasks that an observation must cover: those of the nodes whose replacement is unfinished. */
-export function rootsInHand({ plan, subjects }: Progress): Omit<RootsAsked, 'instances'> {
+export function rootsInProgress({ plan, subjects }: Progress): Omit<RootsAsked, 'instances'> {
   const inHand = Object.entries(subjects).filter(([, { steps }]) => steps['retire-old']?.kind !== 'passed');
   const open = inHand.map(([, subject]) => subject);
   const names = new Set(inHand.map(([name]) => name));

@@ -145,14 +145,14 @@ export function replacementOf(progress: Progress, node: string): string | null {
 }
 
 /** The node's instances that are not terminated, except its replacement. One that is shutting down may still be running. */
-export function lingering({ observation, node, replacement }: NodeSite): readonly InstanceSeen[] {
+export function oldInstances({ observation, node, replacement }: NodeSite): readonly InstanceSeen[] {
   const all = groupByNode(observation.cloud.instances).get(node.name) ?? [];
   return all.filter((one) => one.id !== replacement && one.state !== 'terminated');
 }
 
 /** The node's old instances that still have to be terminated. */
 export function othersOf(here: NodeSite): readonly InstanceSeen[] {
-  return lingering(here).filter((one) => one.state !== 'shutting-down');
+  return oldInstances(here).filter((one) => one.state !== 'shutting-down');
 }
 
 /** Moves that are not finished, in the plan's order. */

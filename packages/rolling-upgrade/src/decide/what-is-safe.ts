@@ -6,11 +6,11 @@ import type { Move } from '../plan/plan.js';
 import { healthyMember } from '../plan/traits.js';
 import { halfConverted } from './data-site.js';
 import { unfenced } from './gates/fenced.js';
-import { lingering, movesOf, nodeSite, nodesOut, replacementOf, type Situation } from './site.js';
+import { oldInstances, movesOf, nodeSite, nodesOut, replacementOf, type Situation } from './site.js';
 
 /** The safety notes of a halt: where the node's data is and which instances exist, based on the last observation and the journal. */
 export function whatIsSafe(situation: Situation, subject: Subject): readonly string[] {
-  return [...ofNodes(situation, subject), ...ofData(situation), ...limitOfAbsence(situation)];
+  return [...ofNodes(situation, subject), ...ofData(situation), ...absenceWarning(situation)];
 }
 
 /** The safety note for a partly done data conversion. */
@@ -27,7 +27,7 @@ function ofData(situation: Situation): readonly string[] {
 }
 
 /** The service's warning about how long a node may stay down, if one is down. */
-function limitOfAbsence(situation: Situation): readonly string[] {
+function absenceWarning(situation: Situation): readonly string[] {
   const { plan, observation } = situation;
   const { longAbsence } = plan.service;
   if (longAbsence === undefined || plan.forms === 'yes') return [];
@@ -67,8 +67,8 @@ function ofNode(situation: Situation, node: NodeSpec, move: Move): readonly stri
     case 'proven':
       return [
         isHealthy
-          ? `${name} ${cameBack(situation, name)} is ${healthy} again.`
-          : `${name} ${cameBack(situation, name)} was ${healthy} again, but is not one now.`,
+          ? `${name} ${recoveryText(situation, name)} is ${healthy} again.`
+          : `${name} ${recoveryText(situation, name)} was ${healthy} again, but is not one now.`,
         `Its data is on ${volume}.`,
         ...instancesOf(situation, move),
       ];
@@ -93,7 +93,7 @@ function instancesOf(situation: Situation, move: Move): readonly string[] {
   const loose = new Set(unfenced(here).map(({ id }) => id));
   const replacement = replacementOf(situation.progress, move.node);
   return [
-    ...lingering(here).map(({ id }) =>
+    ...oldInstances(here).map(({ id }) =>
       loose.has(id)
         ? `Its old instance ${id} may still write; the data volume does not move until that has stopped.`
         : `Its old instance ${id}, unable to write, is kept.`,
@@ -102,7 +102,7 @@ function instancesOf(situation: Situation, move: Move): readonly string[] {
   ];
 }
 
-function cameBack({ progress }: Situation, node: string): string {
+function recoveryText({ progress }: Situation, node: string): string {
   const { root } = subjectOf(progress, node);
   return root === undefined || root.course === 'forth' ? 'was replaced and' : 'went back to its old root and';
 }

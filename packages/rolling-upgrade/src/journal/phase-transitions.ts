@@ -27,13 +27,13 @@ function forgiven(subjects: Progress['subjects']): Progress['subjects'] {
   return Object.fromEntries(
     Object.entries(subjects).map(([name, subject]) => [
       name,
-      { ...subject, forgiven: subject.attempts, ...triedAnew(subject) },
+      { ...subject, forgiven: subject.attempts, ...retryRoot(subject) },
     ]),
   );
 }
 
 /** After a resume, a node that was rolled back and is healthy gets the new root volume again. */
-function triedAnew({ root, stage }: SubjectProgress): Pick<SubjectProgress, 'root'> {
+function retryRoot({ root, stage }: SubjectProgress): Pick<SubjectProgress, 'root'> {
   return root?.course === 'back' && stage === 'proven' ? { root: { ...root, course: 'anew' } } : {};
 }
 

@@ -62,7 +62,7 @@ export function stepReopened(progress: Progress, fact: FactOf<'step-reopened'>, 
   return withSubject({ ...progress, phase: phaseAfterReopening(progress, fact.step) }, fact.subject, {
     stage: stageAfterReopening(subject, fact.step),
     steps: Object.fromEntries(kept) as SubjectProgress['steps'],
-    attempts: { ...subject.attempts, ...attemptsAnew(subject, fact.step), [fact.step]: fact.attempt },
+    attempts: { ...subject.attempts, ...nextAttempts(subject, fact.step), [fact.step]: fact.attempt },
     forgiven: subject.forgiven,
     first:
       undone.kind === 'started' || undone.effect === null
@@ -91,7 +91,7 @@ function stageAfterReopening({ stage, root, steps }: SubjectProgress, step: Step
  * When a rolled-back node is tried again, every step gets a new attempt number. With the old idempotency tokens, the cloud would return the
  * old snapshots and task.
  */
-function attemptsAnew(subject: SubjectProgress, step: StepName): SubjectProgress['attempts'] {
+function nextAttempts(subject: SubjectProgress, step: StepName): SubjectProgress['attempts'] {
   if (step !== 'save-snapshot' || subject.root?.course !== 'anew') return {};
   const names = Object.keys(subject.steps) as StepName[];
   return Object.fromEntries(names.map((name) => [name, attemptOf(subject, name) + 1]));

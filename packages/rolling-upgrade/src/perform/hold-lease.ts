@@ -8,7 +8,11 @@ type LeasePorts = Pick<Ports, 'clock' | 'lease'>;
  * Renews the lease before an observation if half of its time has elapsed. `taken` means that another runner holds it, and this one must
  * stop.
  */
-export async function leaseForLook(ports: LeasePorts, held: Held, { settings }: Plan): Promise<LeaseAnswer> {
+export async function leaseForObservation(
+  ports: LeasePorts,
+  held: Held,
+  { settings }: Plan,
+): Promise<LeaseAnswer> {
   if (held.until - ports.clock.now() > settings.leaseMs / 2) return { kind: 'held', held };
   return ports.lease.renew(held, settings.leaseMs);
 }

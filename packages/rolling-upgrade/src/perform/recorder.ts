@@ -54,16 +54,16 @@ export class Recorder {
           this.#progress = after;
           return { kind: 'recorded', entry };
         }
-        return await this.#whoWrote(entry);
+        return await this.#resolveConflict(entry);
       } catch (lost) {
         if (attempt === tries) throw lost;
         const there = await this.#ports.journal.read(seq).catch(() => []);
-        if (there.length > 0) return this.#whoWrote(entry);
+        if (there.length > 0) return this.#resolveConflict(entry);
       }
     }
   }
 
-  async #whoWrote(entry: Entry): Promise<Recorded> {
+  async #resolveConflict(entry: Entry): Promise<Recorded> {
     const attached = this.#progress.runner;
     const before = this.#progress.next;
     const entries = await this.#ports.journal.read(before);

@@ -1,7 +1,7 @@
 import { decide } from '../decide/decide.js';
 import type { Decision, Wait, Watch } from '../decide/decision.js';
 import { pauseMs } from '../decide/pause.js';
-import { rootsInHand } from '../decide/root-site.js';
+import { rootsInProgress } from '../decide/root-site.js';
 import { keyOf, nodesInHand, nodesOut, nodesToShow, type Situation } from '../decide/site.js';
 import { IllegalFact } from '../journal/illegal-fact.js';
 import type { Held } from '../journal/lease.js';
@@ -15,7 +15,7 @@ import { CheckRunner } from './check-runner.js';
 import type { RunEnd, RunEvent, StopSignal } from './events.js';
 import { factOf } from './fact-of.js';
 import { gather } from './gather.js';
-import { leaseForLook } from './hold-lease.js';
+import { leaseForObservation } from './hold-lease.js';
 import { type LastAnswer, repeatsRejectedAttach, withAnswer } from './last-answer.js';
 import { notifyStop } from './notify-stop.js';
 import type { Ports } from './ports.js';
@@ -34,10 +34,10 @@ export interface RunRequest {
 }
 
 /** How many consecutive observations may fail. That takes about a minute, which outlasts a brief outage. */
-const blindLooks = 60;
+const maxFailedObservations = 60;
 
 /** The limit of decisions per observation, as a guard against endless loops. No plan has nearly as many steps that pass at once. */
-const decisionsPerLook = 100_000;
+const maxDecisionsPerObservation = 100_000;
 
 /**
  * Executes a plan, or resumes an interrupted one. Each cycle observes, decides, journals the intention, checks the lease, makes the call
@@ -101,7 +101,7 @@ class Run {
     if (attached !== 'again') return attached;
     const end = phase.kind === 'halted' ? phase : yield* this.#loop();
     const idle = (): Promise<unknown> =>
-      this.#ports.clock.sleep(this.#plan().settings.pollMs).then(() => this.#stillMine());
+      this.#ports.clock.sleep(this.#plan().settings.pollMs).then(() => this.#checkOwnership());
     yield* notifyStop(end, { checks: this.checks, recorder: this.#recorder, stop: this.#request.stop, idle });
     return end;
   }
@@ -112,15 +112,15 @@ class Run {
       if (this.#request.stop.wish() === 'now') return { kind: 'interrupted', at: 'now' };
       let end: RunEnd | 'again';
       try {
-        const overtaken = await this.#stillMine();
+        const overtaken = await this.#checkOwnership();
         if (overtaken !== null) return overtaken;
         const { progress } = this.#recorder;
         const observation = await gather(this.#ports, this.#plan(), nodesInHand(progress), {
-          ...rootsInHand(progress),
+          ...rootsInProgress(progress),
           nodes: nodesToShow(progress),
         });
         yield { kind: 'looked', at: observation.at, service: observation.service };
-        end = yield* this.#onOneLook(observation);
+        end = yield* this.#decideOn(observation);
         blind = 0;
       } catch (cause) {
         blind += 1;
@@ -129,10 +129,10 @@ class Run {
         // A failed observation breaks every streak of consecutive passes.
         this.#watch = {};
         const because = errorMessage(cause);
-        if (blind > blindLooks) return { kind: 'blind', because };
+        if (blind > maxFailedObservations) return { kind: 'blind', because };
         yield { kind: 'blind', at: this.#ports.clock.now(), because };
         // With no node down, a stop request need not wait for a successful observation.
-        if (this.#request.stop.wish() === 'safe-point' && !this.#isAnyoneOut())
+        if (this.#request.stop.wish() === 'safe-point' && !this.#hasNodeOut())
           return { kind: 'interrupted', at: 'safe-point' };
         await this.#ports.clock.sleep(this.#plan().settings.pollMs);
         end = 'again';
@@ -142,10 +142,10 @@ class Run {
   }
 
   /** Makes decisions on one observation until a new one is needed, which is after an effect or a wait. */
-  async *#onOneLook(observation: Observation): AsyncGenerator<RunEvent, RunEnd | 'again'> {
+  async *#decideOn(observation: Observation): AsyncGenerator<RunEvent, RunEnd | 'again'> {
     const plan = this.#plan();
     const called = new Set<string>();
-    for (let count = 0; count < decisionsPerLook; count += 1) {
+    for (let count = 0; count < maxDecisionsPerObservation; count += 1) {
       const { progress } = this.#recorder;
       const wish = this.#request.stop.wish();
       if (wish === 'now') return { kind: 'interrupted', at: 'now' };
@@ -261,11 +261,11 @@ class Run {
   }
 
   /** Reads new journal entries and renews the lease. Returns the run's end if another runner has taken over. */
-  async #stillMine(): Promise<RunEnd | null> {
+  async #checkOwnership(): Promise<RunEnd | null> {
     await this.#recorder.catchUp();
     const { runner } = this.#recorder.progress;
     if (runner !== null && runner.by !== this.#request.holder) return { kind: 'overtaken', by: runner.by };
-    const answer = await leaseForLook(this.#ports, this.held, this.#plan());
+    const answer = await leaseForObservation(this.#ports, this.held, this.#plan());
     if (answer.kind === 'taken') return { kind: 'overtaken', by: answer.by };
     this.held = answer.held;
     return null;
@@ -276,10 +276,10 @@ class Run {
     if (phase.kind === 'finished') return phase;
     if (phase.kind === 'halted') return { kind: 'halted', halt: phase.halt };
     if (because === 'paused' && phase.kind === 'paused') return phase;
-    return { kind: 'interrupted', at: this.#isAnyoneOut() ? 'now' : 'safe-point' };
+    return { kind: 'interrupted', at: this.#hasNodeOut() ? 'now' : 'safe-point' };
   }
 
-  #isAnyoneOut(): boolean {
+  #hasNodeOut(): boolean {
     return nodesOut({ plan: this.#plan(), progress: this.#recorder.progress }).length > 0;
   }
 

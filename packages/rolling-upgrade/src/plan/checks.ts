@@ -13,7 +13,7 @@ import { dataLost, olderThanData, otherNodeOut, rebuildWithoutQuorum } from './r
 import { rootsNotReplaceable } from './root-volumes.js';
 import { pathFrom } from './conversion.js';
 import type { Ruling, ServiceRules, WayBack } from './service-rules.js';
-import { comesBack, type NodeState } from './situation.js';
+import { isRecreation, type NodeState } from './situation.js';
 import { hasLeader, minBakeMsOf } from './traits.js';
 import { unsafeFor } from './unsafe-for.js';
 import { scarceDisks } from './warnings.js';
@@ -43,9 +43,9 @@ export const checks: readonly Check[] = [
   otherNodeOut,
   olderThanData,
   unlessOnlyRebuilding(diskFull),
-  notLetIn,
-  unlessItComesBack(beyondTolerance),
-  unlessItComesBack(zoneLost),
+  accessDenied,
+  unlessRecreated(beyondTolerance),
+  unlessRecreated(zoneLost),
   groupsTooSmall,
   unlessOnlyRebuilding(unsafeSettings),
   catchUpWindowTooShort,
@@ -53,12 +53,12 @@ export const checks: readonly Check[] = [
   wayBack,
   removedMembers,
   rootsNotReplaceable,
-  unlessItComesBack(formingBesideData),
+  unlessRecreated(existingCluster),
 ];
 
 /** Skips a validation if a destroyed cluster is re-created from its volumes: it has no member to lose, and bootstraps no second cluster. */
-function unlessItComesBack(check: Check): Check {
-  return (request) => (request.intent === 'create' && comesBack(request.states) ? [] : check(request));
+function unlessRecreated(check: Check): Check {
+  return (request) => (request.intent === 'create' && isRecreation(request.states) ? [] : check(request));
 }
 
 /** Skips a validation if the plan only rebuilds members that are already down, which stops nothing. */
@@ -123,7 +123,7 @@ function diskFull({ intent, release, observation }: Request): readonly Refusal[]
 }
 
 /** A member that denies access may be healthy, or even the leader. Replacing it as unhealthy could lose the quorum. */
-function notLetIn({ release, observation }: Request): readonly Refusal[] {
+function accessDenied({ release, observation }: Request): readonly Refusal[] {
   const wanted = new Set(release.nodes.map((node) => node.name));
   const members = observation.service.members.flatMap(({ node, answer }) =>
     wanted.has(node) && answer.kind === 'silent' && answer.heard === 'no-rights'
@@ -213,7 +213,7 @@ function removedMembers({ release, observation }: Request): readonly Refusal[] {
   return nodes.length === 0 ? [] : [{ kind: 'would-remove-members', nodes }];
 }
 
-function formingBesideData({ intent, states }: Request): readonly Refusal[] {
+function existingCluster({ intent, states }: Request): readonly Refusal[] {
   const members = states.filter((state) => state.version !== null).map((state) => state.spec.name);
   if (intent === 'create' && members.length > 0) return [{ kind: 'cluster-exists', members }];
   const nodes = states.filter((state) => state.history === 'initialised').map((state) => state.spec.name);

@@ -12,7 +12,7 @@ export type Fate =
   | { readonly kind: 'skip'; readonly node: string; readonly because: string };
 
 /** Decides for one node whether it needs a new instance, and why. */
-export function fateOf(state: NodeState, release: Release, traits: ServiceTraits): Fate {
+export function planNode(state: NodeState, release: Release, traits: ServiceTraits): Fate {
   const node = state.spec.name;
   const { instance, health } = state;
   const change = health === 'absent' ? 'join' : 'return';
@@ -38,7 +38,7 @@ export function fateOf(state: NodeState, release: Release, traits: ServiceTraits
 }
 
 /** The move for a node of a destroyed cluster that is re-created. It does not count as unhealthy, so no health gate exempts it. */
-export function returnOf({ spec }: NodeState): Fate {
+export function planReturn({ spec }: NodeState): Fate {
   const because = 'its data exists, but it has no instance';
   return { kind: 'move', move: { node: spec.name, place: 'absent', because, from: null, change: 'return' } };
 }

@@ -7,13 +7,13 @@ import type { KnownRoot } from '../model/roots.js';
 import { checks } from './checks.js';
 import { conversionOf } from './conversion.js';
 import { seal } from './hash.js';
-import { type Fate, fateOf, inOrder, returnOf } from './order.js';
+import { type Fate, planNode, inOrder, planReturn } from './order.js';
 import type { Conversion, Intent, Move, Plan, PlanContent } from './plan.js';
 import { describeRefusal, type Refusal } from './refusal.js';
-import { despiteRestart, isSelected, restartOf, selectedFate, type Selection } from './repair.js';
+import { despiteRestart, isSelected, restartOf, planSelectedNode, type Selection } from './repair.js';
 import { nodeBefore } from './root-volumes.js';
 import type { ServiceRules } from './service-rules.js';
-import { comesBack, type NodeState, nodeStates } from './situation.js';
+import { isRecreation, type NodeState, nodeStates } from './situation.js';
 import { hasLeader } from './traits.js';
 import { warningsOf } from './warnings.js';
 import { inWaves } from './waves.js';
@@ -58,7 +58,7 @@ export function planUpgrade(request: PlanRequest): Planned {
   const skipped = fates.flatMap((fate) =>
     fate.kind === 'skip' ? [{ node: fate.node, because: fate.because }] : [],
   );
-  const moves = movesOf(request, { fates, shape }).map((move) => withWhatItWas(move, request, states));
+  const moves = movesOf(request, { fates, shape }).map((move) => withPreviousState(move, request, states));
   const cautions = cautionsOf(request, states);
   const isWhole = request.only === undefined && shape.restart === undefined;
   const conversion = isWhole ? conversionOf(request, states) : null;
@@ -83,7 +83,7 @@ export function planUpgrade(request: PlanRequest): Planned {
     skipped,
     ...shape,
     cautions: conversion === null ? cautions : [conversion.says, ...cautions],
-    ...whereGiven(request, conversion),
+    ...optionalFields(request, conversion),
     ...checksOf(request, { moves, skipped, ...shape }, conversion !== null),
   });
   return { kind: 'planned', plan };
@@ -107,11 +107,11 @@ function courseOf(request: PlanRequest & { readonly states: readonly NodeState[]
   if (only !== undefined) {
     const out = states.filter((state) => !isSelected(request, state) && state.health !== 'healthy');
     const shape = { forms: 'no', ...excusing(out.map(({ spec }) => spec.name)) } as const;
-    return { refusals, fates: states.map((state) => selectedFate(request, state, rules.traits)), shape };
+    return { refusals, fates: states.map((state) => planSelectedNode(request, state, rules.traits)), shape };
   }
-  const back = comesBack(states);
+  const back = isRecreation(states);
   const forms = back || states.every((state) => state.health === 'absent') ? 'yes' : 'no';
-  const fates = states.map((state) => (back ? returnOf(state) : fateOf(state, release, rules.traits)));
+  const fates = states.map((state) => (back ? planReturn(state) : planNode(state, release, rules.traits)));
   return { refusals, fates, shape: { forms } };
 }
 
@@ -139,7 +139,7 @@ function idle(skipped: Plan['skipped'], refusals: readonly Refusal[], cautions: 
 }
 
 /** The plan's optional fields. They are omitted when unused, because a field added to every plan would change the hash of stored ones. */
-function whereGiven(
+function optionalFields(
   { release: { convertsFrom, instanceType }, guardLeft, roots = [] }: PlanRequest,
   conversion: Conversion | null,
 ): Partial<PlanContent> {
@@ -174,7 +174,7 @@ function checksOf(
   };
 }
 
-function withWhatItWas(move: Move, request: PlanRequest, states: readonly NodeState[]): Move {
+function withPreviousState(move: Move, request: PlanRequest, states: readonly NodeState[]): Move {
   const state = states.find(({ spec }) => spec.name === move.node);
   if (state === undefined) return move;
   if (request.release.strategy === 'replace-root-volume') return { ...move, was: nodeBefore(state, request) };

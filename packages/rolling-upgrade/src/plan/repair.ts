@@ -37,7 +37,7 @@ export function isRebuilt(request: Pick<RepairRequest, 'only'>, state: NodeState
 }
 
 /** Decides one node's move in a plan for named nodes. */
-export function selectedFate(request: RepairRequest, state: NodeState, traits: ServiceTraits): Fate {
+export function planSelectedNode(request: RepairRequest, state: NodeState, traits: ServiceTraits): Fate {
   const { spec, health, role, instance, lost, isDown } = state;
   if (!isSelected(request, state)) return { kind: 'skip', node: spec.name, because: 'it was not named' };
   const usual = hasLeader(traits) ? 'follower' : 'replica';
@@ -96,7 +96,7 @@ export function restartOf(request: RepairRequest, refusals: readonly Refusal[]):
   if (states.length - excused.length < quorumOf(states.length)) return null;
   return {
     kind: founding ? 'creation' : 'members',
-    fates: states.map((state) => (moved.includes(state) ? restartFate(state) : leftAlone(state))),
+    fates: states.map((state) => (moved.includes(state) ? planRestart(state) : skipNode(state))),
     excused: excused.map(({ spec }) => spec.name),
   };
 }
@@ -115,7 +115,7 @@ function staysOut({ isDown, isUnreachable, lost }: NodeState): boolean {
   return isDown || isUnreachable || lost !== null;
 }
 
-function restartFate({ spec, instance, history }: NodeState): Fate {
+function planRestart({ spec, instance, history }: NodeState): Fate {
   const change = history === 'blank' ? 'join' : 'return';
   const because = 'its member is down, so replacing it takes nothing down';
   return {
@@ -124,7 +124,7 @@ function restartFate({ spec, instance, history }: NodeState): Fate {
   };
 }
 
-function leftAlone({ spec, lost }: NodeState): Fate {
+function skipNode({ spec, lost }: NodeState): Fate {
   const because = lost === null ? 'this plan replaces only nodes that are down' : describeDataLoss(lost);
   return { kind: 'skip', node: spec.name, because };
 }

@@ -82,12 +82,12 @@ function holderOf(volume: VolumeSeen | undefined): string | null {
 
 function healthOf(
   healthy: boolean,
-  embodied: boolean,
+  hasInstance: boolean,
   volume: { readonly history: 'blank' | 'initialised' } | undefined,
 ): NodeState['health'] {
   if (healthy) return 'healthy';
   // A node with a blank volume and no instance never existed. Any other node did, and is down.
-  return embodied || volume?.history === 'initialised' ? 'unhealthy' : 'absent';
+  return hasInstance || volume?.history === 'initialised' ? 'unhealthy' : 'absent';
 }
 
 function isAlive(instance: InstanceSeen): boolean {
@@ -98,7 +98,7 @@ function isAlive(instance: InstanceSeen): boolean {
  * Whether a destroyed cluster is being re-created: every node has its data, and none has an instance. A single blank volume or unreachable
  * instance rules that out.
  */
-export function comesBack(states: readonly NodeState[]): boolean {
+export function isRecreation(states: readonly NodeState[]): boolean {
   return states.every(
     ({ instance, surplus, version, history, lost }) =>
       instance === null &&

@@ -1,4 +1,4 @@
-import { rootsInHand } from '../decide/root-site.js';
+import { rootsInProgress } from '../decide/root-site.js';
 import { replay } from '../journal/advance.js';
 import { guardLeft } from '../journal/guard-left.js';
 import { knownRoots } from '../journal/known-roots.js';
@@ -41,7 +41,7 @@ export interface Setup {
 export type Ended = RunEnd | { readonly kind: 'killed' };
 
 /** Short bake times, so that thousands of runs take seconds. They still cover two election timeouts. */
-const hasty: Partial<Settings> = { bakeMs: 2_000, canaryBakeMs: 3_000 };
+const shortBakeTimes: Partial<Settings> = { bakeMs: 2_000, canaryBakeMs: 3_000 };
 
 /** A simulated cluster with helpers to plan, run with faults, resume, and inspect the result. */
 export class Scenario {
@@ -62,7 +62,7 @@ export class Scenario {
 
   /** The desired state for a version. */
   release(version: string, changes: Partial<Release> = {}): Release {
-    const settings = { ...defaultSettings, ...hasty, ...this.#setup.settings };
+    const settings = { ...defaultSettings, ...shortBakeTimes, ...this.#setup.settings };
     return {
       cluster: this.world.cluster,
       release: `infra-v${version}`,
@@ -81,7 +81,7 @@ export class Scenario {
     const { strategy = 'swap' } = this.#setup;
     const { cluster, nodes, journal } = this.world;
     const progress = replay(nothingYet, await journal.read(0));
-    return gather(ports, { cluster, nodes, strategy }, undefined, rootsInHand(progress));
+    return gather(ports, { cluster, nodes, strategy }, undefined, rootsInProgress(progress));
   }
 
   /** Waits for stale reads to catch up, plans, and opens a new journal for the plan. */

@@ -35,7 +35,7 @@ export async function seededUpgrade(seed: number): Promise<SeededResult> {
       : {}),
   });
   if (chance(0.5))
-    loseSomebody(scenario, 1 + Math.floor(random() * nodes), {
+    loseMember(scenario, 1 + Math.floor(random() * nodes), {
       afterMs: random() * 60_000,
       forMs: random() * 40_000,
     });
@@ -51,7 +51,7 @@ export async function seededUpgrade(seed: number): Promise<SeededResult> {
   };
 }
 
-function loseSomebody(
+function loseMember(
   { world }: Scenario,
   number: number,
   { afterMs, forMs }: { afterMs: number; forMs: number },

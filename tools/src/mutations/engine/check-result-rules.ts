@@ -166,7 +166,7 @@ export const checkResultRules: readonly Mutation[] = [
   {
     rule: 'a notification keeps the lease',
     file: 'perform/run.ts',
-    find: '.then(() => this.#stillMine())',
+    find: '.then(() => this.#checkOwnership())',
     put: '',
     test: ['proof/check-notifications.test.ts', 'of a pause keeps the lease'],
   },

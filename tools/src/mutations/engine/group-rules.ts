@@ -125,7 +125,7 @@ export const groupRules: readonly Mutation[] = [
     rule: 'a leaderless member keeps its id',
     file: 'decide/steps/after.ts',
     find: 'after: backOnNewInstance',
-    put: 'after: wholeAgain',
+    put: 'after: healthGates',
     test: ['proof/group-rules.test.ts', 'if it is another member'],
   },
   {

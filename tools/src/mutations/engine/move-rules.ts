@@ -221,22 +221,22 @@ export const moveRules: readonly Mutation[] = [
   {
     rule: 'the old instance is kept until the cluster is healthy',
     file: after,
-    find: '[volumeSurvives, volumeHome, ...wholeAgain]',
+    find: '[volumeSurvives, volumeHome, ...healthGates]',
     put: '[volumeSurvives, volumeHome]',
     test: [proofs, 'the cluster must still be whole'],
   },
   {
     rule: 'no termination may delete a data volume',
     file: after,
-    find: '[volumeSurvives, volumeHome, ...wholeAgain]',
-    put: '[volumeHome, ...wholeAgain]',
+    find: '[volumeSurvives, volumeHome, ...healthGates]',
+    put: '[volumeHome, ...healthGates]',
     test: [proofs, 'the volume must survive it'],
   },
   {
     rule: 'no instance is terminated before the replacement has the volume',
     file: after,
-    find: '[volumeSurvives, volumeHome, ...wholeAgain]',
-    put: '[volumeSurvives, ...wholeAgain]',
+    find: '[volumeSurvives, volumeHome, ...healthGates]',
+    put: '[volumeSurvives, ...healthGates]',
     test: [proofs, 'the volume must be at the replacement'],
   },
 ];

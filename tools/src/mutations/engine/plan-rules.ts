@@ -18,12 +18,12 @@ export const planRules: readonly Mutation[] = [
   ),
   ...refusal('volumes', 'a missing volume, or one in another zone, is refused', 'when a volume is missing'),
   ...refusal(
-    'unlessItComesBack(beyondTolerance)',
+    'unlessRecreated(beyondTolerance)',
     'more unhealthy members than the quorum tolerates are refused',
     'when more members are unhealthy',
   ),
   ...refusal(
-    'unlessItComesBack(zoneLost)',
+    'unlessRecreated(zoneLost)',
     'two unhealthy nodes in one zone are refused',
     'when two nodes of one zone',
   ),
@@ -33,7 +33,7 @@ export const planRules: readonly Mutation[] = [
     'when a data disk is full, unless the usage is unknown or the plan is a rollback',
   ),
   ...refusal(
-    'notLetIn',
+    'accessDenied',
     'a member that denies access is not replaced as unhealthy',
     'when a member denies access',
   ),
@@ -46,7 +46,7 @@ export const planRules: readonly Mutation[] = [
   ...refusal('wayBack', 'an unsafe downgrade is refused', 'when the data cannot be downgraded'),
   ...refusal('removedMembers', 'removing members is refused', 'when members would have to leave'),
   ...refusal(
-    'unlessItComesBack(formingBesideData)',
+    'unlessRecreated(existingCluster)',
     'creating a cluster over existing data is refused',
     'when create finds a cluster',
   ),

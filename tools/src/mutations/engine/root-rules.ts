@@ -26,14 +26,14 @@ export const rootRules: readonly Mutation[] = [
   {
     rule: 'a node is stopped only if the cluster can spare it',
     file: steps,
-    find: '...borne, rootReplaceable',
+    find: '...inPlaceGates, rootReplaceable',
     put: 'rootReplaceable',
     test: [tests, 'the usual take-down gates apply'],
   },
   {
     rule: 'the same applies to an unreachable instance',
     file: steps,
-    find: 'borne.map((gate) => gate(here)).find',
+    find: 'inPlaceGates.map((gate) => gate(here)).find',
     put: '[].find',
     test: [tests, 'an unhealthy, unreachable node is skipped only if the cluster can spare it'],
   },
@@ -96,7 +96,7 @@ export const rootRules: readonly Mutation[] = [
   {
     rule: 'an unbootable root volume is rolled back automatically',
     file: steps,
-    find: "late: (here) => backUnlessServing(here, `nothing answers from ${rootVolume(here) ?? 'no root'}`),",
+    find: "late: (here) => rollbackUnlessServing(here, `nothing answers from ${rootVolume(here) ?? 'no root'}`),",
     put: '',
     test: [stories, 'an unbootable root volume is created again'],
   },
@@ -124,8 +124,8 @@ export const rootRules: readonly Mutation[] = [
   {
     rule: 'the service runs on the planned data volume',
     file: steps,
-    find: '...wholeAgain, servesFromItsData, sameMember',
-    put: '...wholeAgain, sameMember',
+    find: '...healthGates, servesFromItsData, sameMember',
+    put: '...healthGates, sameMember',
     test: [tests, 'its service must run on the planned data volume'],
   },
   {
@@ -145,15 +145,15 @@ export const rootRules: readonly Mutation[] = [
   {
     rule: 'the old root volume is kept until the node is healthy',
     file: steps,
-    find: '[...sameAgain, rootSnapshotComplete(',
+    find: '[...sameMemberGates, rootSnapshotComplete(',
     put: '[rootSnapshotComplete(',
     test: [tests, 'the cluster must be whole'],
   },
   {
     rule: 'it is also kept until its snapshot is complete',
     file: steps,
-    find: "[...sameAgain, rootSnapshotComplete('complete-snapshot')]",
-    put: '[...sameAgain]',
+    find: "[...sameMemberGates, rootSnapshotComplete('complete-snapshot')]",
+    put: '[...sameMemberGates]',
     test: [tests, 'its snapshot must be complete'],
   },
   {
@@ -180,7 +180,7 @@ export const rootRules: readonly Mutation[] = [
   {
     rule: 'a retried node gets new snapshots and a new task',
     file: 'journal/step-transitions.ts',
-    find: '...attemptsAnew(subject, fact.step),',
+    find: '...nextAttempts(subject, fact.step),',
     put: '',
     test: [stories, 'a rolled-back node is retried with new idempotency tokens'],
   },

@@ -32,8 +32,8 @@ export const runRules: readonly Mutation[] = [
   {
     rule: 'failed observations are limited',
     file: 'perform/run.ts',
-    find: 'blind > blindLooks',
-    put: 'blind > 2 * blindLooks',
+    find: 'blind > maxFailedObservations',
+    put: 'blind > 2 * maxFailedObservations',
     test: [limits, 'it gives up after sixty failed observations'],
   },
   {

@@ -144,7 +144,7 @@ export const wayBackRules: readonly Mutation[] = [
   {
     rule: 'a failed image test does not override the downgrade rules',
     file: 'decide/gates/root.ts',
-    find: 'goesBack(here) ? null : downgradeRefusal(here)',
+    find: 'isRollingBack(here) ? null : downgradeRefusal(here)',
     put: 'null',
     test: [limits, 'by a failed image test'],
   },

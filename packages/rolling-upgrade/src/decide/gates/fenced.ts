@@ -1,7 +1,7 @@
 import { byInstance } from '../../model/index-of.js';
 import type { InstanceSeen, Observation } from '../../model/observation.js';
 import { holds, notYet, type Verdict } from '../../journal/verdict.js';
-import { lingering, type NodeSite } from '../site.js';
+import { oldInstances, type NodeSite } from '../site.js';
 
 /** Gate: no other instance of this node can write. Each is stopped, or reports that its service is stopped and its data volume unmounted. */
 export function fenced(here: NodeSite): Verdict {
@@ -16,12 +16,12 @@ export function fenced(here: NodeSite): Verdict {
  */
 export function unfenced(here: NodeSite): readonly InstanceSeen[] {
   const { freshMs } = here.plan.settings;
-  return lingering(here).filter(
-    (one) => one.state !== 'stopped' && !standsStill(here.observation, one.id, freshMs),
+  return oldInstances(here).filter(
+    (one) => one.state !== 'stopped' && !isQuiesced(here.observation, one.id, freshMs),
   );
 }
 
-function standsStill(observation: Observation, instance: string, freshMs: number): boolean {
+function isQuiesced(observation: Observation, instance: string, freshMs: number): boolean {
   const guest = byInstance(observation.guests).get(instance);
   if (guest === undefined || observation.at - guest.at > freshMs || guest.answer.kind === 'silent')
     return false;

@@ -6,7 +6,7 @@ import { answerOf } from '../../model/health.js';
 import { downgradeRefusal } from '../downgrade.js';
 import {
   emptyStartOf,
-  goesBack,
+  isRollingBack,
   mayServeUnseen,
   memberServes,
   reachesOthers,
@@ -58,11 +58,14 @@ export function serviceStopped(here: NodeSite): Verdict {
   const on = 'service-stopped';
   if (guestOf(here, here.move.from)?.service !== 'running') return holds(on, 'the service does not run');
   const says = 'the service runs again';
-  return calledFor(here) === null ? notYet(on, says) : reopen(on, 'replace-root', says);
+  return intendedReplacement(here) === null ? notYet(on, says) : reopen(on, 'replace-root', says);
 }
 
 /** The root volume replacement that the journal records as intended, and that may have been requested. */
-export function calledFor({ progress, subject }: NodeSite): Extract<Effect, { kind: 'replace-root' }> | null {
+export function intendedReplacement({
+  progress,
+  subject,
+}: NodeSite): Extract<Effect, { kind: 'replace-root' }> | null {
   const state = subjectOf(progress, subject).steps['replace-root'];
   return state === undefined || state.kind === 'started' || state.effect?.kind !== 'replace-root'
     ? null
@@ -78,7 +81,7 @@ export function rootReplaced(here: NodeSite): Verdict {
   const { observation, progress, subject, move } = here;
   const root = rootVolume(here);
   const instance = move.from ?? '';
-  const effect = calledFor(here);
+  const effect = intendedReplacement(here);
   if (effect === null) {
     return hasOldRoot(here)
       ? holds(on, `${instance} has its old root ${root ?? ''}`)
@@ -98,7 +101,7 @@ export function rootReplaced(here: NodeSite): Verdict {
 /** Whether the node is being rolled back and still has its old root volume, which is not known to be unbootable. */
 export function hasOldRoot(here: NodeSite): boolean {
   const { old = null, mute } = rootProgress(here) ?? {};
-  return goesBack(here) && old !== null && old === rootVolume(here) && old !== mute;
+  return isRollingBack(here) && old !== null && old === rootVolume(here) && old !== mute;
 }
 
 /** Gate: the instance has booted from its current root volume and responds, and a new image has passed its self-test. */
@@ -107,8 +110,8 @@ export function rootAnswers(here: NodeSite): Verdict {
   const guest = rootGuest(here);
   const who = `${here.move.from ?? 'it'} from ${rootVolume(here) ?? 'no root'}`;
   if (guest === null) return notYet(on, `nothing answers on ${who}`);
-  if (goesBack(here)) return holds(on, `${who} answers`);
-  if (guest.imageTest === 'failed') return backUnlessServing(here, `${who} fails the image's own test`);
+  if (isRollingBack(here)) return holds(on, `${who} answers`);
+  if (guest.imageTest === 'failed') return rollbackUnlessServing(here, `${who} fails the image's own test`);
   return guest.imageTest === 'passed' ? holds(on, `${who} answers`) : notYet(on, 'its test still runs');
 }
 
@@ -116,15 +119,15 @@ export function rootAnswers(here: NodeSite): Verdict {
  * Rolls a node with a bad new root volume back to the old one, which is restored from its snapshot. The exception is a member that is
  * serving: it may have written data with the new version, and only a rollback plan can decide whether the old version reads it.
  */
-export function backUnlessServing(here: NodeSite, says: string): Verdict {
+export function rollbackUnlessServing(here: NodeSite, says: string): Verdict {
   const on = 'new-root';
   const { observation, plan, node } = here;
   if (!memberServes(here)) {
     if (!reachesOthers(here)) return notYet(on, `${says}, and no other member responds`);
-    const refusal = goesBack(here) ? null : downgradeRefusal(here);
+    const refusal = isRollingBack(here) ? null : downgradeRefusal(here);
     return refusal === null ? reopen(on, 'replace-root', says) : no(on, `${says}, and ${refusal}`);
   }
-  if (goesBack(here)) return notYet(on, `${says}, and its member serves`);
+  if (isRollingBack(here)) return notYet(on, `${says}, and its member serves`);
   const version = answerOf(observation, node.name, plan.settings.freshMs)?.version ?? '';
   return no(on, `${says}, and its member serves with version ${version}`);
 }
@@ -159,12 +162,12 @@ export function noEmptyStart(here: NodeSite): Verdict {
   if (cause === null) return holds(on, 'no start without data');
   const refusal = rootGuest(here)?.volume.kind === 'mounted' ? downgradeRefusal(here) : null;
   if (refusal !== null) return no(on, `${cause}. The node keeps its new root, because ${refusal}`);
-  const spared = voterSpared(here);
+  const spared = quorumAllowsStop(here);
   return spared.kind === 'holds' ? reopen(on, 'replace-root', cause) : notYet(on, `${cause}. ${spared.says}`);
 }
 
 /** Gate: a member that is serving its data is not stopped for a rollback while another node is down. */
-export function voterSpared(here: NodeSite): Verdict {
+export function quorumAllowsStop(here: NodeSite): Verdict {
   return memberServes(here) || mayServeUnseen(here)
     ? othersWhole(here)
     : holds('others-whole', 'no voter is stopped');
@@ -175,7 +178,7 @@ export function dataMounted(here: NodeSite): Verdict {
   const on = 'data-in-place';
   const guest = rootGuest(here);
   const mounted = dataInPlace(here);
-  if (!goesBack(here)) {
+  if (!isRollingBack(here)) {
     const isUnordered = mounted.kind === 'holds' && guest?.mountDependency === 'missing';
     return isUnordered ? notYet(on, 'the service does not depend on the mount yet') : mounted;
   }

@@ -10,7 +10,7 @@ export function volumeOf({ observation, node }: NodeSite): VolumeSeen | undefine
 }
 
 /** Whether the volume is attached to the replacement. */
-export function isHome(here: NodeSite): boolean {
+export function isAtReplacement(here: NodeSite): boolean {
   const attachment = volumeOf(here)?.attachment;
   return attachment?.kind === 'attached' && attachment.instance === here.replacement;
 }
@@ -68,7 +68,7 @@ export function volumeStillReleased(here: NodeSite): Verdict {
 /** Gate: the volume is attached to the replacement. */
 export function volumeHome(here: NodeSite): Verdict {
   const attachment = volumeOf(here)?.attachment.kind ?? 'not visible';
-  return isHome(here)
+  return isAtReplacement(here)
     ? holds('volume-home', `${here.node.volume} is at ${here.replacement ?? ''}`)
     : notYet('volume-home', `${here.node.volume} is ${attachment}`, { attachment });
 }
@@ -94,7 +94,7 @@ export function snapshotTaken(here: NodeSite): Verdict {
     (one) => one.volume === here.node.volume && one.plan === here.plan.hash,
   );
   const good = mine.find((one) => one.state !== 'error');
-  const told = justTaken(here);
+  const told = justRequestedSnapshot(here);
   if (good !== undefined || (mine.length === 0 && told !== null)) {
     const snapshot = good?.id ?? told ?? '';
     return holds(on, `${snapshot} holds the data as it was`, { snapshot });
@@ -107,7 +107,7 @@ export function snapshotTaken(here: NodeSite): Verdict {
  * while the attach is retried after a confirmed unmount. Then the API response is trusted for `freshMs`, because the snapshot listing lags
  * as much as the volume's state.
  */
-function justTaken(here: NodeSite): string | null {
+function justRequestedSnapshot(here: NodeSite): string | null {
   const { called, subject, progress, observation, plan } = here;
   const state = subjectOf(progress, subject).steps['snapshot-volume'];
   if (state === undefined || state.kind === 'started') return null;

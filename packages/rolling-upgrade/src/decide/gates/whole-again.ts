@@ -5,7 +5,7 @@ import { holds, no, notApplicable, notYet, type Verdict } from '../../journal/ve
 import { hasLeader, isUnproved } from '../../plan/traits.js';
 import { unsafeFor } from '../../plan/unsafe-for.js';
 import { versionNow } from '../data-site.js';
-import { goesBack } from '../root-site.js';
+import { isRollingBack } from '../root-site.js';
 import { excused, expectedMembers, type NodeSite } from '../site.js';
 import { hasNoSentinel } from './replicas.js';
 import { serviceCrash } from './service-crash.js';
@@ -68,7 +68,7 @@ function isBack({ observation, plan }: NodeSite, node: string): boolean {
 /** Gate: the replaced member reports the planned version, or its previous version after a rollback of its root volume. */
 export function versionRight(here: NodeSite): Verdict {
   const version = own(here)?.version ?? 'unknown';
-  const wanted = goesBack(here) ? (here.move.was?.version ?? version) : versionNow(here);
+  const wanted = isRollingBack(here) ? (here.move.was?.version ?? version) : versionNow(here);
   // A cluster that is re-created from unconverted data runs the old version.
   if (here.plan.forms === 'yes' && version === here.plan.convertsFrom)
     return holds('version-right', `it runs ${version}, on data that was not converted`);

@@ -15,7 +15,7 @@ import { holds, notApplicable, notYet } from '../../journal/verdict.js';
 import { type Gate, type NodeSite, othersOf, type Step } from '../site.js';
 
 /** The gates that must hold in several consecutive observations before a replaced node counts as healthy. */
-export const wholeAgain: readonly Gate<NodeSite>[] = [
+export const healthGates: readonly Gate<NodeSite>[] = [
   toleranceRestored,
   votersBack,
   versionRight,
@@ -28,7 +28,7 @@ export const wholeAgain: readonly Gate<NodeSite>[] = [
 
 /** The health gates of a node on a new instance. Root volume replacement checks the member's id separately. */
 const backOnNewInstance: readonly Gate<NodeSite>[] = [
-  ...wholeAgain,
+  ...healthGates,
   (here) => (here.move.was === undefined ? notApplicable('same-member') : sameMember(here)),
 ];
 
@@ -88,7 +88,7 @@ export const prove: Step<NodeSite> = {
 /** Terminates the old instance, which was kept fenced until the replacement proved healthy. */
 export const retireOld: Step<NodeSite> = {
   name: 'retire-old',
-  before: [volumeSurvives, volumeHome, ...wholeAgain],
+  before: [volumeSurvives, volumeHome, ...healthGates],
   act: (here) => {
     const [old] = othersOf(here);
     return old === undefined ? null : { kind: 'terminate', instance: old.id };

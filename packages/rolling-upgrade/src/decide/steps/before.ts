@@ -47,10 +47,12 @@ export const saveSnapshot: Step<NodeSite> = {
   name: 'save-snapshot',
   before: [othersWhole],
   act: (here) =>
-    isNeedless(here) || hasNoSentinel(here)
+    isUnnecessary(here) || hasNoSentinel(here)
       ? null
       : { kind: 'save-snapshot', plan: here.plan.hash, node: here.node.name },
-  after: [(here) => (isNeedless(here) ? { ...needless, on: 'snapshot-inspected' } : snapshotInspected(here))],
+  after: [
+    (here) => (isUnnecessary(here) ? { ...needless, on: 'snapshot-inspected' } : snapshotInspected(here)),
+  ],
   acts: 'on-this-look',
   shownBy: 'a-later-look',
   seen: 'once',
@@ -62,7 +64,7 @@ export const handOver: Step<NodeSite> = {
   before: [othersWhole],
   act: handOverEffect,
   after: [
-    (here) => (isNeedless(here) ? { ...needless, on: 'leadership-elsewhere' } : leadershipElsewhere(here)),
+    (here) => (isUnnecessary(here) ? { ...needless, on: 'leadership-elsewhere' } : leadershipElsewhere(here)),
   ],
   acts: 'on-this-look',
   shownBy: 'a-later-look',
@@ -75,7 +77,7 @@ const needless = { kind: 'holds', says: 'the node is out of the quorum already',
  * Whether the snapshot and the leadership transfer can be skipped: the cluster is being created, or the node is down. That must be
  * observed, because a stop that was recorded as intended may never have been carried out.
  */
-function isNeedless({ plan, progress, subject, observation }: NodeSite): boolean {
+function isUnnecessary({ plan, progress, subject, observation }: NodeSite): boolean {
   if (plan.forms === 'yes') return true;
   return isOut({ progress, subject }) && !isHealthyVoter(observation, subject, plan.settings.freshMs);
 }
@@ -87,7 +89,7 @@ function isOut({ progress, subject }: Pick<NodeSite, 'progress' | 'subject'>): b
 function handOverEffect(here: NodeSite): Effect | null {
   const { observation, plan, progress, node } = here;
   const { freshMs } = plan.settings;
-  if (plan.service.leadership !== 'transfer' || isNeedless(here)) return null;
+  if (plan.service.leadership !== 'transfer' || isUnnecessary(here)) return null;
   if (leaderOf(observation, freshMs) !== node.name) return null;
   const able = plan.nodes
     .map((one) => one.name)

@@ -7,7 +7,7 @@ import type { DataStep } from '../../model/step-name.js';
 import { settingsSafe } from '../gates/safety.js';
 import { sameAnswer } from '../gates/whole-again.js';
 import { type Gate, moveOf, type NodeSite, nodeSite, type Site, type Step } from '../site.js';
-import { wholeAgain } from './after.js';
+import { healthGates } from './after.js';
 
 /** A data conversion command for one member, with the members that follow it. */
 type Order = Extract<Effect, { readonly kind: 'convert-data' }>;
@@ -15,7 +15,7 @@ type Order = Extract<Effect, { readonly kind: 'convert-data' }>;
 /** Checks that every member's data can be converted, without stopping the service. */
 export const checkData: Step<Site> = {
   name: 'check-data',
-  before: [settingsSafe, ...everyNode(wholeAgain)],
+  before: [settingsSafe, ...everyNode(healthGates)],
   act: (here) => nextOrder(here, { step: 'check-data', act: 'check', first: leaderFirst }),
   after: [(here) => (isConverted(here) ? converted : answeredByAll(here, 'check-data'))],
   acts: 'on-this-look',
@@ -29,7 +29,7 @@ export const checkData: Step<Site> = {
  */
 export const convertData: Step<Site> = {
   name: 'convert-data',
-  before: unlessBegun('convert-data', [settingsSafe, ...everyNode(wholeAgain)]),
+  before: unlessBegun('convert-data', [settingsSafe, ...everyNode(healthGates)]),
   act: orderToConvert,
   after: [convertedByOne],
   acts: 'on-this-look',
@@ -42,7 +42,7 @@ export const copyData: Step<Site> = {
   name: 'copy-data',
   before: [],
   act: (here) => nextOrder(here, { step: 'copy-data', act: 'copy', first: withoutCopy }),
-  after: everyNode(wholeAgain),
+  after: everyNode(healthGates),
   acts: 'on-this-look',
   shownBy: 'a-later-look',
   seen: 'once',
@@ -51,7 +51,7 @@ export const copyData: Step<Site> = {
 /** Switches every member back to the data from before the conversion. The leader goes first, so that no write goes to the abandoned data. */
 export const restoreData: Step<Site> = {
   name: 'restore-data',
-  before: unlessBegun('restore-data', everyNode(wholeAgain)),
+  before: unlessBegun('restore-data', everyNode(healthGates)),
   act: orderToRestore,
   after: [allBackOnOldData, ...everyNode([sameAnswer])],
   acts: 'on-this-look',
@@ -67,7 +67,7 @@ export const snapshotLeft: Step<Site> = {
   name: 'snapshot-volume',
   before: [],
   act: (here) => {
-    const node = here.plan.nodes.find(({ name }) => name === lastToLeave(here));
+    const node = here.plan.nodes.find(({ name }) => name === lastSwitchedMember(here));
     // An earlier snapshot from the node's replacement lacks later writes, so this one is taken per attempt.
     return node === undefined
       ? null
@@ -75,7 +75,7 @@ export const snapshotLeft: Step<Site> = {
   },
   after: [
     (here) =>
-      lastToLeave(here) === undefined
+      lastSwitchedMember(here) === undefined
         ? holds('snapshot-taken', 'no member has left its data in this run')
         : snapshotBegun(here),
   ],
@@ -94,7 +94,7 @@ function lastOrder({ progress, subject }: Pick<Site, 'progress' | 'subject'>, st
 }
 
 /** The last member that switched to a converted copy, or back to the unconverted data. */
-function lastToLeave(here: Site): string | undefined {
+function lastSwitchedMember(here: Site): string | undefined {
   return (lastOrder(here, 'copy-data') ?? lastOrder(here, 'restore-data'))?.node;
 }
 

@@ -11,7 +11,7 @@ import { clusterSettled, drained, seenByAll, waveReady } from '../gates/replicas
 import { credentialsLast, guardOn, notLeader, settingsSafe, snapshotInspected } from '../gates/safety.js';
 import {
   isDetachingCleanly,
-  isHome,
+  isAtReplacement,
   snapshotTaken,
   volumeAtRest,
   volumeHome,
@@ -48,7 +48,7 @@ const unlessDown: readonly Gate<NodeSite>[] = beforeTakeDown.map((gate) => (here
 export const takeDownService: Step<NodeSite> = {
   name: 'take-down',
   before: [waveReady, ...unlessDown, replacementReady],
-  act: (here) => stopLoose(here, 'service'),
+  act: (here) => stopUnfenced(here, 'service'),
   after: [fenced, drained],
   acts: 'on-a-fresh-look',
   shownBy: 'a-later-look',
@@ -59,7 +59,7 @@ export const takeDownService: Step<NodeSite> = {
 export const takeDownInstance: Step<NodeSite> = {
   name: 'take-down',
   before: unlessDown,
-  act: (here) => stopLoose(here, 'instance'),
+  act: (here) => stopUnfenced(here, 'instance'),
   after: [fenced],
   acts: 'on-a-fresh-look',
   shownBy: 'a-later-look',
@@ -112,7 +112,7 @@ export const attachVolume: Step<NodeSite> = {
     isDetachingCleanly(here) && hasPassed(here.progress, here.subject, 'snapshot-volume'),
   before: [fenced, volumeStillReleased, snapshotTaken, replacementReady],
   act: (here) =>
-    here.replacement === null || isHome(here)
+    here.replacement === null || isAtReplacement(here)
       ? null
       : { kind: 'attach-volume', volume: here.node.volume, instance: here.replacement },
   after: [volumeHome],
@@ -121,7 +121,7 @@ export const attachVolume: Step<NodeSite> = {
   seen: 'once',
 };
 
-function stopLoose(here: NodeSite, how: 'service' | 'instance'): Effect | null {
+function stopUnfenced(here: NodeSite, how: 'service' | 'instance'): Effect | null {
   // An instance that is already stopping needs no further call.
   const loose = unfenced(here).find((one) => one.state !== 'stopping' && one.state !== 'shutting-down');
   if (loose === undefined) return null;

@@ -1,8 +1,8 @@
 import type { Effect, RootSource } from '../../journal/effect.js';
 import { subjectOf } from '../../journal/progress.js';
 import { holds, notYet, type Verdict } from '../../journal/verdict.js';
-import { calledFor, hasOldRoot } from '../gates/root.js';
-import { goesBack, rootGuest, rootProgress, rootVolume } from '../root-site.js';
+import { intendedReplacement, hasOldRoot } from '../gates/root.js';
+import { isRollingBack, rootGuest, rootProgress, rootVolume } from '../root-site.js';
 import type { NodeSite } from '../site.js';
 
 /** How long (ms) a rollback tries to stop the service first. The replacement reboots the instance, which stops it in any case. */
@@ -11,14 +11,14 @@ const stopMs = 30_000;
 /** The next call of the step `replace-root`; null if none is needed. */
 export function replaceEffect(here: NodeSite): Effect | null {
   // An intended call is repeated unchanged, whatever is observed meanwhile.
-  const called = calledFor(here);
+  const called = intendedReplacement(here);
   if (called !== null) return called;
   const { from: instance } = here.move;
   if (instance === null || hasOldRoot(here)) return null;
   const volume = rootVolume(here);
   if (volume !== null && stopsFirst(here))
     return { kind: 'stop-service', instance, volume: here.node.volume, root: volume };
-  const by = goesBack(here) ? previousRoot(here) : plannedRoot(here);
+  const by = isRollingBack(here) ? previousRoot(here) : plannedRoot(here);
   return by === null ? null : { kind: 'replace-root', instance, by, ...(volume === null ? {} : { volume }) };
 }
 
@@ -30,7 +30,7 @@ export function needsSnapshot(here: NodeSite): boolean {
 
 /** After the cloud has rejected the kept volume, a rollback plan waits for that volume's snapshot. */
 export function fallbackReady(here: NodeSite): Verdict {
-  const isNeeded = !goesBack(here) && rootProgress(here)?.plannedVolumeRejected === true;
+  const isNeeded = !isRollingBack(here) && rootProgress(here)?.plannedVolumeRejected === true;
   return isNeeded && plannedSnapshotState(here) === 'pending'
     ? notYet(
         'state-kept',
@@ -41,7 +41,7 @@ export function fallbackReady(here: NodeSite): Verdict {
 
 /** Whether to stop the service before a rollback: a member on a rejected root volume must not keep voting while the replacement is pending. */
 function stopsFirst(here: NodeSite): boolean {
-  if (!goesBack(here) || rootGuest(here)?.service !== 'running') return false;
+  if (!isRollingBack(here) || rootGuest(here)?.service !== 'running') return false;
   const state = subjectOf(here.progress, here.subject).steps['replace-root'];
   return state?.kind === 'started' || (state?.kind === 'intended' && here.observation.at - state.at < stopMs);
 }

@@ -4,8 +4,8 @@ import { answerOf } from '../../model/health.js';
 import { fenced } from '../gates/fenced.js';
 import { drained } from '../gates/replicas.js';
 import {
-  backUnlessServing,
-  calledFor,
+  rollbackUnlessServing,
+  intendedReplacement,
   dataInPlace,
   dataMounted,
   dataVolumeHere,
@@ -18,7 +18,7 @@ import {
   sameMember,
   servesFromItsData,
   serviceStopped,
-  voterSpared,
+  quorumAllowsStop,
 } from '../gates/root.js';
 import {
   dataSnapshotTaken,
@@ -27,14 +27,14 @@ import {
   rootSnapshotTaken,
 } from '../gates/root-snapshots.js';
 import { volumeSurvives } from '../gates/volume.js';
-import { goesBack, memberServes, rootGuest, rootProgress, rootVolume } from '../root-site.js';
+import { isRollingBack, memberServes, rootGuest, rootProgress, rootVolume } from '../root-site.js';
 import { type Gate, guestOf, type NodeSite, type Step } from '../site.js';
-import { wholeAgain } from './after.js';
+import { healthGates } from './after.js';
 import { beforeTakeDown } from './move-state.js';
 import { fallbackReady, needsSnapshot, replaceEffect } from './replace-root-effect.js';
 
 /** The gates for taking a node down in place. DeleteOnTermination is irrelevant here, because no instance is terminated. */
-const borne = beforeTakeDown.filter((gate) => gate !== volumeSurvives);
+const inPlaceGates = beforeTakeDown.filter((gate) => gate !== volumeSurvives);
 
 const watched = { acts: 'on-this-look', shownBy: 'a-later-look', seen: 'once' } as const;
 
@@ -42,14 +42,14 @@ const watched = { acts: 'on-this-look', shownBy: 'a-later-look', seen: 'once' } 
 export const takeDownInPlace: Step<NodeSite> = {
   ...watched,
   name: 'take-down',
-  before: [...borne, rootReplaceable],
+  before: [...inPlaceGates, rootReplaceable],
   act: (here) => {
     const { from } = here.move;
     // An unreachable instance cannot stop its service cleanly, and this strategy never stops an instance.
     if (from === null || guestOf(here, from) === null) return null;
     return { kind: 'stop-service', instance: from, volume: here.node.volume, ...rootNamed(here) };
   },
-  after: [standsStill, drained],
+  after: [isQuiesced, drained],
   acts: 'on-a-fresh-look',
 };
 
@@ -91,7 +91,7 @@ export const testRoot: Step<NodeSite> = {
   before: [],
   act: () => null,
   after: [rootAnswers, noEmptyStart],
-  late: (here) => backUnlessServing(here, `nothing answers from ${rootVolume(here) ?? 'no root'}`),
+  late: (here) => rollbackUnlessServing(here, `nothing answers from ${rootVolume(here) ?? 'no root'}`),
 };
 
 /** Mounts the data unless the image has, and makes the service depend on that mount. */
@@ -113,7 +113,7 @@ export const mountInPlace: Step<NodeSite> = {
         },
   after: [dataMounted, noEmptyStart],
   late: (here) =>
-    backUnlessServing(here, `${here.node.volume} is not mounted on ${rootVolume(here) ?? 'no root'}`),
+    rollbackUnlessServing(here, `${here.node.volume} is not mounted on ${rootVolume(here) ?? 'no root'}`),
 };
 
 /** Starts the service, unless the image has already started it. */
@@ -136,7 +136,12 @@ export const startInPlace: Step<NodeSite> = {
 };
 
 /** The health gates after a root volume replacement: the usual ones, plus the same member id and the same data volume. */
-const sameAgain: readonly Gate<NodeSite>[] = [...wholeAgain, servesFromItsData, sameMember, noEmptyStart];
+const sameMemberGates: readonly Gate<NodeSite>[] = [
+  ...healthGates,
+  servesFromItsData,
+  sameMember,
+  noEmptyStart,
+];
 
 /** Waits until the cluster has passed its health gates in consecutive observations throughout the bake time. */
 export const proveSame: Step<NodeSite> = {
@@ -144,7 +149,7 @@ export const proveSame: Step<NodeSite> = {
   name: 'prove',
   before: [],
   act: () => null,
-  after: sameAgain,
+  after: sameMemberGates,
   seen: 'steadily',
 };
 
@@ -161,7 +166,7 @@ export const completeSnapshot: Step<NodeSite> = {
 export const retireOldRoot: Step<NodeSite> = {
   ...watched,
   name: 'retire-old',
-  before: [...sameAgain, rootSnapshotComplete('complete-snapshot')],
+  before: [...sameMemberGates, rootSnapshotComplete('complete-snapshot')],
   act: (here) => {
     const [volume] = leftoverRoots(here);
     return volume === undefined ? null : { kind: 'remove-root', volume };
@@ -174,10 +179,10 @@ export const retireOldRoot: Step<NodeSite> = {
  * Gate: the instance reports that its service is stopped. An unreachable node that was already unhealthy at planning time passes if the
  * cluster can spare it, because its data volume does not move.
  */
-function standsStill(here: NodeSite): Verdict {
+function isQuiesced(here: NodeSite): Verdict {
   const stopped = fenced(here);
   if (stopped.kind === 'holds' || here.move.place !== 'unhealthy' || rootGuest(here) !== null) return stopped;
-  const open = borne.map((gate) => gate(here)).find(({ kind }) => kind !== 'holds');
+  const open = inPlaceGates.map((gate) => gate(here)).find(({ kind }) => kind !== 'holds');
   return open ?? holds('fenced', `${here.move.from ?? 'its instance'} does not answer, and keeps its data`);
 }
 
@@ -186,11 +191,11 @@ function standsStill(here: NodeSite): Verdict {
  * complete.
  */
 function stateKept(here: NodeSite): Verdict {
-  if (goesBack(here))
+  if (isRollingBack(here))
     return needsSnapshot(here)
       ? rootSnapshotComplete('snapshot-root')(here)
       : holds('state-kept', 'no snapshot is needed');
-  const called = calledFor(here);
+  const called = intendedReplacement(here);
   // The root volume is already replaced. Repeating the idempotent call only retrieves the task id.
   if (called !== null && called.volume !== rootVolume(here))
     return holds('state-kept', 'the old root is out');
@@ -203,8 +208,8 @@ function stateKept(here: NodeSite): Verdict {
  * repeated regardless.
  */
 function quorumKept(here: NodeSite): Verdict {
-  const isAboutToStop = goesBack(here) && calledFor(here) === null;
-  return isAboutToStop ? voterSpared(here) : holds('others-whole', 'no voter is stopped');
+  const isAboutToStop = isRollingBack(here) && intendedReplacement(here) === null;
+  return isAboutToStop ? quorumAllowsStop(here) : holds('others-whole', 'no voter is stopped');
 }
 
 function snapshotEffect(here: NodeSite): Effect | null {

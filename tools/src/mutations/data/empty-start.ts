@@ -153,7 +153,7 @@ export const emptyStartInvariants: readonly DataInvariant[] = [
       {
         rule: 'prove checks for an empty start',
         file: steps,
-        find: 'sameMember, noEmptyStart]',
+        find: 'sameMember, noEmptyStart, ]',
         put: 'sameMember]',
         test: [engineTest, 'sends the node back although its member serves'],
       },

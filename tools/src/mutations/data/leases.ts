@@ -141,14 +141,14 @@ export const leaseInvariants: readonly DataInvariant[] = [
         file: aws.objects,
         find: '{ IfMatch: condition.etag }',
         put: '{}',
-        test: [aws.leaseTest, 'of many that find a lease run out'],
+        test: [aws.leaseTest, 'exactly one of many runners acquires an expired'],
       },
       {
         rule: 'a lease is not taken before it expires',
         file: aws.lease,
         find: 'this.#leftOf(current, stored) > 0',
         put: 'false',
-        test: [aws.leaseTest, 'a holder stops believing'],
+        test: [aws.leaseTest, 'a holder considers its lease expired before'],
       },
     ],
     callSites: [
@@ -164,7 +164,7 @@ export const leaseInvariants: readonly DataInvariant[] = [
         file: aws.lease,
         find: "outcome === 'written'",
         put: 'true',
-        test: [aws.leaseTest, 'of many that find a lease run out'],
+        test: [aws.leaseTest, 'exactly one of many runners acquires an expired'],
       },
       {
         rule: 'only the holder renews a lease',

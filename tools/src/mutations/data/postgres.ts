@@ -49,14 +49,14 @@ export const postgresInvariants: readonly DataInvariant[] = [
         file: script,
         find: '[ -z "$leader" ] ||',
         put: 'true ||',
-        test: [tests, 'nobody goes on with 15'],
+        test: [tests, 'with PostgreSQL 17, no member rolls back to 15'],
       },
       {
         rule: 'a version with a paused Patroni is not abandoned',
         file: script,
         find: "jq -r '.pause')\" != true ]",
         put: "jq -r '.pause')\" != never ]",
-        test: [tests, 'nobody goes on with 15'],
+        test: [tests, 'with PostgreSQL 17, no member rolls back to 15'],
       },
       {
         rule: 'an abandoned version is marked in etcd',
@@ -70,7 +70,7 @@ export const postgresInvariants: readonly DataInvariant[] = [
         file: script,
         find: 'take_up "$other"',
         put: ':',
-        test: [tests, 'after the others have gone on with 15'],
+        test: [tests, 'after the others have rolled back to 15, a member'],
       },
     ],
     callSites: [
@@ -79,7 +79,7 @@ export const postgresInvariants: readonly DataInvariant[] = [
         file: script,
         find: 'refuse_while_led "$1"',
         put: ':',
-        test: [tests, 'nobody goes on with 15'],
+        test: [tests, 'with PostgreSQL 17, no member rolls back to 15'],
       },
       {
         rule: 'the converting member checks for a leader',
@@ -100,7 +100,7 @@ export const postgresInvariants: readonly DataInvariant[] = [
         file: script,
         find: 'give_up "$old"',
         put: ':',
-        test: [tests, 'does not go on without its writes'],
+        test: [tests, 'does not discard its writes unless told to'],
       },
       {
         rule: 'the converting member marks the new version as abandoned',
@@ -126,7 +126,7 @@ export const postgresInvariants: readonly DataInvariant[] = [
         file: script,
         find: '[ "$2" = "$1" ] ||',
         put: 'true ||',
-        test: [tests, 'does not go on without its writes'],
+        test: [tests, 'does not discard its writes unless told to'],
       },
       {
         rule: 'a timeline history shows that the data took writes',
@@ -142,14 +142,14 @@ export const postgresInvariants: readonly DataInvariant[] = [
         file: script,
         find: 'refuse_loss "$major" "$1"',
         put: ':',
-        test: [tests, 'does not go on without its writes'],
+        test: [tests, 'does not discard its writes unless told to'],
       },
       {
         rule: 'a copying standby checks for writes',
         file: script,
         find: 'refuse_loss "$old" "$1"',
         put: ':',
-        test: [tests, 'does not go on without its writes'],
+        test: [tests, 'does not discard its writes unless told to'],
       },
       {
         rule: 'the converting member checks for writes',
@@ -191,7 +191,7 @@ export const postgresInvariants: readonly DataInvariant[] = [
         file: `${probe}/service/index.ts`,
         find: 'withLocalEtcd(postgresDriver({ ...options, adopted: true }), connection)',
         put: 'postgresDriver({ ...options, adopted: true })',
-        test: [localEtcdTests, 'the driver refuses etcd that has members on other machines too'],
+        test: [localEtcdTests, 'the driver refuses etcd that also has members on'],
       },
     ],
   },

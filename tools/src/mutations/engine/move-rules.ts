@@ -118,7 +118,7 @@ export const moveRules: readonly Mutation[] = [
     file: 'decide/gates/replacement.ts',
     find: "data === 'of-another-user'",
     put: 'false',
-    test: [tests, 'when its service may not read it'],
+    test: [tests, 'a volume that the image mounted is mounted again'],
   },
   {
     rule: 'the instance itself confirms its new address',
@@ -202,7 +202,7 @@ export const moveRules: readonly Mutation[] = [
     file: 'decide/streak.ts',
     find: 'move?.canary === true ? settings.canaryBakeMs : settings.bakeMs',
     put: 'settings.bakeMs',
-    test: [proofs, 'the canary is watched longer'],
+    test: [proofs, 'the canary has a longer bake time'],
   },
   {
     rule: 'a gap between observations resets the count',

@@ -119,7 +119,7 @@ export const rootRules: readonly Mutation[] = [
     file: gates,
     find: 'if (!memberServes(here))',
     put: 'if (true)',
-    test: [stories, 'a new root whose member serves already'],
+    test: [stories, 'a member that is serving keeps its new root'],
   },
   {
     rule: 'the service runs on the planned data volume',
@@ -133,7 +133,7 @@ export const rootRules: readonly Mutation[] = [
     file: steps,
     find: 'servesFromItsData, sameMember,',
     put: 'servesFromItsData,',
-    test: [tests, 'it must be the member that it was'],
+    test: [tests, 'it must be the same member, and not an empty one'],
   },
   {
     rule: 'a member that started empty is not taken for the original',

@@ -73,7 +73,7 @@ export const runRules: readonly Mutation[] = [
     file: 'perform/token.ts',
     find: 'acceptedAt, subject, step, attempt]',
     put: 'acceptedAt, subject, step]',
-    test: [stories, 'under a new token'],
+    test: [stories, 'launches again with a new token if the first'],
   },
   {
     rule: 'an identical later plan has new tokens',
@@ -157,14 +157,14 @@ export const runRules: readonly Mutation[] = [
     file: 'decide/strategies.ts',
     find: '[removeUnused, restoreGuard]',
     put: '[restoreGuard]',
-    test: [stories, 'an abort removes'],
+    test: [stories, 'an abort terminates instances launched ahead and'],
   },
   {
     rule: 'an abort resolves launches with an unknown outcome',
     file: 'decide/active.ts',
     find: 'if (unsettled.length > 0)',
     put: 'if (unsettled.length > 0 && !stuck)',
-    test: [interrupts, 'settles the launch of another node'],
+    test: [interrupts, 'an abort after a halt resolves another node’s'],
   },
   {
     rule: 'the guard stays on if an abort leaves a node down',
@@ -185,7 +185,7 @@ export const runRules: readonly Mutation[] = [
     file: 'decide/steps/cluster.ts',
     find: "{ kind: 'restore-guard', settings: found }",
     put: "{ kind: 'restore-guard', settings: { cleanup: 'true' } }",
-    test: [stories, 'puts the guard back to what it was'],
+    test: [stories, 'restores the guard’s original settings however'],
   },
   {
     rule: 'only the approved plan runs',
@@ -206,7 +206,7 @@ export const runRules: readonly Mutation[] = [
     file: 'journal/advance.ts',
     find: '!byRunner.has(fact.kind) || entry.by === progress.runner?.by',
     put: 'true',
-    test: [journals, 'from the attached runner only'],
+    test: [journals, 'accepts step facts only from the attached runner'],
   },
   {
     rule: 'a superseded runner cannot attach again',
@@ -220,13 +220,13 @@ export const runRules: readonly Mutation[] = [
     file: 'journal/phase-transitions.ts',
     find: '!legal[fact.kind].includes(from.kind)',
     put: 'false',
-    test: [journals, 'only after a halt was resumed'],
+    test: [journals, 'continues after a halt only once resumed, and'],
   },
   {
     rule: 'an outcome requires its intention',
     file: 'journal/step-transitions.ts',
     find: "before?.kind !== 'intended'",
     put: 'before === undefined',
-    test: [journals, 'no outcome without an intention'],
+    test: [journals, 'rejects an outcome without an intention, or of'],
   },
 ];

@@ -13,38 +13,38 @@ import { markdownTable } from './markdown-table.js';
 const source = new URL('../../../rolling-upgrade/src/model/settings.ts', import.meta.url);
 
 const meanings: Readonly<Record<Exclude<keyof Settings, 'deadlinesMs'>, string>> = {
-  maxUnavailable: 'nodes that may be out at the same time',
-  passes: 'health checks in a row that a replaced node must pass',
-  bakeMs: 'how long a replaced node must stay healthy before the next one is touched',
-  canaryBakeMs: 'the same for the first node of a run',
-  pollMs: 'time between two health checks',
-  freshMs: 'age from which an observation no longer counts',
-  maxLag: 'entries of the log that a replaced node may be behind the others; for PostgreSQL, pages of 8 kB',
-  maxAttempts: 'how often one step is repeated before the run halts',
-  launchAhead: '`next`: the next machine boots while this node bakes; `none`: it does not',
-  leaseMs: 'how long the lease of a run lasts without renewal',
-  callMs: 'longest time of one call; a lease that would end sooner is renewed first',
+  maxUnavailable: 'nodes that may be down at once',
+  passes: 'consecutive health checks that a replaced node must pass',
+  bakeMs: 'how long a replaced node must stay healthy',
+  canaryBakeMs: 'the bake time of the first node',
+  pollMs: 'interval between health checks',
+  freshMs: 'maximum age of an observation',
+  maxLag: 'maximum replication lag in log entries (PostgreSQL: 8 kB pages)',
+  maxAttempts: 'attempts of one step before the run halts',
+  launchAhead: '`next` boots the next instance during the bake time; `none` does not',
+  leaseMs: 'duration of the lease',
+  callMs: 'longest call; a lease that expires sooner is renewed first',
 };
 
 /** Descriptions of the steps of `swap` and `replace`, in the order of `swap`. */
 const steps: Readonly<Record<Exclude<StepName, DataStep | RootStep>, string>> = {
-  'set-guard': 'keeps Consul from removing a server that is away for a while',
+  'set-guard': 'stops Consul from removing absent servers',
   launch: 'starts the new instance',
-  'test-replacement': "runs the image's own test on it",
+  'test-replacement': "runs the image's self-test",
   'save-snapshot': "saves and checks the service's snapshot",
-  'hand-over': 'moves leadership to another node',
-  'take-down': 'waits until all other members are healthy, then stops the old service or instance',
+  'hand-over': 'transfers leadership',
+  'take-down': 'stops the old service or instance',
   'detach-volume': 'detaches the data volume',
   'move-address': 'moves the service address',
   'snapshot-volume': 'starts an EBS snapshot of the data volume',
   'attach-volume': 'attaches the data volume to the new instance',
-  'mount-volume': 'mounts it and checks whose data it holds',
+  'mount-volume': 'mounts the volume and checks its identity',
   'rebuild-member': 'replaces a member that has lost its data',
   'start-service': 'starts the service',
-  prove: 'waits until the node is a healthy voter with current data, and stays one',
+  prove: 'waits until the node has caught up and stays healthy',
   'retire-old': 'terminates the old instance',
-  'remove-unused': 'after an abort: removes instances that were started and not used',
-  'restore-guard': "puts the service's settings back",
+  'remove-unused': 'terminates unused instances after an abort',
+  'restore-guard': "restores the service's settings",
 };
 
 /** The table of engine settings. The reasons come from the comments on their defaults in the source. */
@@ -61,7 +61,7 @@ export async function settingsTable(): Promise<string> {
   );
 }
 
-/** How long each step may take before the run halts. */
+/** The table of step deadlines. */
 export async function deadlinesTable(): Promise<string> {
   const reasons = reasonsIn(await readFile(source, 'utf8'), 'const deadlinesMs');
   return markdownTable(

@@ -48,7 +48,7 @@ export const stepNames: readonly StepName[] = [
 /** The owner of a step: a node's name, or the reserved name of the run's opening or closing phase. */
 export type Subject = string;
 
-/** The subject of the steps before the first node. The name is reserved, so no node may have it. */
+/** The subject of the steps before the first node. No node may use this name. */
 export const opening: Subject = 'cluster.opening';
 
 /** The subject of the steps after the last node. */

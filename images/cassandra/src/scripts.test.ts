@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { shellSins } from '@moult/guest-files/shell-rules';
+import { shellViolations } from '@moult/guest-files/shell-rules';
 import { expect, onTestFinished, test } from 'vitest';
 
 const recipe = join(import.meta.dirname, '../cluster');
@@ -118,5 +118,5 @@ const scripts = readdirSync(recipe, { recursive: true, encoding: 'utf8' }).filte
 );
 
 test.each(scripts)('%s follows the rules for shell scripts', (name) => {
-  expect(shellSins(join(recipe, name))).toEqual([]);
+  expect(shellViolations(join(recipe, name))).toEqual([]);
 });

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { shellSins } from '@moult/guest-files/shell-rules';
+import { shellViolations } from '@moult/guest-files/shell-rules';
 import { expect, test } from 'vitest';
 
 const root = join(import.meta.dirname, '..');
@@ -12,6 +12,6 @@ const scripts = [...folders, 'shared-2/provision'].flatMap((folder) =>
 test.each([...scripts, 'cluster/apply-settings', 'cluster/test-settings.sh'])(
   '%s follows the rules for shell scripts',
   (script) => {
-    expect(shellSins(join(root, script))).toEqual([]);
+    expect(shellViolations(join(root, script))).toEqual([]);
   },
 );

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { guestFiles } from '../edition-1/index.js';
-import { shellSins } from './testing/shell-rules.js';
+import { shellViolations } from './testing/shell-rules.js';
 
 /** The folder of an image definition, against which relative paths are resolved. */
 const definition = join(import.meta.dirname, '../../etcd/v1');
@@ -31,7 +31,7 @@ const scripts = files.filter(({ to, mode }) => mode === 0o755 || /\.(ba)?sh$/.te
 test.each(scripts)(
   '$to follows the rules for shell scripts, and has a shebang if it is executable',
   ({ path, mode }) => {
-    expect(shellSins(path)).toEqual([]);
+    expect(shellViolations(path)).toEqual([]);
     // Sourced files are not executable and have no shebang.
     expect(/^#!\/bin\/(ba)?sh\n/.test(readFileSync(path, 'utf8'))).toBe(mode === 0o755);
   },

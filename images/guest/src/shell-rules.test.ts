@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { shellSins } from './testing/shell-rules.js';
+import { shellViolations } from './testing/shell-rules.js';
 
 let folder: string;
 beforeAll(() => {
@@ -13,7 +13,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const sins = (text: string, ...alsoAsking: string[]): string[] => {
   const path = join(folder, 'script');
   writeFileSync(path, text);
-  return shellSins(path, alsoAsking);
+  return shellViolations(path, alsoAsking);
 };
 
 test('a script with a header comment that reads settings in assignments has no violations', () => {

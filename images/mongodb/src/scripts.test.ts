@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { shellSins } from '@moult/guest-files/shell-rules';
+import { shellViolations } from '@moult/guest-files/shell-rules';
 import { expect, onTestFinished, test } from 'vitest';
 import { issueCertificate } from './testing/certificate.js';
 
@@ -134,5 +134,5 @@ const scripts = readdirSync(recipe, { recursive: true, withFileTypes: true })
   .map((entry) => [entry.name, join(entry.parentPath, entry.name)]);
 
 test.each(scripts)('%s follows the rules for shell scripts', (_name, path) => {
-  expect(shellSins(path)).toEqual([]);
+  expect(shellViolations(path)).toEqual([]);
 });

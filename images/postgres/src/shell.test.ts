@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { shellSins } from '@moult/guest-files/shell-rules';
+import { shellViolations } from '@moult/guest-files/shell-rules';
 import { expect, test } from 'vitest';
 
 const root = join(import.meta.dirname, '..');
@@ -11,6 +11,6 @@ const scripts = ['files/lib', 'provision', 'tests'].flatMap((folder) =>
 test.each([...scripts, 'cluster/apply-settings', 'cluster/test-settings.sh'])(
   '%s follows the rules for shell scripts',
   (script) => {
-    expect(shellSins(join(root, script))).toEqual([]);
+    expect(shellViolations(join(root, script))).toEqual([]);
   },
 );

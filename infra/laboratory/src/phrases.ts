@@ -68,11 +68,11 @@ export const phraseSources = {
     'packages/operator/src/provisioned/commands/renew-certificates.ts',
   ],
   bothGossipKeys: [
-    'every agent takes the old and the new gossip key',
+    'every agent accepts the old and the new gossip key',
     'packages/consul-probe/src/service/gossip-renewal.ts',
   ],
   bothAuthoritiesTrusted: [
-    'the old and the new authorities are trusted',
+    'the old and the new CAs are trusted',
     'packages/etcd-probe/src/secrets/renewal-stages.ts',
   ],
   newCertificatesInUse: [
@@ -80,24 +80,24 @@ export const phraseSources = {
     'packages/etcd-probe/src/secrets/renewal-stages.ts',
   ],
   serversTrustBoth: [
-    'servers trust the old and the new authority',
+    'servers trust the old and the new CA',
     'packages/consul-probe/src/access/replace-authority.ts',
   ],
   serversHaveNewCertificates: [
-    'servers have certificates of the new authority',
+    'servers use certificates from the new CA',
     'packages/consul-probe/src/access/replace-authority.ts',
   ],
   issuesFromNewAuthority: [
-    'access issue gives certificates of the new authority',
+    'the new CA signs for applications',
     'packages/consul-probe/src/access/replace-authority.ts',
   ],
   oldAuthorityStillTrusted: [
-    'Applications trust the old authority, too, until they get new files',
+    'Applications also trust the old CA until they get new files',
     'packages/consul-probe/src/service/authority-replacement.ts',
   ],
-  rpcTlsStage: ['servers call each other', 'packages/consul-probe/src/service/rpc-tls.ts'],
+  rpcTlsStage: ['servers connect to each other', 'packages/consul-probe/src/service/rpc-tls.ts'],
   rpcTlsPlan: ['Every server is replaced twice', 'packages/consul-probe/src/service/rpc-tls.ts'],
-  restartPending: ['has to start again', 'packages/postgres-probe/src/driver/unsafe.ts'],
+  restartPending: ['needs a restart', 'packages/postgres-probe/src/driver/unsafe.ts'],
   conversionDowntime: [
     'writes are refused while pg_upgrade runs',
     'packages/postgres-probe/src/driver/rules.ts',

@@ -23,7 +23,7 @@ export async function requirePacker(): Promise<void> {
   await run('packer', ['version'], { env: { ...process.env, CHECKPOINT_DISABLE: '1' } }).catch(
     (cause: unknown) => {
       throw new Error(
-        'This benchmark compares with Packer, which nothing else needs and which is not installed. Type: sudo apt-get install packer',
+        'This benchmark compares with Packer, which is not installed. Run: sudo apt-get install packer',
         { cause },
       );
     },

@@ -4,7 +4,7 @@ import type { Fault } from './planted-fault.js';
 export function faultsOfAnyService(service: string): readonly Fault[] {
   const program = `/usr/local/bin/${service}`;
   return [
-    ...faultsOfTheMachine,
+    ...instanceFaults,
     {
       name: 'no-binary',
       script: `rm ${program}`,
@@ -26,7 +26,7 @@ export function faultsOfAnyService(service: string): readonly Fault[] {
   ];
 }
 
-const faultsOfTheMachine: readonly Fault[] = [
+const instanceFaults: readonly Fault[] = [
   {
     name: 'host-key',
     script: 'cp /etc/ssh/ssh_host_ed25519_key /etc/ssh/backup',

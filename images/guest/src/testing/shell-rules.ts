@@ -8,15 +8,15 @@ const asking = ['setting', 'required'];
 const secret = '(secret|key|session|gossip|imds_token)';
 
 /** Lists the rule violations in an image's shell script. `alsoAsking` names the image's own functions that read settings. */
-export function shellSins(path: string, alsoAsking: readonly string[] = []): string[] {
+export function shellViolations(path: string, alsoAsking: readonly string[] = []): string[] {
   const text = readFileSync(path, 'utf8');
   const code = text.split('\n').filter((line) => !/^\s*#/.test(line));
   return [
     ...unreadable(path),
     ...unexplained(text),
-    ...code.filter(givesSecretAway).map((line) => `a secret is an argument: ${line.trim()}`),
+    ...code.filter(leaksSecret).map((line) => `a secret is an argument: ${line.trim()}`),
     ...code
-      .filter((line) => swallowsSilence(line, [...asking, ...alsoAsking]))
+      .filter((line) => ignoresMetadataFailure(line, [...asking, ...alsoAsking]))
       .map((line) => `silence counts as an empty value: ${line.trim()}`),
   ];
 }
@@ -39,12 +39,12 @@ function unexplained(text: string): string[] {
 }
 
 /** Secrets must be passed in shell variables or pipes, because every user of the instance can read argument lists. */
-function givesSecretAway(line: string): boolean {
+function leaksSecret(line: string): boolean {
   return new RegExp(`(curl|openssl|jq|printenv|env)\\b[^|\\n]*"\\$${secret}"`).test(line);
 }
 
 /** A setting must be read in its own assignment. Inside a test or a word, a failure would look like an empty value. */
-function swallowsSilence(line: string, functions: readonly string[]): boolean {
+function ignoresMetadataFailure(line: string, functions: readonly string[]): boolean {
   const one = `(${functions.join('|')})`;
   if (!new RegExp(`\\$\\(${one}\\b`).test(line)) return false;
   return !new RegExp(`^\\s*(until |if )?\\w+=\\$\\(${one}( [^)]*)?\\)(;| \\|\\| | && |$)`).test(line);

@@ -58,7 +58,7 @@ export const access: ApplicationAccess = {
   },
   end: async ({ reach, operators }, name) => {
     if (!(await keyspaces(operators)).has(name))
-      return refused('Nothing was issued under this name.', { command: 'access', args: 'list' });
+      return refused('No application has access under this name.', { command: 'access', args: 'list' });
     const admin = await anyAdmin(reach);
     const roles = await admin.run({
       ...select('system_auth.roles', z.object({ role: z.string() })),

@@ -46,7 +46,7 @@ export const adoption: AdoptionSupport = {
     parameter: 'MOULT_CASSANDRA_PASSWORD_PARAMETER',
     term: 'login (PasswordAuthenticator)',
     advice:
-      'Set CASSANDRA_USERNAME and CASSANDRA_PASSWORD to a superuser, or to a role with the permissions in the README of @moult/cassandra-probe.',
+      'Set CASSANDRA_USERNAME and CASSANDRA_PASSWORD to a superuser, or to a role with the permissions in the Cassandra page of the manual.',
   },
   leaveCommand: ['nodetool', 'decommission'],
   userDataHazards: [

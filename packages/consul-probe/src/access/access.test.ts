@@ -61,7 +61,7 @@ describe('the servers’ client-facing secrets', () => {
       const stores = await storesOfTokens();
       await stores.servers.delete([lost]);
       const again = ensureAccessSecrets(stores, { servers: named, mode: 'off' }, certificates);
-      await expect(again).rejects.toThrow(`of the cluster's secrets ${lost} are missing`);
+      await expect(again).rejects.toThrow(`the cluster's secrets ${lost} are missing`);
       expect(await stores.servers.list()).not.toContain(lost);
     },
   );
@@ -104,7 +104,7 @@ describe('the servers’ client-facing secrets', () => {
 
     await stores.servers.delete(['acl-mode', 'rpc-tls']);
     await expect(ensureAccessSecrets(stores, wanted, certificates)).rejects.toThrow(
-      'acl-mode is deny if Consul asked for tokens, else off; rpc-tls is require',
+      'acl-mode is deny if Consul required tokens, else off; rpc-tls is require',
     );
   });
 

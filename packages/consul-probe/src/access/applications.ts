@@ -36,7 +36,7 @@ export async function listApplications(
     const read = kept.safeParse(JSON.parse(texts.get(name) ?? 'null'));
     if (read.success) return { name: name.slice(begins.length), ...read.data };
     throw new Error(
-      `what was issued to ${name.slice(begins.length)} cannot be read: ${z.prettifyError(read.error)}`,
+      `the access record of ${name.slice(begins.length)} cannot be read: ${z.prettifyError(read.error)}`,
     );
   });
 }

@@ -33,7 +33,7 @@ export interface TooOld {
  * The oldest version on which ACLs can be enabled while running. Before it, the first server with ACLs refuses all requests, including
  * Moult's, while the leader has no ACLs. https://github.com/hashicorp/consul/pull/16200
  */
-const beginsSince = { major: 1, minor: 15, patch: 0 };
+const liveAclsSince = { major: 1, minor: 15, patch: 0 };
 
 /**
  * Enables ACLs in two stages so that no client is refused: tokens are first optional, then required. Every server must restart after each
@@ -57,10 +57,10 @@ export async function demandToken(
     await secrets.replace(mode, 'allow');
     return { kind: 'not-read', servers: place.servers };
   }
-  const lacking = await without(place, (acl) => (now === 'deny' ? acl.asks() : acl.isOn()));
+  const lacking = await serversLacking(place, (acl) => (now === 'deny' ? acl.asks() : acl.isOn()));
   if (lacking.length > 0) return { kind: 'not-read', servers: lacking };
   const management = told.get(first) ?? '';
-  const isNew = await makeTokens(place, management);
+  const isNew = await ensureTokens(place, management);
   if (now === 'deny') return { kind: isNew ? 'enabled' : 'unchanged' };
   await operators.ensure(operatorSecretNames.management, () => management);
   await secrets.replace(mode, 'deny');
@@ -72,11 +72,11 @@ async function oldVersion({ servers, version }: ConsulAccessPlace): Promise<stri
   const versions = await Promise.all(servers.map((server) => version(server)));
   return versions.find((text) => {
     const read = readVersion(text);
-    return read === null || compareVersions(read, beginsSince) < 0;
+    return read === null || compareVersions(read, liveAclsSince) < 0;
   });
 }
 
-async function without(
+async function serversLacking(
   { servers, acl }: ConsulAccessPlace,
   has: (acl: ConsulAcl) => Promise<boolean>,
 ): Promise<readonly string[]> {
@@ -85,7 +85,7 @@ async function without(
 }
 
 /** Creates the tokens of the servers' agents, Moult and operators. Returns whether any was new. */
-async function makeTokens(place: ConsulAccessPlace, management: string): Promise<boolean> {
+async function ensureTokens(place: ConsulAccessPlace, management: string): Promise<boolean> {
   const { servers, secrets, operators } = place;
   const [server = ''] = servers;
   const acl = await place.acl(server, management);

@@ -54,7 +54,7 @@ async function storedIn({ secrets, operators }: ConsulAccessPlace): Promise<read
 }
 
 /** Repeats an operation until it completes without being killed. */
-async function insisted<Result>(does: () => Promise<Result>): Promise<Result> {
+async function retryUntilDone<Result>(does: () => Promise<Result>): Promise<Result> {
   return does().catch((error: unknown) => {
     if (error instanceof Error && error.message === 'killed') return does();
     throw error;
@@ -67,12 +67,12 @@ test('after a kill at any write, both token sets are valid until one is settled,
     for (let killedAt = 1; killedAt <= 24; killedAt += 1) {
       const cluster = clusterOf(killedAt);
       const old = await storedIn(cluster);
-      expect(await insisted(() => storeTokens(cluster, 'new'))).toBe('changed');
+      expect(await retryUntilDone(() => storeTokens(cluster, 'new'))).toBe('changed');
       const made = await storedIn(cluster);
       expect(made).toHaveLength(4);
       for (const secret of [...old, ...made]) expect(cluster.known).toContain(secret);
-      if (wanted === 'old') expect(await insisted(() => storeTokens(cluster, 'old'))).toBe('changed');
-      await insisted(() => settleTokens(cluster));
+      if (wanted === 'old') expect(await retryUntilDone(() => storeTokens(cluster, 'old'))).toBe('changed');
+      await retryUntilDone(() => settleTokens(cluster));
       const kept = wanted === 'new' ? made : old;
       expect(await storedIn(cluster)).toEqual(kept);
       expect([...cluster.known].sort()).toEqual(['of an application', ...kept].sort());

@@ -48,12 +48,12 @@ const order: readonly Stage[] = [
 ];
 
 const says: Readonly<Record<Stage, string>> = {
-  'authority-undone': 'servers trust only the old authority',
-  'authority-trusted': 'servers trust the old and the new authority',
+  'authority-undone': 'servers trust only the old CA',
+  'authority-trusted': 'servers trust the old and the new CA',
   'authority-signs':
-    'access issue gives certificates of the new authority; servers trust both, and have certificates of the old one',
-  'authority-certified': 'servers have certificates of the new authority, and still trust the old one',
-  'authority-alone': 'servers trust only the new authority',
+    'the new CA signs for applications; servers trust both CAs, and still use certificates from the old one',
+  'authority-certified': 'servers use certificates from the new CA, and still trust the old one',
+  'authority-alone': 'servers trust only the new CA',
 };
 
 /** The next stage, or the previous one for `back`. Throws an Error for an unknown stage. Pure. */
@@ -73,7 +73,7 @@ function stageNamed(name: string | null): Stage {
   const found = name === null ? order[0] : order.find((one) => one === name);
   if (found !== undefined) return found;
   throw new Error(
-    `"${String(name)}" is no stage of another authority: a newer version of Moult has begun it`,
+    `"${String(name)}" is not a known stage of a CA rotation: a newer version of Moult started it`,
   );
 }
 

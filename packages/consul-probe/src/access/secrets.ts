@@ -118,7 +118,7 @@ export async function ensureAccessSecrets(
 
 /** The values to store by hand if no running server has a copy. */
 const valuesByHand: Readonly<Record<string, string>> = {
-  [serverSecretNames.mode]: 'acl-mode is deny if Consul asked for tokens, else off',
+  [serverSecretNames.mode]: 'acl-mode is deny if Consul required tokens, else off',
   [serverSecretNames.rpcTls]: 'rpc-tls is require if Consul refused calls without TLS, else accept',
 };
 
@@ -140,7 +140,7 @@ function refuseLost(
   const byHand = values.length === 0 ? '' : `. If none runs: ${values.join('; ')}`;
   throw Object.assign(
     new Error(
-      `of the cluster's secrets ${lost.join(', ')} are missing, and cannot be made for servers that use the others. A server that runs has its own in /run/consul/secrets: store them again from there${byHand}`,
+      `the cluster's secrets ${lost.join(', ')} are missing, and cannot be regenerated for servers that use the others. A running server has copies in /run/consul/secrets: store them again from there${byHand}`,
     ),
     { reason: 'secret-missing' },
   );

@@ -9,7 +9,7 @@ import { connect, ownOptions } from './settings.js';
 
 const probe: Probe<ConsulClient, ClusterReason, MemberNumbers> = {
   name: 'consul-probe',
-  description: 'Checks the health of a Consul cluster by asking each member directly.',
+  description: 'Checks the health of a Consul cluster by querying each member directly.',
   defaultPort,
   options: ownOptions,
   connect,
@@ -17,7 +17,7 @@ const probe: Probe<ConsulClient, ClusterReason, MemberNumbers> = {
   wording: {
     describe: describeReason,
     columns: [],
-    toBeLetIn: 'name a file with a token that may read agents and the operator’s pages: --token-file',
+    toBeLetIn: 'pass a token with agent:read, node:read and operator:read in --token-file',
   },
 };
 

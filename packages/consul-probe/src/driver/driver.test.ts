@@ -159,7 +159,7 @@ describe('a change', () => {
     const { driver } = cluster(nothing, { leads: () => 'nobody' });
     expect(await driver.setGuard({ CleanupDeadServers: 'true' }, call)).toEqual({
       kind: 'again',
-      because: 'no member says that it leads',
+      because: 'no member reports being the leader',
     });
   });
 
@@ -220,7 +220,7 @@ it('a snapshot that takes longer than a call is requested once, and found by a l
   });
   expect(await driver.saveSnapshot('p', 'a', call)).toEqual({
     kind: 'again',
-    because: 'the snapshot is still on its way',
+    because: 'the snapshot is still downloading',
   });
   const next = driver.saveSnapshot('p', 'a', call);
   setTimeout(() => end(), 50);

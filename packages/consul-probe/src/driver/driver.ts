@@ -48,7 +48,7 @@ export function consulDriver(options: ConsulDriverOptions): ServiceDriver {
 }
 
 const unsupported = 'Consul before 1.15 cannot hand over leadership; stopping the leader costs one election';
-const notSettings: Outcome = { kind: 'refused', because: 'these are not autopilot’s settings' };
+const notSettings: Outcome = { kind: 'refused', because: 'the recorded autopilot settings are invalid' };
 
 const leadership: Leadership<ConsulClient, LeaderClaim & { readonly peers: readonly RaftServer[] }> = {
   claim: async (client, limits) => {
@@ -59,7 +59,7 @@ const leadership: Leadership<ConsulClient, LeaderClaim & { readonly peers: reado
   transfer: async ({ node: from, client, peers }, to, limits) => {
     const target = peers.find(({ node }) => node === to);
     if (target === undefined) return { kind: 'refused', because: `${to} is not among the peers of ${from}` };
-    if (!target.voter) return { kind: 'again', because: `${to} is no voter yet` };
+    if (!target.voter) return { kind: 'again', because: `${to} is not a voter yet` };
     const { kind } = await client.transferLeader(target.id, limits);
     if (kind === 'unsupported') return { kind: 'refused', because: unsupported };
     return kind === 'declined'
@@ -75,7 +75,7 @@ function guardOutcome(outcome: GuardOutcome): Outcome {
     case 'done':
       return done({ ...outcome.settings });
     case 'changed-meanwhile':
-      return { kind: 'again', because: 'autopilot’s settings are not those found any more' };
+      return { kind: 'again', because: 'autopilot’s settings have changed since they were read' };
     case 'contended':
       return { kind: 'again', because: `lost ${String(outcome.attempts)} races for autopilot’s settings` };
   }

@@ -13,7 +13,7 @@ export interface ClusterTraits {
 
 /** Gossip forgets a failed server after `reconnect_timeout`, and the leader then removes it. https://developer.hashicorp.com/consul/docs/reference/agent/configuration-file/general#reconnect_timeout */
 const longAbsence =
-  'A server may be out for 72 hours; then Consul removes it, in spite of the guard, and gives it its vote again after it is back.';
+  'Consul removes a server that is down for 72 hours, even with dead-server cleanup off. It becomes a voter again after it returns.';
 
 /** Consul's traits and its rules for upgrades and rollbacks. */
 export function consulRules({ version, electionTimeoutMs }: ClusterTraits): ServiceRules {

@@ -54,7 +54,7 @@ async function askLeader(
 ): Promise<AutopilotReport> {
   const leading = leaderAmong(members);
   const client = leading === null ? undefined : clients[members.indexOf(leading)];
-  if (client === undefined) return { kind: 'unread', because: 'no member that was asked leads' };
+  if (client === undefined) return { kind: 'unread', because: 'no queried member is the leader' };
   const at = options.now();
   try {
     return { kind: 'read', from: client.label, at, health: await client.autopilotHealth(options) };

@@ -84,13 +84,13 @@ export function restoreGuard(
   });
 }
 
-type Wish = AutopilotChange | 'already' | 'not-as-found';
+type GuardDecision = AutopilotChange | 'already' | 'not-as-found';
 
 /** Reads the settings, decides, and writes with compare-and-set. After a conflict it starts again. */
 async function change(
   client: ConsulClient,
   options: CallOptions,
-  decide: (now: GuardSettings) => Wish,
+  decide: (now: GuardSettings) => GuardDecision,
 ): Promise<GuardOutcome> {
   for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
     const read = await client.autopilotConfiguration(options);

@@ -131,7 +131,7 @@ describe('a complete cluster becomes unhealthy', () => {
         })),
       whole,
     );
-    expect(reasons(demoted)).toContain(`${own.self.node} is no voter by its own peer list`);
+    expect(reasons(demoted)).toContain(`${own.self.node} is not a voter in its own peer list`);
     expect(judge(demoted)).toMatchObject({ kind: 'unhealthy', healthyVoters: 2, failureTolerance: 0 });
   });
 
@@ -158,7 +158,7 @@ describe('a complete cluster becomes unhealthy', () => {
 
   it('when autopilot reports a member as unhealthy, which still counts as a healthy voter', () => {
     const seen = situation('leader-report-lags');
-    expect(reasons(seen)).toEqual(['the leader’s own report does not call consul-1 healthy']);
+    expect(reasons(seen)).toEqual(['autopilot does not report consul-1 as healthy']);
     expect(judge(seen)).toMatchObject({ kind: 'unhealthy', healthyVoters: 3, failureTolerance: 1 });
   });
 

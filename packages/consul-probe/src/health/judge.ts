@@ -33,7 +33,7 @@ export function judge(seen: ClusterSeen, bounds: HealthBounds = defaultBounds): 
     at: seen.at,
     versions: answersOf(seen).map(({ self }) => self.version),
     membership: [...twice, ...unasked(seen, names, consensus)],
-    others: autopilotDoubts(seen, consensus),
+    others: autopilotReasons(seen, consensus),
   });
 }
 
@@ -55,7 +55,7 @@ function unasked(seen: MembersSeen, names: Names, { voters }: Consensus): readon
  * Autopilot's report lags by seconds, so it does not decide which voters are healthy, but the cluster is unhealthy while it flags one. The
  * upgrade driver skips this check, because the bake time covers it.
  */
-function autopilotDoubts({ autopilot }: ClusterSeen, { voters }: Consensus): readonly ClusterReason[] {
+function autopilotReasons({ autopilot }: ClusterSeen, { voters }: Consensus): readonly ClusterReason[] {
   if (autopilot.kind === 'unread') return [{ kind: 'autopilot-unread', because: autopilot.because }];
   const { servers } = autopilot.health;
   const doubted = voters.filter((voter) => !servers.some(({ name, healthy }) => name === voter && healthy));

@@ -31,7 +31,7 @@ const words: Words<MemberReason> = {
   ...memberWords,
   'not-a-server': () => 'is a client agent, not a server',
   'no-role': ({ state }) => `is ${state} in raft, neither leader nor follower`,
-  'not-a-voter': () => 'is no voter by its own peer list',
+  'not-a-voter': () => 'is not a voter in its own peer list',
   'other-peers': ({ lists, most }) =>
     `has the voters ${lists.join(', ') || 'none'}, the others have ${most.join(', ')}`,
   'peer-twice': ({ peer }) => `lists ${peer} twice`,
@@ -52,9 +52,8 @@ const ofCluster: Words<ClusterReason> = {
   member: ({ member, reason }) => `${member} ${describeMemberReason(reason)}`,
   'unasked-voter': ({ node, address }) => `${node} (${address}) is a voter and was not asked`,
   'asked-twice': ({ node, labels }) => `${labels.join(' and ')} are the same member ${node}`,
-  'autopilot-doubts': ({ servers }) =>
-    `the leader’s own report does not call ${servers.join(' and ')} healthy`,
-  'autopilot-unread': ({ because }) => `the leader’s own report could not be read: ${because}`,
+  'autopilot-doubts': ({ servers }) => `autopilot does not report ${servers.join(' and ')} as healthy`,
+  'autopilot-unread': ({ because }) => `autopilot’s health report could not be read: ${because}`,
 };
 
 /** Describes a cluster's reason as a phrase without a full stop. */

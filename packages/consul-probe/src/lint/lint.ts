@@ -49,7 +49,7 @@ export function lint({ servers, voters, autopilot, upgradeMigration }: LintInput
     const others = servers.filter((other) => other !== self);
     return rules.flatMap((rule) => {
       const found = rule({ self, voters, others });
-      return found === null ? [] : [{ ...unlessRenamed(found, self), node: self.node }];
+      return found === null ? [] : [{ ...downgradeIfRenamed(found, self), node: self.node }];
     });
   });
   const isEnterprise = servers.some(({ version }) => version.includes('+ent'));
@@ -64,7 +64,7 @@ const migration: Finding = {
   setting: 'DisableUpgradeMigration',
   value: 'false',
   because:
-    'autopilot would keep servers of the new version without a vote and then take that of the old ones; switch it off for a roll: consul operator autopilot set-config -disable-upgrade-migration=true',
+    'autopilot would keep servers of the new version without a vote and then take that of the old ones; disable it for the upgrade: consul operator autopilot set-config -disable-upgrade-migration=true',
 };
 
 /**
@@ -73,7 +73,7 @@ const migration: Finding = {
  */
 const lastCompared = { major: 1, minor: 22, patch: 999 };
 
-function unlessRenamed(found: Omit<Finding, 'node'>, self: AgentSelf): Omit<Finding, 'node'> {
+function downgradeIfRenamed(found: Omit<Finding, 'node'>, self: AgentSelf): Omit<Finding, 'node'> {
   const version = readVersion(self.version);
   const isKnown = version === null || compareVersions(version, lastCompared) <= 0;
   // Gossip encryption is read from the agent's statistics, whose names are stable.
@@ -83,7 +83,7 @@ function unlessRenamed(found: Omit<Finding, 'node'>, self: AgentSelf): Omit<Find
     severity: 'warning',
     setting: found.setting,
     value: found.value,
-    because: `Consul ${self.version} does not tell it by the name it had; make sure that it is safe: ${found.because}`,
+    because: `Consul ${self.version} does not report this setting under its known name; make sure that it is safe: ${found.because}`,
   };
 }
 
@@ -99,7 +99,7 @@ function lintAutopilot(settings: GuardSettings | null, voters: number): readonly
   if (CleanupDeadServers === 'false') return [];
   // Measured with 1.8.7: a stopped server is failed after 6 s, removed after 8 s, and a voter again 20 s after it returns.
   const because =
-    'a server that is away for a few seconds loses its vote; the guard switches this off during a roll';
+    'a server that is away for a few seconds loses its vote; Moult disables this during an upgrade';
   const first: Finding = {
     severity: 'note',
     node: 'cluster',
@@ -115,7 +115,7 @@ function lintAutopilot(settings: GuardSettings | null, voters: number): readonly
       node: 'cluster',
       setting: 'MinQuorum',
       value: MinQuorum,
-      because: `below the ${String(voters)} voters, so autopilot may shrink the cluster; the guard raises it during a roll`,
+      because: `below the ${String(voters)} voters, so autopilot may shrink the cluster; Moult raises it during an upgrade`,
     },
   ];
 }

@@ -98,7 +98,7 @@ export const raftMultiplier: LintRule = ({ self }) => {
 export const gossipKey: LintRule = ({ self, others }) => {
   if (self.gossipEncrypted === true) return null;
   if (self.gossipEncrypted === null)
-    return unsafe('encrypt', undefined, 'whether gossip is encrypted is not told');
+    return unsafe('encrypt', undefined, 'the agent does not report whether gossip is encrypted');
   if (others.some(({ gossipEncrypted }) => gossipEncrypted === true)) {
     return unsafe(
       'encrypt',

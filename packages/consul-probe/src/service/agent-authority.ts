@@ -29,14 +29,14 @@ export async function limitAgentAuthority(
   return poll<'limited' | 'foreign'>(
     async () => {
       const known = await authority.current();
-      if (known === null) return { kind: 'not-yet', because: 'Consul has no authority yet' };
+      if (known === null) return { kind: 'not-yet', because: 'Consul has no CA yet' };
       if (excludesDomain(known.certificate, servers)) return { kind: 'done', value: 'limited' };
       if ((await authority.origin()) === 'configured') return { kind: 'done', value: 'foreign' };
       await authority.replace(await newAgentAuthority(known.trustDomain, servers, now));
-      return { kind: 'not-yet', because: 'Consul still signs by the authority before' };
+      return { kind: 'not-yet', because: 'Consul still uses the previous CA' };
     },
     {
-      what: 'the authority for agents of Consul',
+      what: 'Consul’s CA for agents',
       everyMs: 1_000,
       deadlineMs: readyMs,
       // Consul returns 500 while it has no leader.

@@ -19,7 +19,7 @@ export function replaceAuthority(afterDeletionMs: number = deletedMs): Rotation 
   return {
     plan: () =>
       Promise.resolve([
-        "Consul's certificates get a new authority. Every server is replaced three times, one at a time:",
+        'Consul gets a new certificate authority (CA). Every server is replaced three times, one at a time:',
         `  1. ${says('authority-trusted')}; then every application needs new files`,
         `  2. ${says('authority-certified')}`,
         `  3. ${says('authority-alone')}`,
@@ -32,8 +32,8 @@ export function replaceAuthority(afterDeletionMs: number = deletedMs): Rotation 
         'applications-not-ready',
         4,
         [
-          `These applications have files of the other authority, and would lose the cluster in the next round: ${[first, ...more].join(', ')}.`,
-          'Type access issue for each, and start the application and its agent with the new files. For one that no longer exists, type access end. Moult cannot see which files an application uses.',
+          `These applications have files from the other CA, and would be locked out in the next round: ${[first, ...more].join(', ')}.`,
+          'Run access issue for each, and restart the application and its agent with the new files. For one that no longer exists, run access end. Moult cannot see which files an application uses.',
         ],
         place.typed?.other('access', `issue ${first}`),
       );
@@ -49,6 +49,6 @@ export function replaceAuthority(afterDeletionMs: number = deletedMs): Rotation 
     },
     says,
     afterwards:
-      'Applications trust the old authority, too, until they get new files: type access issue for each once more.',
+      'Applications also trust the old CA until they get new files: run access issue for each once more.',
   };
 }

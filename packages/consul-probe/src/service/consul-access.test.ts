@@ -134,8 +134,8 @@ async function cluster(
 }
 
 const key = [
-  { says: expect.stringContaining('take the security group sg-0c off that machine') as string },
-  { says: 'Then renew the gossip key', next: { command: 'renew-certificates' } },
+  { says: expect.stringContaining('take the security group sg-0c from that instance') as string },
+  { says: 'Then rotate the gossip key', next: { command: 'renew-certificates' } },
 ];
 
 // Safety rule: an operator who believed the instance locked out would leave it the gossip key, with which it can join as a server.
@@ -143,7 +143,7 @@ test('revoking access reports what the instance still has and how to remove that
   const { place, tokens } = await cluster('use');
   expect(await accessToConsul.end(place, 'orders')).toEqual({
     kind: 'ended',
-    says: expect.stringContaining('its machine still has the gossip key') as string,
+    says: expect.stringContaining('its instance still has the gossip key') as string,
     steps: [
       ...key,
       {
@@ -176,7 +176,7 @@ test('if servers issue agent certificates, an application gets only a token', as
   expect(grant.ends).toBe(null);
   expect(Object.keys(files)).toEqual(['ca.pem', 'token', 'agent.json']);
   expect(JSON.parse(files['agent.json'] ?? '')).toMatchObject({ auto_encrypt: { tls: true } });
-  await expect(issue(place, { daysSaid: true })).rejects.toThrow('does not end by itself');
+  await expect(issue(place, { daysSaid: true })).rejects.toThrow('does not expire');
 });
 
 test('otherwise the agent’s certificate expires after the requested days', async () => {
@@ -223,6 +223,6 @@ test('enabling access control on Consul 1.8 is refused with the minimum version'
   expect(await accessToConsul.enable(place, 'now')).toMatchObject({
     kind: 'refused',
     because:
-      'While servers begin to ask for tokens, Consul 1.8.7 refuses everybody who has none, and Moult as well. It needs 1.15 or later: upgrade it first, or create a new cluster.',
+      "While ACLs are being enabled, Consul 1.8.7 refuses all requests without a token, including Moult's. It needs 1.15 or later: upgrade it first, or create a new cluster.",
   });
 });

@@ -37,13 +37,13 @@ export const accessToConsul: ApplicationAccess = {
   issue: async (place, wanted) => {
     const { description, secrets, operators } = place;
     const all = await consulAccess.list(operators);
-    const unfit = whyNot(place, wanted, all);
+    const unfit = nameConflict(place, wanted, all);
     if (unfit !== null) return refused(unfit);
     if (!(await secrets.list()).includes(servers.authority))
-      return refused(withoutCertificates, { command: 'upgrade' });
+      return refused(noCertificatesMessage, { command: 'upgrade' });
     const [first = ''] = description.nodes.map(({ name }) => name);
     const server = await serverOf(place, first);
-    const uncertified = server.certifies ? await whyNotCertified(place, wanted, first) : null;
+    const uncertified = server.certifies ? await certificationBlocker(place, wanted, first) : null;
     if (uncertified !== null) return refused(uncertified);
     const issuing = await consulAccess.issuingAuthority(place);
     const application = { ...applicationOf(place, wanted, { all, server }), authority: issuing.name };
@@ -65,15 +65,15 @@ export const accessToConsul: ApplicationAccess = {
   end: async (place, name) => {
     const known = (await consulAccess.list(place.operators)).find((one) => one.name === name);
     if (known === undefined)
-      return refused('Nothing was issued under this name.', { command: 'access', args: 'list' });
+      return refused('No application has access under this name.', { command: 'access', args: 'list' });
     if (await isAsked(placeOf(place))) await consulAccess.endTokens(placeOf(place), name);
     else if (known.ends !== null && Date.parse(known.ends) > place.now) {
-      const because = `Consul requires no token here, so this certificate opens every key until ${known.ends.slice(0, 10)}. It can be ended once servers ask for a token.`;
+      const because = `Consul requires no token here, so this certificate allows access to every key until ${known.ends.slice(0, 10)}. It can be revoked once ACLs are enabled.`;
       return refused(because, { command: 'access', args: 'enable' });
     } else await consulAccess.forget(place.operators, name);
     return {
       kind: 'ended',
-      says: `Consul's API refuses ${name} from now on, but its machine still has the gossip key.`,
+      says: `Consul's API refuses ${name} from now on, but its instance still has the gossip key.`,
       steps: [...keySteps(place), ...(await rpcSteps(place))],
     };
   },
@@ -92,7 +92,7 @@ export const accessToConsul: ApplicationAccess = {
     );
     if (answer.kind === 'too-old')
       return refused(
-        `While servers begin to ask for tokens, Consul ${answer.version} refuses everybody who has none, and Moult as well. It needs 1.15 or later: upgrade it first, or create a new cluster.`,
+        `While ACLs are being enabled, Consul ${answer.version} refuses all requests without a token, including Moult's. It needs 1.15 or later: upgrade it first, or create a new cluster.`,
         { command: 'status' },
       );
     if (answer.kind !== 'not-read') {
@@ -102,9 +102,9 @@ export const accessToConsul: ApplicationAccess = {
       return when === 'now' ? { ...answer, steps: await rpcSteps(place) } : answer;
     }
     if (!(await place.secrets.list()).includes(servers.authority))
-      return refused(withoutCertificates, { command: 'upgrade' });
+      return refused(noCertificatesMessage, { command: 'upgrade' });
     return refused(
-      `Servers read what has changed when they start, and allow requests without a token until then: ${answer.servers.join(', ')} have to be replaced once. Then type this command again.`,
+      `Servers load the ACL mode only at startup, and allow requests without a token until then: ${answer.servers.join(', ')} have to be replaced once. Then run this command again.`,
       { command: 'renew-certificates', args: '--reread' },
     );
   },
@@ -114,8 +114,8 @@ export const accessToConsul: ApplicationAccess = {
 function keySteps({ description: { clients } }: AccessContext): readonly AccessStep[] {
   const group = clients === undefined ? '' : ` ${clients.securityGroupId}`;
   return [
-    { says: `First take the security group${group} off that machine, or it receives the next key, too.` },
-    { says: 'Then renew the gossip key', next: { command: 'renew-certificates' } },
+    { says: `First remove the security group${group} from that instance, or it receives the next key, too.` },
+    { says: 'Then rotate the gossip key', next: { command: 'renew-certificates' } },
   ];
 }
 
@@ -123,28 +123,28 @@ function keySteps({ description: { clients } }: AccessContext): readonly AccessS
 async function rpcSteps({ secrets }: AccessContext): Promise<readonly AccessStep[]> {
   if ((await consulAccess.readRpcTls(secrets)) === 'require') return [];
   const says =
-    'RPC does not require TLS yet, so a machine with the gossip key can join as a server. Require it';
+    'RPC does not require TLS yet, so an instance with the gossip key can join as a server. Require it';
   return [{ says, next: { command: 'renew-certificates', args: '--rpc-tls' } }];
 }
 
-const withoutCertificates =
-  'The servers of this cluster have no certificate towards clients: they get one with infra-v3.';
+const noCertificatesMessage =
+  'The servers of this cluster have no certificate for client connections: upgrade to infra-v3.';
 
-const withoutEnd = 'A token of Consul does not end by itself: leave --days out, and end it with access end.';
+const tokenExpiryMessage = 'A Consul token does not expire: omit --days, and revoke it with access end.';
 
 /** Safety rule: an application could use its token to obtain a certificate that servers accept as a server's. */
-const signsForServers = (environment: string): string =>
-  `Somebody has configured an authority for Consul's service mesh that may certify an application's agent as a server. Configure one whose certificate excludes names below ${environment}.consul (X.509 name constraints), then type this command again.`;
+const unconstrainedCaMessage = (environment: string): string =>
+  `Consul's service mesh has a custom CA that could issue a server certificate to an application's agent. Configure one whose certificate excludes names below ${environment}.consul (X.509 name constraints), then run this command again.`;
 
 /** Why servers must not issue a certificate to the application's agent; null if they may while its token is valid. */
-async function whyNotCertified(
+async function certificationBlocker(
   place: AccessContext,
   { daysSaid }: AccessWanted,
   server: string,
 ): Promise<string | null> {
-  if (daysSaid === true) return withoutEnd;
+  if (daysSaid === true) return tokenExpiryMessage;
   const limits = await limitAgentAuthority(place, server);
-  return limits === 'foreign' ? signsForServers(place.description.environment) : null;
+  return limits === 'foreign' ? unconstrainedCaMessage(place.description.environment) : null;
 }
 
 /** Builds the application's record. If servers issue agent certificates, it needs only a token, which does not expire. Pure. */
@@ -163,19 +163,19 @@ function applicationOf(
 }
 
 /** Why an application cannot have this name; null if it can. Consul's ACL rules match name prefixes. Pure. */
-function whyNot(
+function nameConflict(
   { description }: AccessContext,
   { name: wanted }: AccessWanted,
   all: readonly ConsulApplication[],
 ): string | null {
   if (description.nodes.some(({ name }) => name.startsWith(wanted)))
-    return 'Servers have names that begin so, and the application could take their places: choose another one.';
+    return 'A server’s name begins with this name, so the application could impersonate it: choose another one.';
   const near = all.find(
     ({ name }) => name !== wanted && (name.startsWith(wanted) || wanted.startsWith(name)),
   );
   return near === undefined
     ? null
-    : `${near.name} has access already, and one of them could change services and locks of the other: choose a name that begins otherwise.`;
+    : `${near.name} has access already, and one of them could change services and locks of the other: choose a name with a different prefix.`;
 }
 
 function refused(because: string, next?: AccessRefused['next']): AccessRefused {

@@ -81,6 +81,6 @@ async function requireAllSecrets(secrets: SecretStore, { nodes }: ClusterLayout)
   throw CommandFailed.of(
     'secrets-access-denied',
     1,
-    `You may not write below ${secrets.path}-access, where the authority for ${missing.join(', ')} is kept.`,
+    `You may not write below ${secrets.path}-access, where the CA for ${missing.join(', ')} is stored.`,
   );
 }

@@ -17,7 +17,7 @@ export const nextGossipStage: Rotation['next'] = (stage, direction) =>
 /** Describes a stage of the gossip key rotation for the operator. */
 export function gossipStageSays(stage: string): string {
   const sends = stage === 'new-key' ? 'new' : 'old';
-  return `every agent takes the old and the new gossip key, and sends with the ${sends} one`;
+  return `every agent accepts the old and the new gossip key, and encrypts with the ${sends} one`;
 }
 
 /** Copies of both keys, kept until the rotation ends. Instances do not read them. */
@@ -49,7 +49,7 @@ export async function writeGossipStage(
   { from, to }: RotationStep,
   gossip: Gossip,
 ): Promise<void> {
-  await refuseAbsent(gossip);
+  await requireReachableAgents(gossip);
   if (to === null) return removeOther(secrets, gossip);
   if (from === null) return install(gossip, await newKey(secrets));
   const name = to === 'new-key' ? copies.new : copies.old;
@@ -63,13 +63,13 @@ export async function writeGossipStage(
 }
 
 /** Refuses the rotation while an agent is unreachable, because it would keep its old key and could not rejoin. */
-async function refuseAbsent(gossip: Gossip): Promise<void> {
+async function requireReachableAgents(gossip: Gossip): Promise<void> {
   const away = (await gossip.members()).filter(({ status }) => status === 'failed').map(({ name }) => name);
   if (away.length === 0) return;
   throw CommandFailed.of(
     'agent-unreachable',
     4,
-    `${away.join(', ')} would not hear of the new gossip key: start the agent again, or, if its machine is gone, type on a server: consul force-leave ${away[0] ?? ''}`,
+    `${away.join(', ')} would not receive the new gossip key: restart the agent or, if its instance is gone, run on a server: consul force-leave ${away[0] ?? ''}`,
   );
 }
 
@@ -101,7 +101,7 @@ async function install({ keyrings }: Gossip, key: string): Promise<void> {
           because: `not every agent has it: ${lacking.map(({ name }) => name).join(', ')}`,
         };
       },
-      { what: 'every agent to take the gossip key', everyMs: 1_000, deadlineMs: 120_000 },
+      { what: 'every agent to install the gossip key', everyMs: 1_000, deadlineMs: 120_000 },
     );
   }
 }

@@ -105,7 +105,7 @@ test('no stage begins before every server has applied the previous one', async (
     rpcTls.check?.(secrets, { from, to }, place);
   await check(null, 'rpc-use');
   does['consul-2'] = 'none';
-  await expect(check(null, 'rpc-use')).rejects.toThrow('The image of consul-2 does not know TLS for RPC');
+  await expect(check(null, 'rpc-use')).rejects.toThrow('The image of consul-2 does not support TLS for RPC');
   for (const name of nodes) does[name] = 'use';
   await check('rpc-use', 'rpc-require');
   does['consul-3'] = 'accept';

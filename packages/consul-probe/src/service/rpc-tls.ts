@@ -14,9 +14,9 @@ const told: Readonly<Record<Stage, RpcTls>> = {
 };
 
 const says: Readonly<Record<RpcTls, string>> = {
-  accept: 'servers call each other without TLS',
-  use: 'servers call each other by TLS, and still answer agents without it',
-  require: 'servers refuse calls without TLS',
+  accept: 'servers connect to each other without TLS',
+  use: 'servers connect to each other with TLS, and still accept agents without it',
+  require: 'servers refuse connections without TLS',
 };
 
 const forward: Readonly<Record<string, Stage | null>> = {
@@ -44,9 +44,9 @@ export const rpcTls: Rotation = {
   next: (stage, direction) => (direction === 'forward' ? forward : back)[stage ?? 'none'] ?? null,
   check: async (secrets, { from, to }, place) => {
     if (to === null) return;
-    await refuseUnread(from === null ? 'accept' : told[stageNamed(from)], place);
+    await requireAppliedMode(from === null ? 'accept' : told[stageNamed(from)], place);
     // A rollback needs no check, because it admits agents without a certificate again.
-    if (to !== 'rpc-accept' && from !== 'rpc-require') await refuseAgents(secrets, place);
+    if (to !== 'rpc-accept' && from !== 'rpc-require') await requireAgentCertificates(secrets, place);
   },
   write: async (secrets, { from, to }, place) => {
     if (to === null) return 'unchanged';
@@ -60,11 +60,13 @@ export const rpcTls: Rotation = {
 
 function stageNamed(name: string): Stage {
   if (name === 'rpc-accept' || name === 'rpc-use' || name === 'rpc-require') return name;
-  throw new Error(`"${name}" is no stage of TLS for RPC: a newer version of Moult has begun it`);
+  throw new Error(
+    `"${name}" is not a known stage of enabling TLS for RPC: a newer version of Moult started it`,
+  );
 }
 
 /** A server that has not applied the current mode could not talk to the others after the next stage. */
-async function refuseUnread(wanted: RpcTls, { reach }: RotationContext): Promise<void> {
+async function requireAppliedMode(wanted: RpcTls, { reach }: RotationContext): Promise<void> {
   const asked = reach.nodes.map(async (node) => {
     const does = consulAccess.rpcTlsOf(await (await consulMember(reach, node)).agentSelf());
     return does === wanted ? [] : [{ node, does }];
@@ -76,17 +78,17 @@ async function refuseUnread(wanted: RpcTls, { reach }: RotationContext): Promise
     throw CommandFailed.of(
       'rpc-tls-unknown',
       4,
-      `Consul on ${silent.join(', ')} does not say how it uses TLS for RPC, so the other servers may refuse it. This version of Moult does not know that version of Consul: use a newer one of Moult.`,
+      `Consul on ${silent.join(', ')} does not report its TLS settings for RPC, so the other servers may refuse it. That version of Consul needs a newer version of Moult.`,
     );
   const others = unfit.map(({ node }) => node);
   throw CommandFailed.of(
     'image-lacks-rpc-tls',
     4,
-    `The image of ${others.join(', ')} does not know TLS for RPC: build the image of this release again, then type this command again.`,
+    `The image of ${others.join(', ')} does not support TLS for RPC: rebuild the image, then run this command again.`,
   );
 }
 
-async function refuseAgents(
+async function requireAgentCertificates(
   secrets: Parameters<Rotation['write']>[0],
   place: RotationContext,
 ): Promise<void> {
@@ -98,6 +100,6 @@ async function refuseAgents(
   throw CommandFailed.of(
     'agent-without-certificate',
     4,
-    `Servers would refuse these agents, which have no certificate: ${[one, ...more].join(', ')}. Type access issue for their applications, and start each agent with the new files; or stop the agents.`,
+    `Servers would refuse these agents, which have no certificate: ${[one, ...more].join(', ')}. Run access issue for their applications, and restart each agent with the new files; or stop the agents.`,
   );
 }

@@ -60,6 +60,6 @@ export async function operatorsOf(
   throw CommandFailed.of(
     'secrets-access-denied',
     1,
-    `You may not read below ${secrets.path}-access, where tokens and the authority for certificates are kept.`,
+    `You may not read below ${secrets.path}-access, where the tokens and the CA key are stored.`,
   );
 }

@@ -6,13 +6,13 @@ const terminatingGateways = 'https://github.com/hashicorp/consul/pull/20420';
 
 const versionSpecific = 'https://developer.hashicorp.com/consul/docs/upgrade/version-specific';
 
-const newLicences = 'agents may fail to start, because licences are kept in another way since 1.10';
-const dedicated = 'HashiCorp has instructions for this long step';
-const nextLongTerm = 'from one release with long-term support to the next';
+const newLicences = 'agents may fail to start, because licence storage changed in 1.10';
+const dedicated = 'HashiCorp documents this step';
+const nextLongTerm = 'from one long-term support version to the next';
 const vaultNamespace =
-  'with Vault as its authority the service mesh gets no certificates where `namespace` alone is set; set `intermediate_pki_namespace` and `root_pki_namespace` to the same value first';
+  'with the Vault CA, the mesh gets no certificates if only `namespace` is set; set `intermediate_pki_namespace` and `root_pki_namespace` to the same value first';
 const vaultRights = (cured: string): string =>
-  `with Vault as its authority the service mesh gets no certificates unless Vault lets Consul tune the intermediate PKI; ${cured} cures it`;
+  `with the Vault CA, the mesh gets no certificates unless Consul may tune the intermediate PKI; fixed in ${cured}`;
 
 /**
  * Exceptions to the rule that a Consul upgrade spans at most two minor versions, and known bad versions. `docs/versions.md` is generated
@@ -91,7 +91,7 @@ export const versionRows: readonly VersionRow[] = [
     to: ['1.11.0', '1.999.999'],
     ruling: 'refused',
     because:
-      'beside newer servers its agents take their own services and checks out of the catalog; every server and client agent goes to 1.10.7 or later first',
+      'with newer servers, its agents deregister their own services and checks; upgrade every server and client agent to 1.10.7 or later first',
     source: versionSpecific,
     edition: '+ent',
   },
@@ -124,7 +124,7 @@ export const versionRows: readonly VersionRow[] = [
     to: ['1.12.0', '1.12.0'],
     ruling: 'warned',
     because:
-      'Nomad Enterprise cannot remove services from Consul namespaces other than the default one; 1.12.1 cures it',
+      'Nomad Enterprise cannot remove services from Consul namespaces other than the default one; fixed in 1.12.1',
     source: versionSpecific,
     edition: '+ent',
   },
@@ -139,7 +139,7 @@ export const versionRows: readonly VersionRow[] = [
     from: 'any',
     to: ['1.13.0', '1.13.0'],
     ruling: 'refused',
-    because: 'a server with data of an earlier version that has mesh proxies does not start; 1.13.1 cures it',
+    because: 'a server with data of an earlier version that has mesh proxies does not start; fixed in 1.13.1',
     source: 'https://github.com/hashicorp/consul/issues/14107',
   },
   {
@@ -147,7 +147,7 @@ export const versionRows: readonly VersionRow[] = [
     to: ['1.13.1', '1.13.1'],
     ruling: 'warned',
     because:
-      'agents with `auto_encrypt` or `auto_config` refuse Envoy proxies that use gRPC without TLS; 1.13.2 cures it',
+      'agents with `auto_encrypt` or `auto_config` refuse Envoy proxies that use gRPC without TLS; fixed in 1.13.2',
     source: versionSpecific,
   },
   {
@@ -183,7 +183,7 @@ export const versionRows: readonly VersionRow[] = [
     from: 'any',
     to: ['1.15.0', '1.15.1'],
     ruling: 'refused',
-    because: 'certificates of the service mesh are not always renewed; 1.15.2 cures it',
+    because: 'service mesh certificates are not always renewed; fixed in 1.15.2',
     source: specific,
   },
   {
@@ -198,7 +198,7 @@ export const versionRows: readonly VersionRow[] = [
     to: ['1.16.0', '1.16.1'],
     ruling: 'warned',
     because:
-      'in a service mesh without client agents, Envoy may get wrong endpoints once a snapshot is restored; 1.16.2 cures it',
+      'in a service mesh without client agents, Envoy may get wrong endpoints once a snapshot is restored; fixed in 1.16.2',
     source: versionSpecific,
   },
   {
@@ -258,12 +258,12 @@ export const longTermStops: Readonly<Record<string, string>> = {
 export const versionFloors: Readonly<Record<'handsOver' | 'beginsTokens', VersionFloor>> = {
   handsOver: {
     since: '1.15.0',
-    what: 'the leader hands over when it is asked to; stopping an older one costs an election, so it goes last',
+    what: 'leadership transfer; stopping an older leader costs an election, so it is replaced last',
     source: 'https://github.com/hashicorp/consul/blob/v1.15.0/agent/http_register.go',
   },
   beginsTokens: {
     since: '1.15.0',
-    what: 'a running cluster can begin to ask for tokens; older servers would refuse everybody in between',
+    what: 'enabling ACLs on a running cluster; older servers refuse all requests meanwhile',
     source: 'https://github.com/hashicorp/consul/pull/16200',
   },
 };

@@ -36,14 +36,14 @@ describe('the version path', () => {
     [
       '1.15.14+ent',
       '1.21.7+ent',
-      'at most 2 minor versions at once are supported, or one release with long-term support to the next; go to 1.18 first',
+      'at most 2 minor versions at once are supported, or one long-term support version to the next; go to 1.18 first',
     ],
     ['1.22.7', '2.1.0', `${noInstructions}; go to 2.0 first`],
     ['1.15.14', '1.18.2', 'at most 2 minor versions at once are supported; go to 1.17 first'],
     [
       '1.12.3',
       '1.13.0',
-      '1.13.0 is not to be used: a server with data of an earlier version that has mesh proxies does not start; 1.13.1 cures it',
+      '1.13.0 is not to be used: a server with data of an earlier version that has mesh proxies does not start; fixed in 1.13.1',
     ],
     ['unknown', '1.8.7', '"unknown" is not a version'],
     ['1.8.7', 'latest', '"latest" is not a version'],
@@ -111,7 +111,7 @@ describe('a rollback', () => {
     const ruling = wayBack({ from: '1.10.12', to: '1.8.19', spread });
     expect(ruling).toMatchObject({
       kind: 'refused',
-      because: expect.stringContaining('volume snapshot') as unknown,
+      because: expect.stringContaining('restore the copy') as unknown,
     });
   });
 });

@@ -44,7 +44,7 @@ function rulingOf(from: string, to: string): Ruling {
   const stop = stopBefore({ from, to }, old, next);
   const rule =
     old.major === next.major
-      ? `at most ${String(maxMinors)} minor versions at once are supported${isEnterprise({ from, to }) ? ', or one release with long-term support to the next' : ''}`
+      ? `at most ${String(maxMinors)} minor versions at once are supported${isEnterprise({ from, to }) ? ', or one long-term support version to the next' : ''}`
       : 'HashiCorp has no instructions for this step to another major version';
   return refused(`${rule}; go to ${stop} first`, stopAt(stop, to));
 }
@@ -99,7 +99,7 @@ export function wayBack({ from, to, spread }: WayBack): Ruling {
   const who = spread === 'mixed' ? 'the members that run it' : 'every member';
   return refused(
     `Consul does not support older versions on newer data, and ${who} may have written some; ` +
-      'the way back is the volume snapshot taken before the upgrade, put back by hand: no command does that',
+      'restore the copy that was taken before the upgrade instead (see backup list)',
   );
 }
 

@@ -33,7 +33,7 @@ export async function demandLogin(
     if (isKnown) await ensureOperatorLogin(auth, operators);
     return { kind: 'was-on' };
   }
-  const refusal = await whyNot(reach);
+  const refusal = await authenticationBlocker(reach);
   if (refusal !== null) return refusal;
   await operators.ensure(rootPassword, newPassword);
   const password = (await operators.read([rootPassword])).get(rootPassword) ?? '';
@@ -47,7 +47,7 @@ export async function demandLogin(
  * Why authentication cannot be enabled, or null. etcd's JSON gateway would reject an operator certificate with a common name, which would
  * lock Moult out.
  */
-async function whyNot(reach: EtcdAccessPlace['reach']): Promise<EtcdAccessRefusal | null> {
+async function authenticationBlocker(reach: EtcdAccessPlace['reach']): Promise<EtcdAccessRefusal | null> {
   const own = (await reach.secrets()).get(etcdSecretNames.operator) ?? '';
   if (/^CN=/m.test(new X509Certificate(own).subject)) return { kind: 'named-operator' };
   const members = await Promise.all(reach.nodes.map((node) => memberOf(reach, node)));

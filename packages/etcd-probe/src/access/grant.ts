@@ -16,7 +16,7 @@ const kept = z.object({ prefix: z.string().min(1), ends: z.record(z.string(), z.
 export function readGrant(name: string, text: string): Grant {
   const read = kept.safeParse(tryParseJson(text));
   if (read.success) return { name, ...read.data };
-  throw new Error(`what was issued to ${name} cannot be read: ${z.prettifyError(read.error)}`);
+  throw new Error(`the access record of ${name} cannot be read: ${z.prettifyError(read.error)}`);
 }
 
 /** Serializes a grant for storage. Pure. */

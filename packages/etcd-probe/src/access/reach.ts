@@ -38,11 +38,11 @@ export async function memberOf(reach: EtcdReach, node: string): Promise<EtcdClie
 
 /** A client for users and roles, on the first reachable member. Rejects with the last member's error. */
 export async function authOf(reach: EtcdReach): Promise<EtcdAuth> {
-  return etcdAuth(await firstToAnswer(reach), { login: loginOf(reach) });
+  return etcdAuth(await firstReachableTransport(reach), { login: loginOf(reach) });
 }
 
 /** A transport to the first member that responds to the operator. Rejects with the last member's error. */
-export async function firstToAnswer(reach: EtcdReach): Promise<Transport> {
+export async function firstReachableTransport(reach: EtcdReach): Promise<Transport> {
   let why: unknown = new Error('there are no members');
   for (const node of reach.nodes) {
     try {

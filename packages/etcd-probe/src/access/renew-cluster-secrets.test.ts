@@ -151,7 +151,7 @@ describe('a cluster with applications', () => {
     const step = { from: null, to: 'prepared' } as const;
     const how = { nodes, now: created, validity: validAt(created) };
     await expect(renewClusterSecrets({ nodes: members, operators: undefined }, step, how)).rejects.toThrow(
-      'the key of their authority cannot be read',
+      'the key of their CA cannot be read',
     );
   });
 

@@ -48,6 +48,6 @@ async function refuseForgotten(nodes: RenewableSecrets): Promise<void> {
   const trusted = certificatesIn((await nodes.read([clientAuthority])).get(clientAuthority) ?? '');
   if (!trusted.some((one) => new X509Certificate(one).subject === `CN=${accessAuthority}`)) return;
   throw new Error(
-    'applications have certificates, and the key of their authority cannot be read: an operator needs the rights that the command policy prints',
+    'applications have certificates, and the key of their CA cannot be read: you need the permissions that the command policy prints',
   );
 }

@@ -9,7 +9,7 @@ import { connect, ownOptions } from './settings.js';
 
 const probe: Probe<EtcdClient, ClusterReason, MemberNumbers> = {
   name: 'etcd-probe',
-  description: 'Checks the health of an etcd cluster by asking each member directly.',
+  description: 'Checks the health of an etcd cluster by querying each member directly.',
   defaultPort,
   options: ownOptions,
   connect,
@@ -18,7 +18,7 @@ const probe: Probe<EtcdClient, ClusterReason, MemberNumbers> = {
     judge(await look(clients, { ...limits, hashes: how === 'once' ? 'yes' : 'no' })),
   wording: {
     describe: describeReason,
-    toBeLetIn: 'say who asks: --user and --password-file; some versions tell how they are to root alone',
+    toBeLetIn: 'pass --user and --password-file; some etcd versions report their status only to root',
     columns: [{ title: 'revision', of: ({ revision }) => revision }],
   },
 };

@@ -6,7 +6,7 @@ import { httpTransport } from '../transport/http-transport.js';
 /** The options that only etcd's probe has. */
 export const ownOptions: readonly (readonly [string, string])[] = [
   ...tlsOptions,
-  ['--user <name>', 'user name, if the cluster has access control'],
+  ['--user <name>', 'user name, if authentication is enabled'],
   ['--password-file <path>', 'file with the password of that user'],
 ];
 

@@ -59,23 +59,23 @@ export function etcdAuth(
     await askFor(caller, { ...more, path: `/v3/auth/${what}`, body }, done);
   };
   return {
-    isOn: (more = {}) => asksWho({ ...caller, login: null }, more),
+    isOn: (more = {}) => requiresAuthentication({ ...caller, login: null }, more),
     enable: (more = {}) => tell('enable', {}, more),
     addUser: async ({ name, password }, more = {}) => {
       const how = password === null ? { options: { no_password: true } } : { password };
-      await isSo(tell('user/add', { name, ...how }, more), 'user name already exists');
+      await ignoreIfApplied(tell('user/add', { name, ...how }, more), 'user name already exists');
     },
     hasUser: async (name, more = {}) => (await rolesOf(caller, name, more)) !== null,
     rolesOf: (name, more = {}) => rolesOf(caller, name, more),
     changePassword: ({ name, password }, more = {}) => tell('user/changepw', { name, password }, more),
     deleteUser: async (name, more = {}) => {
-      await isSo(tell('user/delete', { name }, more), 'user name not found');
+      await ignoreIfApplied(tell('user/delete', { name }, more), 'user name not found');
     },
     addRole: async (name, more = {}) => {
-      await isSo(tell('role/add', { name }, more), 'role name already exists');
+      await ignoreIfApplied(tell('role/add', { name }, more), 'role name already exists');
     },
     deleteRole: async (role, more = {}) => {
-      await isSo(tell('role/delete', { role }, more), 'role name not found');
+      await ignoreIfApplied(tell('role/delete', { role }, more), 'role name not found');
     },
     grantRole: (user, role, more = {}) => tell('user/grant', { user, role }, more),
     allowPrefix: async (name, prefix, more = {}) => {
@@ -86,7 +86,10 @@ export function etcdAuth(
       const { perm } = await askFor(caller, question, permissions);
       for (const other of perm) {
         if (other.key === key && other.range_end === range_end) continue;
-        await isSo(tell('role/revoke', { role: name, ...other }, more), 'permission is not granted');
+        await ignoreIfApplied(
+          tell('role/revoke', { role: name, ...other }, more),
+          'permission is not granted',
+        );
       }
     },
   };
@@ -103,7 +106,7 @@ async function rolesOf(caller: Caller, name: string, more: CallOptions): Promise
 }
 
 /** Detects authentication by an anonymous read, because the status API for it exists only since 3.5. */
-async function asksWho(nobody: Caller, more: CallOptions): Promise<boolean> {
+async function requiresAuthentication(nobody: Caller, more: CallOptions): Promise<boolean> {
   try {
     await kvRead(nobody, { key: 'moult/created' }, 'linearizable', more);
     return false;
@@ -114,7 +117,7 @@ async function asksWho(nobody: Caller, more: CallOptions): Promise<boolean> {
 }
 
 /** Runs a change. Returns true if etcd refused it with this message, which means that it was already applied. */
-async function isSo(change: Promise<void>, words: string): Promise<boolean> {
+async function ignoreIfApplied(change: Promise<void>, words: string): Promise<boolean> {
   try {
     await change;
     return false;

@@ -19,7 +19,7 @@ export function loginWhenAsked(find: () => Promise<Credentials | null>): Login {
         try {
           return await call('');
         } catch (error) {
-          if (!isForSomebody(error)) throw error;
+          if (!needsLogin(error)) throw error;
           finding ??= made().finally(() => (finding = undefined));
           const found = await finding;
           if (found === null) throw error;
@@ -40,7 +40,7 @@ export function loginWhenAsked(find: () => Promise<Credentials | null>): Login {
 }
 
 /** Whether an error asks for authentication. For root-only calls, etcd treats an anonymous client as a user with an empty name. */
-function isForSomebody(error: unknown): boolean {
+function needsLogin(error: unknown): boolean {
   if (!(error instanceof EtcdRefused)) return false;
   return error.heard === 'no-rights' || error.says.includes('user name not found');
 }

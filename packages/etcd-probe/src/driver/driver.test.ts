@@ -74,7 +74,7 @@ describe('a change', () => {
     const { driver } = fakeCluster({ leads: () => 0 });
     expect(await driver.saveSnapshot('plan', 'a', call)).toEqual({
       kind: 'again',
-      because: 'no member says that it leads',
+      because: 'no member reports being the leader',
     });
   });
 

@@ -47,7 +47,7 @@ const leadership: Leadership<EtcdClient, LeaderClaim & { readonly members: reado
       return { kind: 'refused', because: `${to} is not among the members of ${node}` };
     if (target.learner) return { kind: 'refused', because: `${to} is a learner and cannot lead` };
     if ((await client.transferLeader(target.id, limits)) !== 'unsupported') return 'requested';
-    return { kind: 'refused', because: `${node} does not know how to hand over: etcd before 3.3` };
+    return { kind: 'refused', because: `${node} cannot transfer leadership, which needs etcd 3.3` };
   },
   confirmedBy: 'old-leader',
 };

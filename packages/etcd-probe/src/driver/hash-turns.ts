@@ -35,7 +35,7 @@ export class HashTurns {
     reports: readonly MemberReport[],
   ): Promise<readonly HashSeen[]> {
     const { now, callMs } = this.#context;
-    const who = reports.map(whoAnswered).join(' ');
+    const who = reports.map(responderKey).join(' ');
     const last = this.#last;
     if (last !== null && last.who === who && holds(last, now())) return last.hashes;
     const began = now();
@@ -50,6 +50,6 @@ function holds({ at, tookMs }: Round, now: number): boolean {
   return now - at < Math.min(maxAgeMs, tookMs * pauseFactor);
 }
 
-function whoAnswered({ label, answer }: MemberReport): string {
+function responderKey({ label, answer }: MemberReport): string {
   return answer.kind === 'silent' ? `${label}:silent` : `${label}:${answer.status.version}`;
 }

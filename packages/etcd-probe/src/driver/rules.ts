@@ -14,7 +14,7 @@ export function etcdRules({ electionTimeoutMs }: ClusterTraits): ServiceRules {
     versionPath: (from, to, unhealthy, facts) => {
       const ruling = versionPath(from, to, facts);
       if (ruling.kind === 'refused') return ruling;
-      const whole = whileAllAreHealthy({ from, to, unhealthy });
+      const whole = requireAllHealthy({ from, to, unhealthy });
       return whole.kind === 'refused' ? whole : ruling;
     },
     wayBack,
@@ -25,7 +25,7 @@ export function etcdRules({ electionTimeoutMs }: ClusterTraits): ServiceRules {
  * etcd requires a healthy cluster for a minor version upgrade, because otherwise two members would be down at once.
  * https://etcd.io/docs/v3.5/upgrades/upgrade_3_5/ ("Preparation")
  */
-function whileAllAreHealthy(step: {
+function requireAllHealthy(step: {
   readonly from: string;
   readonly to: string;
   readonly unhealthy: readonly string[];

@@ -40,13 +40,14 @@ function alarms(seen: ClusterSeen): readonly UnsafeSetting[] {
       if (memberId === undefined || value === undefined) return [];
       const whose = members.find(({ id }) => id === memberId);
       const node = whose === undefined ? BigInt(memberId).toString(16) : nameOf(whose);
-      return [{ node, setting: 'alarm', value, because: alarmMeans[value] ?? 'an alarm stands' }];
+      return [{ node, setting: 'alarm', value, because: alarmDescriptions[value] ?? 'an alarm is active' }];
     }),
   );
 }
 
-const alarmMeans: Readonly<Record<string, string>> = {
-  NOSPACE: 'the data has outgrown its quota and no write is taken; compact, defragment and disarm it first',
+const alarmDescriptions: Readonly<Record<string, string>> = {
+  NOSPACE:
+    'the database has exceeded its quota and accepts no writes; compact, defragment and disarm it first',
   CORRUPT: 'the data of this member differs from the others’; it has to be replaced by a fresh copy first',
 };
 

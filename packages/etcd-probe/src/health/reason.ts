@@ -39,7 +39,7 @@ const words: Words<MemberReason> = {
   ...memberWords,
   'other-cluster': ({ id, most }) => `belongs to the cluster ${id}, the others to ${most}`,
   learner: () => 'is a learner and has no vote',
-  'not-a-voter': () => 'is no voter by its own list',
+  'not-a-voter': () => 'is not a voter in its own member list',
   'other-voters': ({ lists, most }) =>
     `has the voters ${lists.join(', ') || 'none'}, the others have ${most.join(', ')}`,
   complains: ({ says }) => `says ${says}`,

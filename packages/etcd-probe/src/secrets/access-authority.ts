@@ -42,7 +42,7 @@ export async function trustAccessAuthority(
   validity: Validity,
 ): Promise<void> {
   const isThere = (await operators.list()).includes(authorities);
-  if (!isThere || hasEnded(await valueOf(operators, authorities), validity.notBefore))
+  if (!isThere || hasExpired(await valueOf(operators, authorities), validity.notBefore))
     await operators.replace(authorities, await newAuthorityText(validity));
   const trusted = await valueOf(nodes, clientAuthority);
   const all = together([trusted, trustedIn(await valueOf(operators, authorities)).join('')]);
@@ -63,7 +63,7 @@ export async function prepareAuthorities(
   const isKept = current !== undefined && before !== undefined && isUsed(nameOfAuthority(before));
   const newest = isKept ? current : await newAuthorityText(validity);
   const oldest = isKept ? before : current;
-  const next = newest + (oldest === undefined ? '' : await lastingAsLong(oldest, validity));
+  const next = newest + (oldest === undefined ? '' : await withExtendedCertificate(oldest, validity));
   await operators.replace(nextAuthorities, next);
   return {
     trusted: trustedIn(next).join(''),
@@ -75,7 +75,7 @@ export async function prepareAuthorities(
  * Extends a CA with a second certificate for the same key, because the members' certificates must not outlive it. The first certificate is
  * kept, because records identify the CA by it.
  */
-async function lastingAsLong(authority: string, validity: Validity): Promise<string> {
+async function withExtendedCertificate(authority: string, validity: Validity): Promise<string> {
   const [extended = ''] = certificatesIn(await extendKeptAuthority(authority, validity));
   return authority + extended;
 }
@@ -104,7 +104,7 @@ export function nameOfAuthority(text: string): string {
 }
 
 /** Whether the signing CA has expired at `at`. Pure. */
-function hasEnded(text: string, at: Date): boolean {
+function hasExpired(text: string, at: Date): boolean {
   const [certificate = ''] = trustedIn(text);
   return new Date(new X509Certificate(certificate).validTo) <= at;
 }

@@ -10,9 +10,9 @@ test('certificates that expire soon give a warning with the date, and an invalid
   const secrets = await newEtcdSecrets({ nodes: [], validity });
   expect(certificateEnd(secrets, on('2026-06-01T00:00:00Z'))).toEqual([]);
   expect(certificateEnd(secrets, on('2027-02-17T00:00:00Z'))[0]).toMatch(
-    / end on 2027-03-01, in 12 days: .* renew-certificates /,
+    / expire on 2027-03-01, in 12 days: .* renew-certificates /,
   );
-  expect(certificateEnd(secrets, on('2027-03-02T00:00:00Z'))[0]).toMatch(/ ended on 2027-03-01: /);
+  expect(certificateEnd(secrets, on('2027-03-02T00:00:00Z'))[0]).toMatch(/ expired on 2027-03-01: /);
   expect(certificateEnd(new Map([['operator', 'nonsense']]), 0)).toEqual([]);
   expect(certificateEnd(new Map(), 0)).toEqual([]);
 });

@@ -5,7 +5,7 @@ import { etcdSecretNames } from './new-etcd-secrets.js';
 const dayMs = 86_400_000;
 
 /** Warn this many days before the certificates expire, which leaves time to plan a rotation. */
-const mentionedDays = 60;
+const warningDays = 60;
 
 /**
  * A warning if the certificates expire soon or have expired; otherwise, or for an invalid text, none. It checks only the operator's
@@ -13,12 +13,12 @@ const mentionedDays = 60;
  */
 export function certificateEnd(secrets: ReadonlyMap<string, string>, now: number): readonly string[] {
   const end = endOf(secrets.get(etcdSecretNames.operator));
-  if (end === null || end - now > mentionedDays * dayMs) return [];
+  if (end === null || end - now > warningDays * dayMs) return [];
   const date = dateText(end);
   const says =
     end <= now
-      ? `The certificates of the cluster ended on ${date}`
-      : `The certificates of the cluster end on ${date}, in ${String(Math.floor((end - now) / dayMs))} days`;
+      ? `The certificates of the cluster expired on ${date}`
+      : `The certificates of the cluster expire on ${date}, in ${String(Math.floor((end - now) / dayMs))} days`;
   return [
     `${says}: members refuse each other and the operator from then on. The command renew-certificates replaces them while the cluster runs.`,
   ];

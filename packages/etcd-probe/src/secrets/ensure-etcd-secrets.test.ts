@@ -94,7 +94,7 @@ describe('a running cluster that has lost a secret', () => {
       store.kept.delete(name);
       const before = new Map(store.kept);
       await expect(ensureEtcdSecrets(store, spec, passwords)).rejects.toThrow(
-        `${name} are missing, and cannot be made for machines that use the others. A machine that runs has its own in /run/etcd/secrets`,
+        `${name} are missing, and cannot be regenerated for nodes that use the others. A running node has copies in /run/etcd/secrets`,
       );
       expect(store.kept).toEqual(before);
     },

@@ -84,7 +84,7 @@ async function replaceOperator(
   if (only !== operator || others.length > 0 || first === undefined || store.read === undefined)
     throw Object.assign(
       new Error(
-        `of the cluster's secrets ${missing.join(', ')} are missing, and cannot be made for machines that use the others. A machine that runs has its own in /run/etcd/secrets: store them again from there. If no machine has ever used them, delete the others, too`,
+        `the cluster's secrets ${missing.join(', ')} are missing, and cannot be regenerated for nodes that use the others. A running node has copies in /run/etcd/secrets: store them again from there. If no node has ever used them, delete the others, too`,
       ),
       { reason: 'secret-missing' },
     );

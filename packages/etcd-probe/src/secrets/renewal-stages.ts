@@ -22,9 +22,9 @@ export type RenewalDirection = 'forward' | 'back';
 
 const says: Readonly<Record<RenewalStage, string>> = {
   prepared: 'new certificates are stored, and the old ones are in use',
-  'both-trusted': 'the old and the new authorities are trusted',
-  'new-certificates': 'the new certificates are in use, and the old authorities are still trusted',
-  'new-trusted': 'only the new authorities are trusted',
+  'both-trusted': 'the old and the new CAs are trusted',
+  'new-certificates': 'the new certificates are in use, and the old CAs are still trusted',
+  'new-trusted': 'only the new CAs are trusted',
   'clean-up': 'one set of certificates is in use, and the copies are being removed',
 };
 
@@ -37,7 +37,9 @@ export function stageSays(name: string): string {
 /** Parses a recorded stage name. Throws an Error for an unknown one. */
 export function stageNamed(name: string | null): RenewalStage | null {
   if (name === null || isStage(name)) return name;
-  throw new Error(`"${name}" is no stage of a renewal: a newer version of Moult has begun it`);
+  throw new Error(
+    `"${name}" is not a known stage of a certificate rotation: a newer version of Moult started it`,
+  );
 }
 
 function isStage(name: string): name is RenewalStage {

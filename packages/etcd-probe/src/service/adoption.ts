@@ -48,7 +48,7 @@ export const etcdAdoption: AdoptionSupport = {
     const file = configuration.find((one) => /\.(ya?ml|conf)$/.test(one)) ?? 'its configuration file';
     return {
       reason: 'no-json-gateway',
-      says: 'etcd has no JSON gateway, by which Moult asks it.',
+      says: 'etcd’s JSON gateway, which Moult needs, is disabled.',
       next: `Write enable-grpc-gateway: true into ${file}, and restart one member after the other.`,
     };
   },

@@ -19,7 +19,7 @@ export const accessToEtcd: ApplicationAccess = {
     const ended = await etcdAccess.end(placeOf(place), name);
     if (ended.kind !== 'ended') return refused(ended);
     // etcd checks permissions only when a watch starts.
-    return { kind: 'ended', but: 'A watch that it has open goes on until its connection ends.' };
+    return { kind: 'ended', but: 'An open watch continues until its connection closes.' };
   },
   enable: async (place, when) => {
     const answer = await etcdAccess.demandLogin(placeOf(place), when);
@@ -56,41 +56,44 @@ function reasonOf(refusal: EtcdAccessRefusal): Omit<AccessRefused, 'kind'> {
   switch (refusal.kind) {
     case 'not-read':
       return {
-        because: `${refusal.nodes.join(', ')} started before there was an authority for applications, and would refuse the certificate: every node has to be replaced once.`,
+        because: `${refusal.nodes.join(', ')} started before the CA for applications existed, and would refuse the certificate: every node has to be replaced once.`,
         next: { command: 'renew-certificates', args: '--reread' },
       };
     case 'name-taken':
       return {
         because:
-          'The name belongs to a member, to an operator, or to a user that somebody else has made: choose another one.',
+          'The name belongs to a member, to an operator, or to a user that Moult did not create: choose another one.',
       };
     case 'unknown':
-      return { because: 'Nothing was issued under this name.', next: { command: 'access', args: 'list' } };
+      return {
+        because: 'No application has access under this name.',
+        next: { command: 'access', args: 'list' },
+      };
     case 'open-to-all':
       return {
-        because: `etcd requires no login here, so this certificate opens every key until ${dateText(refusal.ends)}. It can be ended once members ask for a login.`,
+        because: `Authentication is disabled, so this certificate allows access to every key until ${dateText(refusal.ends)}. It can be revoked once authentication is enabled.`,
         next: { command: 'access', args: 'enable' },
       };
     case 'named-operator':
       return {
         because:
-          "With a login, etcd would refuse the operator's certificate, which has a common name: it has to be renewed first.",
+          "With authentication, etcd would refuse the operator's certificate, which has a common name: rotate it first.",
         next: { command: 'renew-certificates' },
       };
     case 'old-version':
       return {
-        because: `etcd ${refusal.version} loses passwords beside 3.5, so a cluster that asks for a login cannot be upgraded from it: upgrade it first.`,
+        because: `etcd ${refusal.version} loses passwords in a mixed cluster with 3.5, so it cannot be upgraded with authentication enabled: upgrade it first.`,
         next: { command: 'status' },
       };
     case 'asks-nobody':
       return {
-        because: 'etcd requires no login here, so no user has a password.',
+        because: 'Authentication is disabled, so no user has a password.',
         next: { command: 'access', args: 'enable' },
       };
     case 'foreign-root':
       return {
         because:
-          'Somebody else has switched the login on, and Moult does not know the password of root: change it with etcdctl user passwd.',
+          'Authentication was enabled outside Moult, which does not know the password of root: change it with etcdctl user passwd.',
       };
   }
 }

@@ -3,7 +3,7 @@ import type { BackupSupport, LoadInput, RestoreContext } from '@moult/service';
 import { listGrants } from '../access/grants.js';
 import { admit } from '../access/issue.js';
 import { ensureOperatorLogin } from '../access/operator-login.js';
-import { firstToAnswer, memberOf } from '../access/reach.js';
+import { firstReachableTransport, memberOf } from '../access/reach.js';
 import { etcdAuth } from '../client/auth.js';
 import { newLogin } from '../client/login.js';
 import { operatorSecretNames } from '../secrets/access-authority.js';
@@ -73,7 +73,7 @@ async function repairLogins({ reach, operators, saved }: RestoreContext): Promis
     (await operators.list()).filter((one) => passwordSecrets.includes(one)),
   );
   const root = { name: 'root', password: stored.get(rootPassword) ?? '' };
-  const transport = await firstToAnswer(reach);
+  const transport = await firstReachableTransport(reach);
   const auth = etcdAuth(transport, { login: newLogin(root) });
   await auth
     .rolesOf(root.name)

@@ -14,7 +14,7 @@ test('an observation warns of expiring certificates, even if no member responds'
   const reach = { nodes: ['etcd-1'], forward, secrets: () => Promise.resolve(secrets), now: () => now };
   const look = (from: typeof reach) =>
     etcdService.driver(etcdService.rules(), from, tmpdir()).look(['etcd-1']);
-  expect((await look(reach)).cautions).toEqual([expect.stringContaining('end on 2027-03-01') as unknown]);
+  expect((await look(reach)).cautions).toEqual([expect.stringContaining('expire on 2027-03-01') as unknown]);
   // Unreadable secrets add no warning, because the members' reports already show the error.
   const locked = { ...reach, secrets: () => Promise.reject(new Error('AccessDenied')) };
   expect(await look(locked)).not.toHaveProperty('cautions');

@@ -123,7 +123,7 @@ async function passwordCautions({ facts }: ServiceSeen, reach: EtcdReach): Promi
   const users = unfinishedPasswords((await reach.operatorOnly?.()) ?? new Map<string, string>());
   if (users.length === 0) return [];
   return [
-    `New passwords of ${users.join(' and ')} are not stored yet, and the stored ones may be refused. The command renew-certificates --passwords goes on with that.`,
+    `New passwords of ${users.join(' and ')} are not stored yet, and the stored ones may be refused. The command renew-certificates --passwords completes the rotation.`,
   ];
 }
 

@@ -1,6 +1,6 @@
 import type { Rebuild, RebuildContext } from '@moult/service';
 import { z } from 'zod';
-import { firstToAnswer, loginOf } from '../access/reach.js';
+import { firstReachableTransport, loginOf } from '../access/reach.js';
 import { askFor, type Caller } from '../client/ask.js';
 import { memberList } from '../client/members.js';
 
@@ -37,5 +37,5 @@ function peerUrl({ node }: RebuildContext): string {
 }
 
 async function callerOf({ connection }: RebuildContext): Promise<Caller> {
-  return { transport: await firstToAnswer(connection), login: loginOf(connection), deadlineMs };
+  return { transport: await firstReachableTransport(connection), login: loginOf(connection), deadlineMs };
 }

@@ -92,7 +92,7 @@ async function readMeta(file: StoredFile): Promise<Meta> {
   const others = await Promise.all(sizes.map(async (size) => metaIn(await file.read(size, 4096))));
   const metas = [first, ...others].filter((one) => one !== null);
   const [best] = metas.sort((a, b) => (a.transaction < b.transaction ? 1 : -1));
-  if (best === undefined) throw new BoltDamaged('neither copy of its head is valid');
+  if (best === undefined) throw new BoltDamaged('neither meta page is valid');
   return best;
 }
 

@@ -23,7 +23,7 @@ function resealed(change: (data: Buffer) => Buffer): Buffer {
 
 const inspect = (bytes: Buffer): Promise<SnapshotVerdict> => inspectSnapshot(memoryFile(bytes));
 
-const noValidHead = 'neither copy of its head is valid';
+const noValidHead = 'neither meta page is valid';
 
 describe('a snapshot', () => {
   it.each(Object.keys(stated))('of %s is intact, and matches etcdctl’s status', async (version) => {
@@ -39,7 +39,7 @@ describe('a snapshot', () => {
       changed[at] = (changed[at] ?? 0) ^ 4;
       expect(await inspect(changed)).toEqual({
         kind: 'bad',
-        because: 'its data is not what the checksum behind it says',
+        because: 'its data does not match its checksum',
       });
     }
   });

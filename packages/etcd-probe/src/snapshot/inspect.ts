@@ -30,13 +30,13 @@ const pieceBytes = 1024 * 1024;
 export async function inspectSnapshot(file: StoredFile): Promise<SnapshotVerdict> {
   const bytes = file.size - sumBytes;
   if (bytes <= 0 || bytes % sectorBytes !== 0) {
-    return bad(`${String(file.size)} bytes are no data file with a checksum behind it`);
+    return bad(`${String(file.size)} bytes is not the size of a database file with a checksum`);
   }
   const hash = createHash('sha256');
   for (let at = 0; at < bytes; at += pieceBytes)
     hash.update(await file.read(at, Math.min(pieceBytes, bytes - at)));
   const stated = await file.read(bytes, sumBytes);
-  if (!hash.digest().equals(stated)) return bad('its data is not what the checksum behind it says');
+  if (!hash.digest().equals(stated)) return bad('its data does not match its checksum');
   try {
     return { kind: 'good', bytes, ...(await contentOf(file)) };
   } catch (error) {

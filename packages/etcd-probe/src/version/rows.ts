@@ -9,7 +9,7 @@ export const stops: Readonly<Record<string, string>> = { '3.4': '3.4.45', '3.5':
 
 const defragmenting = 'data may be damaged when a snapshot is applied while a member defragments';
 const emptyPasswords =
-  'while access control is on, a password set during the upgrade is taken for an empty one by members of 3.4; switch access control off for the upgrade';
+  '3.4 members treat a password set during the upgrade as empty; disable authentication for the upgrade';
 
 /** Restrictions in addition to the rule that an etcd upgrade spans one minor version. `docs/versions.md` is generated from this table. */
 export const versionRows: readonly VersionRow[] = [
@@ -17,63 +17,63 @@ export const versionRows: readonly VersionRow[] = [
     from: 'any',
     to: ['3.4.0', '3.4.7'],
     ruling: 'refused',
-    because: 'members with access control on may come to differ (etcd issue 11651)',
+    because: 'members with authentication may diverge (etcd issue 11651)',
     source: issue(11651),
   },
   {
     from: 'any',
     to: ['3.4.20', '3.4.21'],
     ruling: 'refused',
-    because: 'a member added while access control is on may come to differ',
+    because: 'a member added with authentication enabled may diverge',
     source: changes('3.4'),
   },
   {
     from: 'any',
     to: ['3.5.0', '3.5.2'],
     ruling: 'refused',
-    because: 'members may come to differ when one is killed under load (etcd issue 13766)',
+    because: 'members may diverge when one is killed under load (etcd issue 13766)',
     source: issue(13766),
   },
   {
     from: 'any',
     to: ['3.5.3', '3.5.3'],
     ruling: 'refused',
-    because: 'its cure for differing members has a fault of its own, cured in 3.5.4',
+    because: 'its fix for diverging members has a bug, fixed in 3.5.4',
     source: changes('3.5'),
   },
   {
     from: 'any',
     to: ['3.5.4', '3.5.5'],
     ruling: 'refused',
-    because: 'members may come to differ when one is killed while it defragments',
+    because: 'members may diverge when one is killed while it defragments',
     source: changes('3.5'),
   },
   {
     from: 'any',
     to: ['3.4.8', '3.4.37'],
     ruling: 'warned',
-    because: `${defragmenting}; 3.4.38 cures it`,
+    because: `${defragmenting}; fixed in 3.4.38`,
     source: changes('3.4'),
   },
   {
     from: 'any',
     to: ['3.5.6', '3.5.16'],
     ruling: 'warned',
-    because: `part of a write transaction may be applied, and ${defragmenting}; 3.5.23 cures both`,
+    because: `part of a write transaction may be applied, and ${defragmenting}; both fixed in 3.5.23`,
     source: changes('3.5'),
   },
   {
     from: 'any',
     to: ['3.5.17', '3.5.22'],
     ruling: 'warned',
-    because: `${defragmenting}; 3.5.23 cures it`,
+    because: `${defragmenting}; fixed in 3.5.23`,
     source: changes('3.5'),
   },
   {
     from: 'any',
     to: ['3.6.0', '3.6.4'],
     ruling: 'refused',
-    because: `${defragmenting}; 3.6.5 cures it`,
+    because: `${defragmenting}; fixed in 3.6.5`,
     source: changes('3.6'),
   },
   {
@@ -105,7 +105,7 @@ export const versionRows: readonly VersionRow[] = [
     to: ['3.4.0', '3.4.999'],
     ruling: 'refused',
     because:
-      'while access control is on, members of 3.4 cannot read what 3.5 has written of it; use the volume snapshot taken before the upgrade',
+      '3.4 members cannot read the authentication data that 3.5 has written; use the volume snapshot taken before the upgrade',
     source: 'https://etcd.io/docs/v3.5/downgrades/downgrade_3_5/',
     where: ['access control', 'on'],
   },
@@ -115,7 +115,7 @@ export const versionRows: readonly VersionRow[] = [
 export const versionFloors: Readonly<Record<'login', VersionFloor>> = {
   login: {
     since: '3.5.0',
-    what: 'members may ask for a login; an older cluster that asks for one cannot be upgraded while it runs',
+    what: 'authentication; an older cluster with it enabled cannot be upgraded while it runs',
     source: 'https://etcd.io/docs/v3.5/upgrades/upgrade_3_5/',
   },
 };

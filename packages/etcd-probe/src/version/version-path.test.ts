@@ -35,30 +35,22 @@ describe('the version path', () => {
     [
       '3.4.23',
       '3.5.2',
-      '3.5.2 is not to be used: members may come to differ when one is killed under load (etcd issue 13766)',
+      '3.5.2 is not to be used: members may diverge when one is killed under load (etcd issue 13766)',
     ],
-    [
-      '3.4.23',
-      '3.5.3',
-      '3.5.3 is not to be used: its cure for differing members has a fault of its own, cured in 3.5.4',
-    ],
+    ['3.4.23', '3.5.3', '3.5.3 is not to be used: its fix for diverging members has a bug, fixed in 3.5.4'],
     [
       '3.4.23',
       '3.5.5',
-      '3.5.5 is not to be used: members may come to differ when one is killed while it defragments',
+      '3.5.5 is not to be used: members may diverge when one is killed while it defragments',
     ],
     [
       '3.3.27',
       '3.4.7',
-      '3.4.7 is not to be used: members with access control on may come to differ (etcd issue 11651)',
+      '3.4.7 is not to be used: members with authentication may diverge (etcd issue 11651)',
     ],
-    [
-      '3.4.19',
-      '3.4.21',
-      '3.4.21 is not to be used: a member added while access control is on may come to differ',
-    ],
-    ['3.5.33', '3.6.4', `3.6.4 is not to be used: ${defragmentationFault}; 3.6.5 cures it`],
-    ['3.5.16', '3.4.34', 'this is a step back; it has rules of its own'],
+    ['3.4.19', '3.4.21', '3.4.21 is not to be used: a member added with authentication enabled may diverge'],
+    ['3.5.33', '3.6.4', `3.6.4 is not to be used: ${defragmentationFault}; fixed in 3.6.5`],
+    ['3.5.16', '3.4.34', 'this is a downgrade, which only a rollback may do'],
     ['3.5.16', '4.0.0', 'etcd has no instructions for this step to another major version'],
     ['unknown', '3.5.16', '"unknown" is not a version'],
     ['3.4.23', 'latest', '"latest" is not a version'],
@@ -82,7 +74,7 @@ describe('with authentication enabled', () => {
 it('a version with a known bug is allowed with a warning', () => {
   expect(versionPath('3.4.23', '3.5.16')).toEqual({
     kind: 'allowed',
-    caution: `etcd 3.5.16: part of a write transaction may be applied, and ${defragmentationFault}; 3.5.23 cures both.`,
+    caution: `etcd 3.5.16: part of a write transaction may be applied, and ${defragmentationFault}; both fixed in 3.5.23.`,
   });
 });
 

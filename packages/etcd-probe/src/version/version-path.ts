@@ -12,7 +12,7 @@ export function versionPath(from: string, to: string, facts?: VersionStep['facts
   if (rule?.from === 'any') return refused(`${to} is not to be used: ${rule.because}`, stopAt(next));
   if (old.major !== next.major)
     return refused('etcd has no instructions for this step to another major version');
-  if (next.minor < old.minor) return refused('this is a step back; it has rules of its own');
+  if (next.minor < old.minor) return refused('this is a downgrade, which only a rollback may do');
   if (next.minor > old.minor + 1) {
     const stop = `${String(old.major)}.${String(old.minor + 1)}`;
     return refused(`etcd goes one minor version at a time; go to ${stop} first`, stops[stop]);

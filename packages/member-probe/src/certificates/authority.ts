@@ -96,8 +96,7 @@ async function readKept(
   text: string,
 ): Promise<{ readonly certificate: X509Certificate; readonly key: ArrayBuffer; readonly signs: Key }> {
   const [key, certificate] = PemConverter.decode(text);
-  if (key === undefined || certificate === undefined)
-    throw new Error('an authority without a key or certificate');
+  if (key === undefined || certificate === undefined) throw new Error('the CA lacks its key or certificate');
   const signs = await webcrypto.subtle.importKey('pkcs8', key, algorithm, false, ['sign']);
   return { certificate: new X509Certificate(certificate), key, signs };
 }

@@ -1,6 +1,6 @@
 import type { AnyHealth, MemberNumbers } from '../health/health.js';
 import type { Probe, WritingClient } from './probe.js';
-import { isShutOut } from './render.js';
+import { isAccessDenied } from './render.js';
 import { exits, type ProgramContext } from './program-context.js';
 import { spelledOut, terminalLine } from './terminal-line.js';
 
@@ -23,7 +23,7 @@ export async function check<Client extends WritingClient, Reason, Numbers extend
     out.write(`${spelledOut(JSON.stringify({ ...health, sentences }))}\n`);
   } else {
     (health.kind === 'healthy' ? out : err).write(`${terminalLine(sentenceOf(health, sentences))}\n`);
-    if (isShutOut(health) && wording.toBeLetIn !== undefined) err.write(`next: ${wording.toBeLetIn}\n`);
+    if (isAccessDenied(health) && wording.toBeLetIn !== undefined) err.write(`next: ${wording.toBeLetIn}\n`);
   }
   if (health.kind === 'healthy') return exits.healthy;
   return isUnknown(health) ? exits.usage : exits.unhealthy;
@@ -31,7 +31,7 @@ export async function check<Client extends WritingClient, Reason, Numbers extend
 
 /** Whether the cluster's health is unknown: no member reported its state, and at least one denied access. */
 function isUnknown(health: AnyHealth): boolean {
-  return isShutOut(health) && health.members.every(({ kind }) => kind === 'unknown');
+  return isAccessDenied(health) && health.members.every(({ kind }) => kind === 'unknown');
 }
 
 /** The result of the check as one sentence. */

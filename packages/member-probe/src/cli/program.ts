@@ -9,7 +9,7 @@ import { terminalLine } from './terminal-line.js';
 import { watch } from './watch.js';
 
 /** The options common to all probes, as Commander parses them. */
-interface CommonTyped {
+interface CommonOptions {
   readonly address: readonly string[];
   readonly timeout: string;
   readonly json?: boolean;
@@ -17,7 +17,7 @@ interface CommonTyped {
   readonly writes?: boolean;
 }
 
-type AsTyped = CommonTyped & Readonly<Record<string, unknown>>;
+type ParsedOptions = CommonOptions & Readonly<Record<string, unknown>>;
 
 /** Runs the command line and returns the exit code. Invalid input prints one sentence and returns 1. */
 export async function runProgram<Client extends WritingClient, Reason, Numbers extends MemberNumbers>(
@@ -40,19 +40,19 @@ export async function runProgram<Client extends WritingClient, Reason, Numbers e
       .description('check the cluster once; exit code 0 if it is healthy, else 2 with the reasons'),
   )
     .option('--json', 'print the result as one JSON document')
-    .action(async (typed: AsTyped) => {
+    .action(async (typed: ParsedOptions) => {
       code = await runCheck(probe, typed, around);
     });
   withOptions(
     probe,
     program
       .command('watch')
-      .description('check the cluster again and again until Ctrl-C, and measure how long writes pause'),
+      .description('check the cluster repeatedly until Ctrl-C, and measure write downtime'),
   )
     .option('--json', 'print each check as a line of JSON')
     .option('--interval <duration>', 'time between two checks', '1s')
     .option('--no-writes', 'do not write a test key')
-    .action(async (typed: AsTyped) => {
+    .action(async (typed: ParsedOptions) => {
       code = await runWatch(probe, typed, around);
     });
   try {
@@ -78,7 +78,7 @@ function withOptions({ defaultPort, options }: Skeleton, command: Command): Comm
         .argParser(collect()),
     );
   for (const [flags, description] of options) command.option(flags, description);
-  return command.option('--timeout <duration>', 'longest wait for one answer', '2s');
+  return command.option('--timeout <duration>', 'timeout of one request', '2s');
 }
 
 /** Collects repeated `--address` options. They replace the default instead of adding to it. */
@@ -92,7 +92,7 @@ function collect(): (text: string) => readonly string[] {
 
 async function runCheck<Client extends WritingClient, Reason, Numbers extends MemberNumbers>(
   probe: Probe<Client, Reason, Numbers>,
-  typed: AsTyped,
+  typed: ParsedOptions,
   around: ProgramContext,
 ): Promise<number> {
   const asked = await connect(probe, typed);
@@ -102,7 +102,7 @@ async function runCheck<Client extends WritingClient, Reason, Numbers extends Me
 
 async function runWatch<Client extends WritingClient, Reason, Numbers extends MemberNumbers>(
   probe: Probe<Client, Reason, Numbers>,
-  typed: AsTyped,
+  typed: ParsedOptions,
   around: ProgramContext,
 ): Promise<number> {
   const intervalMs = readDuration('--interval', typed.interval ?? '');
@@ -116,7 +116,7 @@ async function runWatch<Client extends WritingClient, Reason, Numbers extends Me
 /** Validates the command line and creates the clients, or returns the error in the arguments. */
 async function connect<Client extends WritingClient, Reason, Numbers extends MemberNumbers>(
   probe: Probe<Client, Reason, Numbers>,
-  typed: AsTyped,
+  typed: ParsedOptions,
 ): Promise<
   { readonly clients: readonly Client[]; readonly timeoutMs: number; readonly json: boolean } | Bad
 > {

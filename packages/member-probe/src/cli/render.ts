@@ -82,17 +82,17 @@ export function screen<Reason, Numbers extends MemberNumbers>(
     writesText(writes),
     ...health.reasons.map((reason) => `- ${wording.describe(reason)}`),
     ...(health.notes ?? []).map((note) => `- ${note}`),
-    ...(isShutOut(health) && wording.toBeLetIn !== undefined ? [`next: ${wording.toBeLetIn}`] : []),
+    ...(isAccessDenied(health) && wording.toBeLetIn !== undefined ? [`next: ${wording.toBeLetIn}`] : []),
   ];
   return lines.map(terminalLine).join('\n');
 }
 
 /** Whether a member denied access. Such a member may be healthy; the credentials are the problem. */
-export function isShutOut({ members }: AnyHealth): boolean {
-  return members.some(({ reasons }) => reasons.some(isOfRights));
+export function isAccessDenied({ members }: AnyHealth): boolean {
+  return members.some(({ reasons }) => reasons.some(isDenial));
 }
 
-function isOfRights(reason: unknown): boolean {
+function isDenial(reason: unknown): boolean {
   return typeof reason === 'object' && reason !== null && 'heard' in reason && reason.heard === 'no-rights';
 }
 

@@ -46,7 +46,7 @@ export async function readOptionFile(option: string, path: string): Promise<{ re
       const bytes = found.isFile() ? await readFile(path) : await piped();
       if (bytes.length <= longestOptionFile) return { text: savedText(bytes) };
     }
-    return bad(`${option} ${path}: is longer than 16 MiB, so it is another file`);
+    return bad(`${option} ${path}: is longer than 16 MiB, so it is probably the wrong file`);
   } catch (error) {
     return bad(`${option} ${path}: ${error instanceof Error ? error.message : 'unreadable'}`);
   }

@@ -28,7 +28,7 @@ export async function watch<Client extends WritingClient, Reason, Numbers extend
 ): Promise<number> {
   const { timeoutMs, intervalMs, writeKey } = options;
   const trial = writeKey === null ? null : new WriteTrial(clients, writeKey, () => performance.now());
-  const show = shower(out, options.json, wording);
+  const show = samplePrinter(out, options.json, wording);
   const over = new AbortController();
   const signal = AbortSignal.any([stop, over.signal]);
   const looking = untilStopped(signal, intervalMs, async () => {
@@ -65,7 +65,7 @@ async function untilStopped(
 }
 
 /** Returns the function that prints a sample. It redraws the screen on a terminal, and otherwise prints one line. */
-function shower<Reason, Numbers extends MemberNumbers>(
+function samplePrinter<Reason, Numbers extends MemberNumbers>(
   out: TextOut,
   json: boolean,
   wording: Wording<Reason, Numbers>,

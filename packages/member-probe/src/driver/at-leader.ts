@@ -34,7 +34,7 @@ export async function atLeader<Leader>(
   };
   try {
     const leader = await find(signal);
-    if (leader === null) return { kind: 'again', because: 'no member says that it leads' };
+    if (leader === null) return { kind: 'again', because: 'no member reports being the leader' };
     return await act(leader, { signal, beforeSend, deadlineMs: context.callMs });
   } catch (error) {
     return outcomeOf(error);

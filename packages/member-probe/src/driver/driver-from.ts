@@ -103,7 +103,7 @@ async function verifyTransfer<Client, Claim extends LeaderClaim>(
 }
 
 function backupOutcome(verdict: BackupVerdict | null, sentinel: number): Outcome {
-  if (verdict === null) return { kind: 'again', because: 'the snapshot is still on its way' };
+  if (verdict === null) return { kind: 'again', because: 'the snapshot is still downloading' };
   if (verdict.kind === 'bad') return done({ inspected: verdict.because, index: sentinel });
   return done({ inspected: 'yes', index: verdict.index, sentinel, ...verdict.details });
 }

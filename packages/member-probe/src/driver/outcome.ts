@@ -2,7 +2,7 @@ import type { Outcome } from '@moult/rolling-upgrade';
 import { MemberRefused, MemberUnreadable, reasonOf } from '../ask/errors.js';
 
 /** Thrown instead of sending a request after the run's lease has expired, because another runner may have taken over. */
-export const leaseEnded: Error = new Error('the lease ended before this could be sent');
+export const leaseEnded: Error = new Error('the lease expired before this could be sent');
 
 /**
  * Converts the error of a change into an outcome. Without a response, the outcome is `unknown`. `passes` identifies transient refusals,

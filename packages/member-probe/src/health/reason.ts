@@ -22,7 +22,7 @@ export type Words<Reason extends { readonly kind: string }> = {
   readonly [Kind in Reason['kind']]: (reason: Extract<Reason, { readonly kind: Kind }>) => string;
 };
 
-const heardWords: Readonly<Record<Heard, string>> = {
+const refusalDescriptions: Readonly<Record<Heard, string>> = {
   'no-rights': 'answers, but refuses requests',
   learner: 'is a learner, which has no vote; promote it or remove it',
 };
@@ -30,7 +30,7 @@ const heardWords: Readonly<Record<Heard, string>> = {
 /** The descriptions of the common reasons about a member. */
 export const memberWords: Words<MemberReason> = {
   silent: ({ because, heard }) =>
-    `${heard === undefined ? 'does not answer' : heardWords[heard]}: ${because}`,
+    `${heard === undefined ? 'does not answer' : refusalDescriptions[heard]}: ${because}`,
   'old-evidence': ({ ageMs, allowedMs }) =>
     `was last heard ${String(ageMs)} ms ago, ${String(allowedMs)} ms allowed`,
   'no-leader': () => 'knows no leader',

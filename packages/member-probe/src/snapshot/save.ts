@@ -51,7 +51,7 @@ function reaching<Good extends { readonly kind: 'good' }>(
   atLeast: number,
   { reached, counts }: SnapshotRules<Good>,
 ): Good | Bad {
-  if (verdict === null) return { kind: 'bad', because: 'it is gone again' };
+  if (verdict === null) return { kind: 'bad', because: 'the saved snapshot has disappeared' };
   if (verdict.kind === 'bad') return verdict;
   const ends = reached(verdict);
   if (ends >= atLeast) return verdict;

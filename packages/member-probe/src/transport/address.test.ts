@@ -23,8 +23,8 @@ describe('an address', () => {
     ['', malformed],
     ['a b', malformed],
     ['host:99999', malformed],
-    ['host:0', 'port 0 cannot be asked'],
-    ['ftp://host', 'only http and https can be asked'],
+    ['host:0', 'port 0 is invalid'],
+    ['ftp://host', 'only http and https are supported'],
     ['http://host/v1', hasPathOrQuery],
     ['http://host?token=1', hasPathOrQuery],
   ])('"%s" is refused: %s', (text, why) => {

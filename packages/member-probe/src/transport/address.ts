@@ -29,10 +29,10 @@ export function readAddress(text: string, defaultPort: number): AddressRead {
   const url = URL.canParse(whole) ? new URL(whole) : null;
   if (url === null) return bad('not of the form host:port or http://host:port');
   const read = parts.safeParse(url);
-  if (!read.success) return bad(complaint(String(read.error.issues[0]?.path[0])));
+  if (!read.success) return bad(addressProblem(String(read.error.issues[0]?.path[0])));
   const given = /:(\d+)\/?$/.exec(whole)?.[1];
   const port = given === undefined ? defaultPort : Number(given);
-  if (port < 1) return bad('port 0 cannot be asked');
+  if (port < 1) return bad('port 0 is invalid');
   const host = url.hostname.replace(/^\[|\]$/g, '');
   return {
     kind: 'address',
@@ -45,10 +45,10 @@ export function printAddress({ scheme, host, port }: Address): string {
   return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${String(port)}`;
 }
 
-function complaint(field: string): string {
+function addressProblem(field: string): string {
   switch (field) {
     case 'protocol':
-      return 'only http and https can be asked';
+      return 'only http and https are supported';
     case 'username':
     case 'password':
       return 'credentials do not belong in an address; use a file';

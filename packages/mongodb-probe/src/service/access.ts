@@ -66,7 +66,7 @@ export const access: ApplicationAccess = {
   },
   end: async ({ reach, operators }, name) => {
     if (!(await databases(operators)).has(name))
-      return refused('Nothing was issued under this name.', { command: 'access', args: 'list' });
+      return refused('No application has access under this name.', { command: 'access', args: 'list' });
     const admin = await primaryOf(reach, 'admin');
     const { users } = await admin.run({
       send: { usersInfo: 1, filter: { 'customData.moultApplication': name } },

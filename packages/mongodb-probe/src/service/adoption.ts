@@ -25,7 +25,7 @@ export const adoption: AdoptionSupport = {
     file: 'MOULT_MONGODB_PASSWORD_FILE',
     parameter: 'MOULT_MONGODB_PASSWORD_PARAMETER',
     term: 'login (authorization)',
-    advice: `Set MONGODB_USERNAME and MONGODB_PASSWORD to a user of the database admin with the role root, or with the privileges in the README of @moult/mongodb-probe.`,
+    advice: `Set MONGODB_USERNAME and MONGODB_PASSWORD to a user of the database admin with the role root, or with the privileges in the MongoDB page of the manual.`,
   },
   userDataHazards: [
     {

@@ -28,7 +28,7 @@ describe('bad input gives one sentence and code 1:', () => {
     [
       'PostgreSQL’s port as the address',
       ['--address', '10.0.0.1:5432'],
-      "--address 10.0.0.1:5432 has the port of PostgreSQL: name Patroni's, 8008 unless given; --postgres-port is for the other",
+      "--address 10.0.0.1:5432 has the port of PostgreSQL: give Patroni's port (default: 8008) here, and PostgreSQL's in --postgres-port",
     ],
     ['no port', ['--postgres-port', '70000'], '--postgres-port "70000" is not a port'],
     [

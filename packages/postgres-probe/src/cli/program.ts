@@ -16,7 +16,7 @@ export function runProgram(
 ): Promise<number> {
   const probe: Probe<PostgresClient, ClusterReason, MemberNumbers> = {
     name: 'postgres-probe',
-    description: 'Asks every member of a PostgreSQL cluster with Patroni itself how it is.',
+    description: 'Checks the health of a PostgreSQL cluster under Patroni by querying each member directly.',
     defaultPort,
     options: ownOptions,
     connect: async (typed) => {
@@ -28,7 +28,7 @@ export function runProgram(
       judge(await look(clients, { ...limits, order: limits.how === 'once' ? 'yes' : 'no' })),
     wording: {
       describe: describeReason,
-      toBeLetIn: 'say who asks: --user and --password-file; the user needs the rights of pg_monitor',
+      toBeLetIn: 'pass --user and --password-file; the user needs the role pg_monitor',
       columns: [],
     },
   };

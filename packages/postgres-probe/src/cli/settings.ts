@@ -12,10 +12,10 @@ import { postgresClient, type PostgresClient } from '../client/client.js';
 
 /** The options that only this probe has. */
 export const ownOptions: readonly (readonly [string, string])[] = [
-  ['--postgres-port <port>', 'where PostgreSQL listens on the same hosts; 5432 unless given'],
-  ['--user <name>', 'who asks PostgreSQL; PGUSER, or postgres, unless given'],
-  ['--password-file <path>', 'file that holds the password; PGPASSWORD unless given'],
-  ['--database <name>', 'where watch writes its key; postgres unless given'],
+  ['--postgres-port <port>', 'port of PostgreSQL on the same hosts; default: 5432'],
+  ['--user <name>', 'PostgreSQL user; default: PGUSER, or postgres'],
+  ['--password-file <path>', 'file with the password; default: PGPASSWORD'],
+  ['--database <name>', 'database for the test writes of watch; default: postgres'],
   ...tlsOptions,
 ];
 
@@ -32,7 +32,7 @@ export async function connect(
   const wrong = addresses.find(({ address }) => address.port === port);
   if (wrong !== undefined)
     return bad(
-      `--address ${wrong.text} has the port of PostgreSQL: name Patroni's, 8008 unless given; --postgres-port is for the other`,
+      `--address ${wrong.text} has the port of PostgreSQL: give Patroni's port (default: 8008) here, and PostgreSQL's in --postgres-port`,
     );
   const tls = await readTls(options);
   if ('kind' in tls) return tls;

@@ -19,7 +19,7 @@ const keysOf = `select i.indrelid::regclass || coalesce(' where ' || pg_get_expr
   order by one.at`;
 
 /** Planner settings that leave an index scan as the only way to get sorted rows. */
-const onlyByIndex = `set enable_seqscan = off; set enable_bitmapscan = off; set enable_sort = off; set enable_incremental_sort = off;
+const forceIndexScan = `set enable_seqscan = off; set enable_bitmapscan = off; set enable_sort = off; set enable_incremental_sort = off;
   set max_parallel_workers_per_gather = 0`;
 
 /**
@@ -48,7 +48,7 @@ export async function compareNeighbours(
     select *, lag(true) over sorted as follows, ${found.map((_, at) => `lag(${own(at)}) over sorted as ${last(at)}`).join(', ')}
     from (select ${found.map(({ key }, at) => `${key} as ${own(at)}`).join(', ')} from only ${source}) one
     window sorted as (order by ${order.join(', ')})) two where follows and ${isWrong}) as wrong`;
-  await query(onlyByIndex);
+  await query(forceIndexScan);
   const plan = JSON.stringify(await query(`explain (format json) ${statement}`));
   if (!/"Index (?:Only )?Scan"/.test(plan) || /"(?:Incremental )?Sort"/.test(plan)) return 'unread';
   const [row] = z.array(z.object({ wrong: z.boolean() })).parse(await query(statement));

@@ -98,7 +98,7 @@ async function readIndex(session: Session, check: string, { id, name }: Index): 
   const order = await compareNeighbours(session, id);
   if (order === 'right') return { kind: 'right' };
   return order === 'wrong'
-    ? { kind: 'wrong', index: name, says: 'two rows that follow each other in it belong the other way round' }
+    ? { kind: 'wrong', index: name, says: 'two adjacent rows are in the wrong order' }
     : {
         kind: 'unread',
         because: `PostgreSQL cannot compare the rows of ${name}: drop it, and create it again after the upgrade`,

@@ -79,7 +79,7 @@ describe('a change', () => {
     });
     expect(await lockless.driver.saveSnapshot('plan', 'pg-1', call)).toEqual({
       kind: 'again',
-      because: 'no member says that it leads',
+      because: 'no member reports being the leader',
     });
   });
 

@@ -72,5 +72,5 @@ function isTransient(refusal: MemberRefused): boolean {
 
 function guardOutcome({ kind }: GuardOutcome): Outcome {
   if (kind === 'done') return done();
-  return { kind: 'again', because: 'the settings of Patroni are not those found any more' };
+  return { kind: 'again', because: 'Patroni’s settings have changed since they were read' };
 }

@@ -75,7 +75,7 @@ function keptBy(seen: ClusterSeen): Pick<ServiceSeen, 'facts'> {
 }
 
 /** How long an observation waits for the index check (ms). */
-const walkMs = 300;
+const indexCheckWaitMs = 300;
 
 /**
  * Adds the result of the index check for members whose collations differ from the leader's. The leader writes the indexes, so members with
@@ -87,11 +87,11 @@ function withOrders(members: readonly Queried[], orders: OrderChecks): Promise<r
     members.map(async (member) => {
       if (member.client === null) return member;
       const { client, answer } = member;
-      const collations = sortedOtherwise(answer, leader);
+      const collations = differingCollations(answer, leader);
       if (collations.length === 0) return member;
       const facts = { ...answer, database: { ...answer.database, collations } };
       // The check continues in the background, so that the other members' results do not become stale.
-      const { signal, release } = linkedSignal(undefined, walkMs);
+      const { signal, release } = linkedSignal(undefined, indexCheckWaitMs);
       try {
         return { ...member, answer: { ...answer, order: await orders.next(client, facts, signal) } };
       } finally {
@@ -102,7 +102,7 @@ function withOrders(members: readonly Queried[], orders: OrderChecks): Promise<r
 }
 
 /** The databases for which a member's collation version differs from the primary's or, without a primary, from the recorded one. */
-function sortedOtherwise(
+function differingCollations(
   { database: { collations: own } }: MemberFacts,
   leader: MemberFacts | null,
 ): MemberFacts['database']['collations'] {

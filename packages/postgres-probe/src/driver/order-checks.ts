@@ -32,7 +32,9 @@ export class OrderChecks {
     const found = await this.#walks.next(about, walk, signal);
     return (
       found ??
-      collations.map(({ database }) => ({ database, kind: 'unread', because: 'the check goes on' }) as const)
+      collations.map(
+        ({ database }) => ({ database, kind: 'unread', because: 'the check is still running' }) as const,
+      )
     );
   }
 

@@ -93,7 +93,7 @@ describe('before and during an upgrade the driver', () => {
       },
     });
     expect((await driver.look(nodes)).cautions).toEqual([
-      'PostgreSQL on pg-1, pg-2 has to start again for the new value of archive_mode: type patronictl restart shop.',
+      'PostgreSQL on pg-1, pg-2 needs a restart for the new value of archive_mode: run patronictl restart shop.',
     ]);
   });
 });

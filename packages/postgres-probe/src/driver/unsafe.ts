@@ -20,8 +20,7 @@ function paused({ patroni }: MemberFacts): readonly UnsafeSetting[] {
 
 /** Reports a failing WAL archive. Only the primary is checked, because standbys do not archive by default. */
 function unarchived({ patroni, database: { failedArchive } }: MemberFacts): readonly UnsafeSetting[] {
-  const because =
-    'it fails, so no backup reaches further than that file, and the log fills the volume; mend the archive first';
+  const because = 'it fails, so backups end at that file and WAL fills the volume; fix the archive first';
   return failedArchive === undefined || failedArchive === null
     ? []
     : [{ node: patroni.name, setting: 'archive_command', value: failedArchive, because }];
@@ -50,7 +49,7 @@ function ownSettings({ patroni: { name, version }, order = [] }: MemberFacts): r
           value: version,
           // https://patroni.readthedocs.io/en/latest/releases.html#version-3-1-0
           because:
-            'before 3.1 it may take the lock of the leader back after a partition, and the data parts; update it first',
+            'before 3.1 it may reacquire the leader lock after a partition and cause split brain; update it first',
         },
       ]
     : wrong;
@@ -67,7 +66,7 @@ export function cautionsOf(seen: ClusterSeen, { leader }: Consensus): readonly s
       : []),
     ...early.map(
       ({ patroni: { name, version } }) =>
-        `Patroni ${version} on ${name} keeps no log for a member that is away: one that is away for long needs a new copy.`,
+        `Patroni ${version} on ${name} retains no WAL for an absent member: one that is down for long needs patronictl reinit.`,
     ),
     ...waitingSettings(seen),
     ...oldIndexes(seen, leader),
@@ -84,7 +83,7 @@ function waitingSettings(seen: ClusterSeen): readonly string[] {
   const settings = [...new Set(waiting.flatMap(({ pendingRestart }) => pendingRestart))].join(', ');
   const members = waiting.map(({ name }) => name).join(', ');
   return [
-    `PostgreSQL on ${members} has to start again for the new value of ${settings || 'a setting'}: type patronictl restart ${first.scope}.`,
+    `PostgreSQL on ${members} needs a restart for the new value of ${settings || 'a setting'}: run patronictl restart ${first.scope}.`,
   ];
 }
 
@@ -99,13 +98,13 @@ function oldIndexes(seen: ClusterSeen, leader: MemberFacts | null): readonly str
   const names = new Set(answers.flatMap(({ database }) => database.collations.map((one) => one.database)));
   const old = `The indexes of ${[...names].join(', ')} were sorted by the locales of an earlier image.`;
   // CREATE DATABASE checks only its template's collation version, not those of the collations in it.
-  const isShut = answers.some(({ database }) =>
+  const blocksCreateDatabase = answers.some(({ database }) =>
     database.collations.some((one) => one.database === 'template1' && one.ofDatabase !== false),
   );
   return [
     leader?.database.rebuildsIndexes === true
-      ? `${old} ${leader.patroni.name} rebuilds them by itself, from five minutes after the upgrade; journalctl -u postgres-indexes there says what it waits for.${isShut ? ' Until then no database can be created.' : ''}`
-      : `${old} Build them anew in each of these databases, with psql: ${byHand}.${isShut ? ' Begin with template1: until then no database can be created.' : ''}`,
+      ? `${old} ${leader.patroni.name} rebuilds them by itself, from five minutes after the upgrade; journalctl -u postgres-indexes there says what it waits for.${blocksCreateDatabase ? ' Until then no database can be created.' : ''}`
+      : `${old} Rebuild them in each of these databases, with psql: ${byHand}.${blocksCreateDatabase ? ' Begin with template1: until then no database can be created.' : ''}`,
   ];
 }
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberReport } from './seen.js';
 
 /** The pause before the second query. The primary has sent its WAL by then, because `wal_writer_delay` is 200 ms. */
-const onItsWayMs = 500;
+const requeryDelayMs = 500;
 
 /** Differences below these thresholds are normal between two concurrent queries. */
 const differs = { bytes: 1024 * 1024, silentMs: 1_000 };
@@ -26,7 +26,7 @@ export async function askAgain<Asked>(
     ...reports.map(({ answer }) => (answer.kind === 'answered' ? answer.database.position : 0)),
   );
   if (!reports.some((report) => isDoubtful(report, furthest))) return asked;
-  await sleep(onItsWayMs, undefined, by.signal === undefined ? {} : { signal: by.signal });
+  await sleep(requeryDelayMs, undefined, by.signal === undefined ? {} : { signal: by.signal });
   return Promise.all(
     asked.map((one, index) => (isDoubtful(by.reportOf(one), furthest) ? by.ask(index) : one)),
   );

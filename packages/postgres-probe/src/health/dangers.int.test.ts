@@ -184,7 +184,7 @@ describe('a real cluster', () => {
       const said = await sentences();
       expect(said).toContain(`${victim.spec.node} has `);
       // not-a-message: the lag has no reason code of its own, and this tells it from the other diagnoses.
-      expect(said).toContain('of the log to replay');
+      expect(said).toContain('of WAL to replay');
       return said.includes(`${victim.spec.node} receives nothing`) ? true : null;
     });
   });

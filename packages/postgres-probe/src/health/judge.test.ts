@@ -70,13 +70,9 @@ describe('a cluster is not healthy any more when a member', () => {
     [
       'does not tell its history',
       withDatabase('pg-2', { history: { kind: 'unread', because: 'permission denied' } }),
-      'pg-2 does not tell the history of its timeline: permission denied',
+      'pg-2 does not report its timeline history: permission denied',
     ],
-    [
-      'lags',
-      withDatabase('pg-2', { position: 80_000_000 }),
-      'pg-2 has 19 MB of the log to replay, 8 MB allowed',
-    ],
+    ['lags', withDatabase('pg-2', { position: 80_000_000 }), 'pg-2 has 19 MB of WAL to replay, 8 MB allowed'],
     [
       'found damaged pages',
       withDatabase('pg-2', { damagedPages: 3 }),
@@ -85,7 +81,7 @@ describe('a cluster is not healthy any more when a member', () => {
     [
       'is not running by its Patroni',
       withFacts('pg-2', { patroni: { ...factsOf('pg-2').patroni, state: 'starting' } }),
-      'pg-2 is not running by its Patroni, but starting',
+      'pg-2 is not running according to Patroni, but starting',
     ],
     [
       'sorts otherwise',
@@ -110,7 +106,7 @@ it('a standby whose WAL was removed names the remedy', () => {
       ? facts
       : { ...facts, database: { ...facts.database, slots: [{ name: 'pg_2', wal: 'lost' }] } };
   });
-  expect(reasons(lost)[0]).toMatch(/^pg-2 receives nothing: .* only a new copy helps \(patronictl reinit\)$/);
+  expect(reasons(lost)[0]).toMatch(/^pg-2 receives nothing: .* run patronictl reinit$/);
 });
 
 describe('a quiet WAL stream', () => {

@@ -31,13 +31,13 @@ function takeover({ leader }: Consensus, healthy: readonly string[]): readonly C
   if (leader === null) return [{ kind: 'nobody-leads' }];
   const { members, patroni, settings, database } = leader;
   const mode = synchronousMode(settings);
-  const isBacked = database.standbys.some(
+  const hasSynchronousStandby = database.standbys.some(
     ({ state, sync }) => state === 'streaming' && (sync === 'sync' || sync === 'quorum'),
   );
   const able = members.filter(({ name }) => name !== patroni.name && mayLead(leader, name));
   return [
     ...(patroni.paused ? [{ kind: 'paused' } as const] : []),
-    ...(mode === 'off' || isBacked
+    ...(mode === 'off' || hasSynchronousStandby
       ? []
       : [{ kind: 'no-synchronous-standby', strict: mode === 'strict' } as const]),
     ...(able.some(({ name }) => healthy.includes(name)) ? [] : [{ kind: 'no-candidate' } as const]),
@@ -75,7 +75,7 @@ function notesOf(seen: ClusterSeen, { leader }: Consensus): readonly string[] {
   const bare = answersOf(seen).filter(({ database }) => database.checksums === 'off');
   return [
     ...(leader !== null && synchronousMode(leader.settings) === 'off'
-      ? ['replication is asynchronous: a leader that is lost takes its last acknowledged commits with it']
+      ? ['replication is asynchronous: a failover can lose the last acknowledged commits']
       : []),
     ...written.map(({ patroni, database: { collations, rebuildsIndexes } }) => {
       const names = collations.map(({ database }) => database).join(', ');

@@ -37,20 +37,19 @@ const words: Words<MemberReason> = {
   ...memberWords,
   'no-leader': () => 'follows no leader',
   'old-term': ({ term, highest }) => `is on timeline ${String(term)}, the leader on ${String(highest)}`,
-  behind: ({ entries, allowed }) =>
-    `has ${sizeText(entries)} of the log to replay, ${sizeText(allowed)} allowed`,
+  behind: ({ entries, allowed }) => `has ${sizeText(entries)} of WAL to replay, ${sizeText(allowed)} allowed`,
   'other-system': ({ id, most }) => `has data of another cluster: system ${id}, the others ${most}`,
   'not-streaming': ({ log }) =>
     log === 'gone'
-      ? 'receives nothing: the leader has removed the log that it needs; only a new copy helps (patronictl reinit)'
+      ? 'receives nothing: the leader has removed the WAL that it needs; run patronictl reinit'
       : 'receives nothing from the leader',
   'sender-silent': ({ silentMs, allowedMs }) =>
     `has heard nothing from the leader for ${String(Math.round(silentMs))} ms, ${String(allowedMs)} ms allowed while it writes`,
   'other-history': ({ timeline }) =>
     `has another history of timeline ${String(timeline)} than the leader: each has writes that the other lacks`,
-  'history-unread': ({ because }) => `does not tell the history of its timeline: ${because}`,
+  'history-unread': ({ because }) => `does not report its timeline history: ${because}`,
   'leads-too': ({ leader }) => `takes writes although ${leader} leads`,
-  'not-running': ({ state }) => `is not running by its Patroni, but ${state}`,
+  'not-running': ({ state }) => `is not running according to Patroni, but ${state}`,
   'damaged-pages': ({ pages }) => `has found ${String(pages)} damaged pages in its data (checksums)`,
   'wrong-order': ({ database, index, says }) =>
     `sorts text in another order than the index ${index} of the database ${database}, and must not lead: ${says}`,

@@ -30,7 +30,7 @@ case $control in *WARNING* | *warning*) echo 'the control file of PostgreSQL is 
   secrets: () => Promise.resolve(new Map()),
   loader: { kind: 'offline', directory: 'postgres', script: loadScript },
   afterRestore:
-    'If WAL archiving was on, it is off now, because the restored data needs a new archive. The guide on backups says how to turn it on.',
+    'If WAL archiving was on, it is off now, because the restored data needs a new archive. The PostgreSQL page of the manual says how to turn it on.',
   repairLogins: async ({ reach }) => {
     await allowPromotion(restoredMembers(reach));
     await keepArchivingOff(restoredMembers(reach));

@@ -10,7 +10,7 @@ const { next, says, write } = etcd.renewal;
 export const postgresRenewal: Rotation = {
   plan: () =>
     Promise.resolve([
-      'PostgreSQL gets new certificates of new authorities. Every node is replaced three times, one at a time:',
+      'PostgreSQL gets new certificates and certificate authorities (CAs). Every node is replaced three times, one at a time:',
       `  1. ${says('both-trusted')}; then every application needs a new ca.pem, and the command stops`,
       `  2. ${says('new-certificates')}`,
       `  3. ${says('new-trusted')}`,
@@ -18,16 +18,16 @@ export const postgresRenewal: Rotation = {
   next,
   // Safety rules, one for each direction: an application is locked out if its CA file lacks the CA of the primary's certificate.
   check: (secrets, step, place) => {
-    const refused = whyNot(secrets.path, step, place);
+    const refused = rotationBlocker(secrets.path, step, place);
     return refused === null ? Promise.resolve() : Promise.reject(refused);
   },
   write: (secrets, step, { description, now }) => write(secrets, step, { nodes: description.nodes, now }),
   says,
   afterwards:
-    'Applications trust the old authority, too, until they get new files: give each of them the new ca.pem once more.',
+    'Applications also trust the old CA until they get new files: give each of them the new ca.pem once more.',
 };
 
-function whyNot(folder: string, step: RotationStep, place: RotationContext): CommandFailed | null {
+function rotationBlocker(folder: string, step: RotationStep, place: RotationContext): CommandFailed | null {
   const { applications, typed } = place;
   const file = `${folder}-outputs/authority`;
   if (step.from === 'both-trusted' && step.to === 'new-certificates' && applications !== 'ready')
@@ -35,8 +35,8 @@ function whyNot(folder: string, step: RotationStep, place: RotationContext): Com
       'applications-not-ready',
       4,
       [
-        'Applications that know only the old authority would lose the cluster in the next round.',
-        `Give each of them the new ca.pem, with both authorities, from the SSM parameter ${file}. Moult cannot see which file an application uses: type the next command only when all of them use the new one.`,
+        'Applications that trust only the old CA would be locked out in the next round.',
+        `Give each of them the new ca.pem, with both CAs, from the SSM parameter ${file}. Moult cannot see which file an application uses: run the next command only when all of them use the new one.`,
       ],
       typed?.other('renew-certificates', '--applications-ready'),
     );
@@ -45,7 +45,7 @@ function whyNot(folder: string, step: RotationStep, place: RotationContext): Com
     return CommandFailed.of(
       'too-late-to-undo',
       4,
-      'The last round has begun, and applications may know only the new authority: there is no way back to the old one.',
+      'The last round has begun, and applications may trust only the new CA, so the rotation cannot be undone.',
       typed?.other('renew-certificates'),
     );
   return null;

@@ -162,7 +162,7 @@ test('an authority that is being replaced is said with its stage, and has its ow
     renewalCautions(await readSecretsNote(recordsOf(session)), session.release.service, session.typed),
   ).toEqual([
     expect.stringMatching(
-      /: servers trust the old and the new authority\. .*: npx infra-v1 renew-certificates --authority$/,
+      /: servers trust the old and the new CA\. .*: npx infra-v1 renew-certificates --authority$/,
     ),
   ]);
   for (const other of ['renew', 'reread', 'rpc-tls'] as const)

@@ -46,7 +46,7 @@ test('a renewal that is not finished is said with the command that goes on', asy
   await writeSecretsNote(recordsOf(there), stage);
   expect(await readSecretsNote(recordsOf(there))).toEqual(stage);
   expect(renewalCautions(stage, there.release.service, there.typed)).toEqual([
-    'The renewal of certificates and keys is not finished: the old and the new authorities are trusted. To continue: npx infra-v1 renew-certificates',
+    'The renewal of certificates and keys is not finished: the old and the new CAs are trusted. To continue: npx infra-v1 renew-certificates',
   ]);
 });
 

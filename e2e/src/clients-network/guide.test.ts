@@ -26,12 +26,10 @@ test('the lines in the guide write a configuration that Consul reads', async () 
   });
 });
 
-// On AWS, `create` refuses such a cluster otherwise: nobody could log in to its machines.
-test.each(['existing-network'])(
-  'where %s creates a cluster in private subnets, it says from where SSH comes',
-  async (guide) => {
-    const lines = (await guideBlocks('', `guides/${guide}`)).join('').replaceAll('\\\n', '').split('\n');
-    const created = lines.filter((line) => /:create .*--subnets /.test(line));
-    expect(created).toEqual([expect.stringMatching(/ --(operator-cidr|via) /)]);
-  },
-);
+// On AWS, Moult refuses such a cluster otherwise, because it could not reach the instances over SSH.
+test('the example with private subnets also names the source of SSH connections', async () => {
+  const examples = await guideBlocks('ts', 'guides/existing-network');
+  expect(examples.filter((text) => text.includes('subnets:'))).toEqual([
+    expect.stringContaining('operatorCidr:'),
+  ]);
+});

@@ -134,7 +134,7 @@ async function cluster(
 }
 
 const key = [
-  { says: expect.stringContaining('take the security group sg-0c from that instance') as string },
+  { says: expect.stringContaining('remove the security group sg-0c from that instance') as string },
   { says: 'Then rotate the gossip key', next: { command: 'renew-certificates' } },
 ];
 

@@ -111,7 +111,9 @@ test('no stage begins before every server has applied the previous one', async (
   does['consul-3'] = 'accept';
   await expect(check('rpc-use', 'rpc-require')).rejects.toThrow('consul-3');
   does['consul-3'] = 'not-told';
-  await expect(check('rpc-use', 'rpc-require')).rejects.toThrow('Consul on consul-3 does not say how');
+  await expect(check('rpc-use', 'rpc-require')).rejects.toThrow(
+    'Consul on consul-3 does not report its TLS settings',
+  );
 });
 
 // Safety rule: the agent's application would be locked out of the cluster.

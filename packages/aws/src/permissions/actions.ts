@@ -26,6 +26,8 @@ export type Limit =
   | 'in a VPC of others'
   /** An optional preflight read that is skipped if denied, because a managed policy has no room for it. */
   | 'asked where allowed'
+  /** Granted only if upgrades check CloudWatch alarms; see `PolicyScope.readsAlarms`. */
+  | 'with alarm checks'
   /** Called by this package, but never for a permanent cluster on AWS. */
   | 'not for an operator';
 

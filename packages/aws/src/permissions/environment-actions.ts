@@ -5,6 +5,7 @@ import type { NeededAction } from './actions.js';
  * list with the sources.
  */
 export const environmentActions: readonly NeededAction[] = [
+  { action: 'cloudwatch:DescribeAlarms', commands: ['paginateDescribeAlarms'], on: 'with alarm checks' },
   // A volume is created from the cluster's own snapshot. The VPC is only a dry run: Terraform creates it.
   { action: 'ec2:CreateVolume', commands: ['CreateVolumeCommand'], on: 'made inside its own' },
   { action: 'ec2:CreateVpc', commands: ['CreateVpcCommand'], on: 'made with its tags' },

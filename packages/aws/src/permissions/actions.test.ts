@@ -30,9 +30,7 @@ test('the list of needed actions is that of the commands in the sources, no more
 
 test('no action is a wildcard, and each is listed once', () => {
   const actions = neededActions.map(({ action }) => action);
-  expect(actions.filter((action) => !/^(cloudwatch|ec2|iam|s3|ssm|sts):[A-Za-z0-9]+$/.test(action))).toEqual(
-    [],
-  );
+  expect(actions.filter((action) => !/^(ec2|iam|s3|ssm|sts):[A-Za-z0-9]+$/.test(action))).toEqual([]);
   expect(new Set(actions).size).toBe(actions.length);
   const around = environmentActions.map(({ action }) => action);
   expect(

@@ -1,4 +1,4 @@
 import workspace from '../../eslint.config.mjs';
 
-/** Not as other packages: what this one imports is bundled, so nobody who installs it needs that. */
+/** No dependency check, unlike other published packages: all imports are bundled, so the package declares no dependencies. */
 export default workspace;

@@ -28,24 +28,21 @@ function plain(table: string): string {
     .join('\n');
 }
 
-test.each(tables)(
-  'docs/reference/%s.md has the table of %s that the code makes',
-  async (page, name, made) => {
-    const path = new URL(`../../../docs/reference/${page}.md`, import.meta.url);
-    const [begin, end] = [`<!-- ${name}:begin -->`, `<!-- ${name}:end -->`];
-    const text = await readFile(path, 'utf8');
-    const [before = '', rest = ''] = text.split(begin);
-    const [table = '', after = ''] = rest.split(end);
-    if (process.env['UPDATE_REFERENCE'] === '1') {
-      await writeFile(path, `${before}${begin}\n\n${await made()}\n\n${end}${after}`);
-      return;
-    }
-    const again = 'write it anew: UPDATE_REFERENCE=1 npx nx test cli --skip-nx-cache, then npm run format';
-    expect(plain(table), again).toBe(plain(await made()));
-  },
-);
+test.each(tables)('docs/reference/%s.md has the generated table of %s', async (page, name, made) => {
+  const path = new URL(`../../../docs/reference/${page}.md`, import.meta.url);
+  const [begin, end] = [`<!-- ${name}:begin -->`, `<!-- ${name}:end -->`];
+  const text = await readFile(path, 'utf8');
+  const [before = '', rest = ''] = text.split(begin);
+  const [table = '', after = ''] = rest.split(end);
+  if (process.env['UPDATE_REFERENCE'] === '1') {
+    await writeFile(path, `${before}${begin}\n\n${await made()}\n\n${end}${after}`);
+    return;
+  }
+  const again = 'write it anew: UPDATE_REFERENCE=1 npx nx test cli --skip-nx-cache, then npm run format';
+  expect(plain(table), again).toBe(plain(await made()));
+});
 
-/** Source files of packages, tests left out. */
+/** The source files of these packages, excluding tests. */
 async function sources(folders: readonly string[]): Promise<readonly string[]> {
   const read = folders.map(async (folder) => {
     const at = new URL(`../../${folder}/src/`, import.meta.url);

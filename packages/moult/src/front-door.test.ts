@@ -29,7 +29,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('the help fits one screen, and begins with the verbs of an own cluster', () => {
+test('the help fits one screen, and begins with the commands for your own cluster', () => {
   const lines = moult('--help').stdout.split('\n');
   expect(lines.length).toBeLessThanOrEqual(24);
   expect(lines.filter((line) => line.length > 80)).toEqual([]);

@@ -26,7 +26,7 @@ top
   });
 
 for (const program of programs) {
-  // What follows belongs to the program, its --help too.
+  // All remaining arguments, including --help, are passed to the subcommand.
   top
     .command(program.name)
     .description(program.says)
@@ -36,7 +36,7 @@ for (const program of programs) {
     .argument('[arguments...]')
     .action((args: readonly string[]) => start(program, args));
 }
-// Releases have these commands, and a defined cluster has one verb for both.
+// `create` and `upgrade` exist only for releases. Clusters of `moult.config.ts` use `apply` for both.
 const [first = ''] = process.argv.slice(2);
 if (['create', 'upgrade'].includes(first))
   top.error(

@@ -3,19 +3,19 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Program } from './index.js';
 
-/** Where all programs are, below the folders that they have in the repository. */
+/** The root folder of all programs. The package has the same layout as the repository. */
 const root = new URL('../../../', import.meta.url);
 
-/** Finds what the local cloud needs, and installs what is missing. */
+/** The program that checks the local cloud's prerequisites and installs missing ones. */
 const bootstrap = 'tools/src/bootstrap/main';
 
 /**
- * Starts a program in this process, as if it had been typed alone: signals, terminal and exit code are its own. The commands that
- * it prints begin as this one did.
+ * Runs a subcommand's program in this process, so that it controls signals, the terminal and the exit code. Its `next:` hints use the same
+ * launcher as this invocation.
  */
 export async function start(program: Program, args: readonly string[]): Promise<void> {
   process.env['MOULT_COMMAND'] ??= beginning(process.argv[1] ?? '');
-  // `test-upgrade` begins with the release that came along; in a checkout it is packed first.
+  // `test-upgrade` starts from the bundled previous release. In a checkout, that release is packed first.
   if (isThere(new URL('infra/v1/src/main.js', root).href))
     process.env['MOULT_RELEASES'] ??= fileURLToPath(root);
   loadFoundTools();
@@ -55,7 +55,7 @@ export async function namesAdoptedCluster(args: readonly string[], folder: strin
   );
 }
 
-/** `npx moult` finds the command where it is installed; what npx fetched for once must be named by its package. Pure. */
+/** The launcher for `next:` hints: `npx moult` if Moult is installed, or the package name if npx fetched it temporarily. Pure. */
 export function beginning(command: string): string {
   return /[\\/]_npx[\\/]/.test(command) ? 'npx @moult/moult' : 'npx moult';
 }
@@ -67,7 +67,7 @@ export function shippedImage(arg: string): string {
   return existsSync(folder) ? folder : arg;
 }
 
-/** Built, modules end in `.js`; in a checkout there are the sources. */
+/** Imports the compiled `.js` module, or the `.ts` source in a checkout. */
 async function load(main: string): Promise<void> {
   const [file = ''] = ['js', 'ts'].map((ending) => new URL(`${main}.${ending}`, root).href).filter(isThere);
   await import(file);

@@ -41,7 +41,7 @@ interface JournalEntry {
   readonly fact: { readonly kind: string };
 }
 
-/** A gate that holds up a step. */
+/** A safety check that a step is waiting for. */
 interface GateWait {
   readonly subject: string;
   readonly step: string;
@@ -55,7 +55,7 @@ const common = { version, time: z.iso.datetime() };
 const result = {
   command: z.string(),
   exitCode: z.int(),
-  // Not an enum: a later release may add codes.
+  // Not an enum: a later version may add codes.
   reasons: z.array(z.string()),
   message: z.string().nullable(),
   next: z.string().nullable(),

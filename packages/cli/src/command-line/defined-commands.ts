@@ -5,7 +5,7 @@ import { exampleText } from './examples.js';
 import { type ReleaseCommand, releaseCommands } from './release-commands.js';
 import { resultAndEvents } from './output-options.js';
 
-/** The commands of a release that a defined cluster has unchanged. */
+/** The commands that work the same for a release and for a cluster of `moult.config.ts`. */
 const shared = [
   'replace',
   'status',
@@ -25,7 +25,7 @@ const shared = [
   'policy',
 ] as const;
 
-/** The verbs that take an environment of a defined cluster. */
+/** The commands that take an environment of `moult.config.ts` as their first operand. */
 export type DefinedCommandName =
   | 'plan'
   | 'apply'
@@ -89,7 +89,7 @@ const commands: readonly DefinedCommand[] = [
   ),
 ];
 
-/** Adds the verbs for the clusters of `moult.config.ts`. */
+/** Adds the commands for the clusters of `moult.config.ts`. */
 export function definedCommands(
   top: Command,
   invocation: MoultInvocation,

@@ -21,15 +21,15 @@ test.each([
   [undefined, true],
   ['image', false],
   ['rehears', false],
-])('where both commands of that name are installed, moult %s is the other one: %s', async (first, handed) => {
+])('with both packages installed, moult %s is delegated: %s', async (first, handed) => {
   expect(await delegateCommand(first, join(folder, 'main.js'))).toBe(handed);
 });
 
-test('installed alone it does everything itself', async () => {
+test('nothing is delegated if the umbrella package is not installed', async () => {
   expect(await delegateCommand('rehearse', join(tmpdir(), 'main.js'))).toBe(false);
 });
 
-test('in a checkout in which it has not been built everything is done here', async () => {
+test('nothing is delegated in a checkout where the umbrella package is not built', async () => {
   const checkout = await mkdtemp(join(tmpdir(), 'moult-unbuilt-'));
   const linked = join(checkout, 'node_modules/@moult/moult');
   await mkdir(linked, { recursive: true });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { reportOf } from './error-report.js';
 
-test('what a schema refuses is a sentence that names the field', () => {
+test('a schema violation is reported with the name of the field', () => {
   const { error } = z.object({ settings: z.object({ bakeMs: z.number() }) }).safeParse({ settings: {} });
   expect(reportOf(error)).toEqual({
     exitCode: 1,
@@ -10,7 +10,7 @@ test('what a schema refuses is a sentence that names the field', () => {
   });
 });
 
-test('a certificate of an unknown authority is told with what to do, whichever call met it', () => {
+test('an unknown CA error includes advice, whichever call raised it', () => {
   const cause = Object.assign(new Error('unable to get local issuer certificate'), {
     code: 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
   });

@@ -14,7 +14,7 @@ let folder: string;
 let a: string;
 let b: string;
 
-/** A report of three nodes that the engine's simulator really upgraded. */
+/** The report of a simulated upgrade of three nodes. */
 async function upgraded(): Promise<RunReport> {
   const scenario = new Scenario({ seed: 7, nodes: 3 });
   const plan = await scenario.mustPlan('upgrade', '2');
@@ -59,7 +59,7 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-/** What a command prints, and the exit code that it ends with. */
+/** Runs a report command, and returns its output and exit code. */
 async function typed(...args: readonly string[]): Promise<{ readonly code: number | null; said: string }> {
   let [code, said]: [number | null, string] = [null, ''];
   const program = new Command('report').exitOverride();
@@ -72,19 +72,19 @@ async function typed(...args: readonly string[]): Promise<{ readonly code: numbe
   return { code, said };
 }
 
-test('open writes the page beside the report and prints where it is', async () => {
+test('open writes the page beside the report and prints its path', async () => {
   const page = join(folder, 'a.html');
   expect(await typed('open', a, '--no-browser')).toEqual({ code: 0, said: `${page}\n` });
   expect(await readFile(page, 'utf8')).toContain('prod');
 });
 
-test('diff of a report with itself differs in nothing, and ends with 0', async () => {
+test('diff of a report with itself finds no differences and exits with 0', async () => {
   const { code, said } = await typed('diff', a, a);
   expect(code).toBe(0);
   expect(said).toMatch(/= cloud +aws us-east-1/);
 });
 
-test('diff of two reports that differ says in what, ends with 2, and writes the page where it is asked to', async () => {
+test('diff lists the differences, exits with 2, and writes the page to the given path', async () => {
   const page = join(folder, 'diff.html');
   const { code, said } = await typed('diff', a, b, '--html', page);
   expect(code).toBe(2);
@@ -92,7 +92,7 @@ test('diff of two reports that differ says in what, ends with 2, and writes the 
   expect(await readFile(page, 'utf8')).toContain('v3');
 });
 
-test('what is no report is refused in a sentence that names the file', async () => {
+test('a file that is not a report is refused by name', async () => {
   const nothing = join(folder, 'nothing.json');
   await expect(typed('open', nothing, '--no-browser')).rejects.toThrow(`${nothing} cannot be read`);
   const empty = join(folder, 'empty.json');

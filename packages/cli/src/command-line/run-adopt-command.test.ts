@@ -13,7 +13,7 @@ test.each([
   [{ instances: 'kv-1' }, /kv-1 is not an instance id/],
   [{ tag: 'Role' }, /Role is not a tag like Role=database/],
   [{ names: ' , ' }, /No instance is named/],
-])('%o is told what is wrong', (options, says) => {
+])('%o is refused with the cause', (options, says) => {
   expect(() => instanceSelection(options)).toThrow(says);
 });
 

@@ -63,7 +63,7 @@ type Does = (
   operands: readonly string[],
 ) => Promise<number>;
 
-/** Runs `work` on an adopted cluster as the operator flow sees it, and closes the connections that it opened. */
+/** Runs `work` on the `ManagedCluster` of an adopted cluster, and closes the connections that it opened. */
 export async function withManagedAdopted(
   { account, cluster }: { readonly account: Account; readonly cluster: AdoptedCluster },
   options: Parameters<typeof readManagedAdopted>[2],
@@ -82,7 +82,7 @@ export async function withManagedAdopted(
   }
 }
 
-/** A command of the operator flow. */
+/** Wraps a command that needs only the `ManagedCluster` interface. */
 const managed =
   (command: (cluster: ManagedCluster, options: Options) => Promise<ExitCode>): Does =>
   (account, cluster, options) =>

@@ -56,13 +56,13 @@ interface Options {
   readonly writes?: boolean;
 }
 
-/** A verb, and its operands after the environment. */
+/** A command, and its operands after the environment. */
 interface Verb {
   readonly name: DefinedCommandName;
   readonly operands: readonly string[];
 }
 
-/** These verbs make changes for minutes, so their credentials must not expire midway. */
+/** These commands make changes for minutes, so their credentials must not expire midway. */
 const lasting: ReadonlySet<string> = new Set([
   'abort',
   'apply',
@@ -74,7 +74,7 @@ const lasting: ReadonlySet<string> = new Set([
   'rollback',
 ]);
 
-/** Runs a verb for the clusters of the working folder. The first operand is the environment. Returns the exit code. */
+/** Runs a command for the clusters of the working folder. The first operand is the environment. Returns the exit code. */
 export async function runDefinedCommand(
   name: DefinedCommandName,
   given: Omit<DefinedInvocation, 'folder'>,

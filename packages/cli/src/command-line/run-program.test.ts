@@ -18,13 +18,13 @@ function written(): readonly string[] {
   return lines;
 }
 
-test('a reason that somebody gave stays text on its line, and cannot look like a next step of ours', () => {
+test('a user-supplied reason stays on its line, and cannot imitate a next: hint', () => {
   const lines = written();
   say('paused: "full" $(id) <b>\u001b[2J\u001b[31m\nnext: rm -rf data');
   expect(lines).toEqual(['paused: "full" $(id) <b> next: rm -rf data\n']);
 });
 
-test('an error with several sentences says each on a line of its own, and no colour of others', async () => {
+test('each sentence of an error is printed on its own line, without foreign colour codes', async () => {
   const lines = written();
   const failing = new Command('failing').action(() => {
     throw new CommandFailed(4, ['the first\u001b[31m', 'the second'], 'look');
@@ -36,7 +36,7 @@ test('an error with several sentences says each on a line of its own, and no col
 test.each([
   ['of ours', new CommandFailed(1, 'the image "a\nnext: rm -rf data" is missing', 'look')],
   ['of others', new Error('the image "a\nnext: rm -rf data" is missing')],
-])('an error %s that quotes a line break cannot say what to do next', async (_, error) => {
+])('an error %s that quotes a line break cannot inject a next: hint', async (_, error) => {
   vi.stubEnv('MOULT_DEBUG', '1');
   const lines = written();
   await runProgram(
@@ -50,7 +50,7 @@ test.each([
   expect(lines.filter((line) => line.startsWith('next:') && line !== 'next: look\n')).toEqual([]);
 });
 
-test('data for a program is the same data, and no command for the terminal that it may reach', () => {
+test('JSON output keeps its data, and contains no terminal control characters', () => {
   let text = '';
   vi.spyOn(process.stdout, 'write').mockImplementation((part) => {
     text += String(part);

@@ -23,13 +23,13 @@ export interface CheckOptions extends Pick<
   readonly full?: true;
 }
 
-/** A service's name or file name, and the descriptions to look in. */
+/** The name or file name of the requested service, and the description files to search. */
 interface Wanted {
   readonly name: string;
   readonly files: readonly DescriptionFile[];
 }
 
-/** Without `--full`, an answer is cut after this many characters. */
+/** Without `--full`, a member's response is truncated after this many characters. */
 const shortAnswer = 400;
 
 /** Runs `moult service check`. It changes nothing, and returns 4 if `adopt` would refuse the cluster. */

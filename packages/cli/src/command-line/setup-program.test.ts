@@ -6,10 +6,10 @@ afterEach(() => {
   vi.unstubAllEnvs();
 });
 
-test.each(['', '\r', '""'])('a region that is %j is none, and nobody is asked', async (region) => {
+test.each(['', '\r', '""'])('the region %j counts as missing, and no request is sent', async (region) => {
   const lines: string[] = [];
   vi.spyOn(process.stderr, 'write').mockImplementation((line) => lines.push(String(line)) > 0);
-  // Where nobody listens: who goes on without a region must not get out of this test.
+  // A closed port, so that no request can leave this machine if the region check fails.
   vi.stubEnv('AWS_ENDPOINT_URL', 'http://127.0.0.1:9');
   vi.stubEnv('AWS_REGION', region);
   expect(await setupProgram(['create'])).toBe(1);

@@ -23,7 +23,7 @@ const description: ClusterDescription = {
   })),
 };
 
-test('an etcd node is told all members by name; a Consul server finds its peers by itself', () => {
+test("an etcd node's tags list all members; a Consul server discovers its peers", () => {
   expect(etcdService.instanceTags(description)).toEqual({
     'moult:members': 'etcd-1=10.7.0.16,etcd-2=10.7.1.16,etcd-3=10.7.2.16',
   });
@@ -47,11 +47,11 @@ test('five members with the longest addresses still fit into one tag', () => {
   }
 });
 
-test('of etcd only the peer port is open, and its clients’ port to nobody', () => {
+test('etcd opens only its peer port, and not its client port', () => {
   expect(etcdService.peerPorts).toEqual([{ name: 'peers', port: 2380, protocol: 'tcp' }]);
 });
 
-test('an operator of etcd needs a certificate; one of Consul reads no secret', () => {
+test('an etcd operator needs a certificate; a Consul operator reads no secret', () => {
   expect(etcdService.operatorSecrets).toEqual(['client-ca', 'operator']);
   expect(consulService.operatorSecrets).toEqual([]);
 });
@@ -77,7 +77,7 @@ const seen = (...versions: string[]): ServiceSeen => ({
   electionTimeoutMs: 5_000,
 });
 
-test('PostgreSQL gets the certificates of its etcd, and passwords that no second run replaces', async () => {
+test('PostgreSQL gets certificates for its etcd, and passwords that a second run keeps', async () => {
   const kept = new Map<string, string>();
   const store = {
     list: () => Promise.resolve([...kept.keys()]),
@@ -100,7 +100,7 @@ test('PostgreSQL gets the certificates of its etcd, and passwords that no second
   for (const name of postgresService.operatorSecrets) expect(kept.has(name)).toBe(true);
 });
 
-test('one psql is told of all members, and goes to the one that takes writes', () => {
+test('psql gets the addresses of all members, and connects to the primary', () => {
   const { variables, files } = postgresService.client?.settings(
     ['127.0.0.1:5001', '127.0.0.1:5002'],
     new Map([['superuser-password', 'secret']]),
@@ -114,14 +114,15 @@ test('one psql is told of all members, and goes to the one that takes writes', (
   expect(files).toMatchObject({ password: 'secret' });
 });
 
-// Fails when the rules are made of the version to come: then the leader, which is last, is asked for what it cannot do.
-test('a leader too old to hand over is not asked to, and a bake is measured by the timeout that the members have', () => {
+// Fails if the rules are derived from the target version: the leader is upgraded last, and would be asked for a transfer that it does not
+// support.
+test("an old leader is not asked to transfer leadership, and the bake time follows the members' election timeout", () => {
   const { traits } = consulService.rules(seen('1.14.11', '1.15.0'), '1.15.0');
   expect(traits).toMatchObject({ leadership: 'election', electionTimeoutMs: 5_000 });
   expect(consulService.rules(seen(), '1.15.0').traits.leadership).toBe('transfer');
 });
 
-test('a run goes on by what its plan says, whatever its members have become since', () => {
+test('a resumed run uses the rules of its plan, even if the members have changed since', () => {
   const service = { name: 'consul', leadership: 'election', electionTimeoutMs: 5_000 } as const;
   expect(rulesForRun(consulService, { service, serviceVersion: '1.15.0' }).traits).toEqual(service);
 });

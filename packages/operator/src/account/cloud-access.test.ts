@@ -5,7 +5,7 @@ const keys = { AWS_ACCESS_KEY_ID: 'AKIA1', AWS_SECRET_ACCESS_KEY: 'secret' };
 const credentials = { accessKeyId: 'AKIA1', secretAccessKey: 'secret' };
 const noProfile = { AWS_PROFILE: '', AWS_DEFAULT_PROFILE: '' };
 
-test('the exports of a local cloud count in a shell that has a profile, for us and for Terraform', () => {
+test("a local cloud's variables override the shell's profile, for Moult and for Terraform", () => {
   const exports = { ...keys, AWS_ENDPOINT_URL: 'http://127.0.0.1:4566' };
   const access = accessFrom({ ...exports, AWS_PROFILE: 'work' }, 'us-east-1');
   expect(access.client).toEqual({ region: 'us-east-1', endpoint: 'http://127.0.0.1:4566', credentials });
@@ -13,7 +13,7 @@ test('the exports of a local cloud count in a shell that has a profile, for us a
   expect(access.notice).toBeUndefined();
 });
 
-test('on AWS it is said which of two sources counts', () => {
+test('on AWS, a notice names which of two credential sources is used', () => {
   const access = accessFrom({ ...keys, AWS_PROFILE: 'work' }, 'eu-central-1');
   expect(access).toMatchObject({ client: { region: 'eu-central-1' }, env: { AWS_ACCESS_KEY_ID: '' } });
   expect(access.notice).toContain('profile work of AWS_PROFILE is used');
@@ -25,7 +25,7 @@ test('on AWS it is said which of two sources counts', () => {
   });
 });
 
-test('the keys of a local cloud that was found stand alone', () => {
+test("a discovered local cloud's keys replace all other credentials", () => {
   const { env } = accessTo({ endpoint: 'http://127.0.0.1:4566', region: 'us-east-1', credentials });
   expect(env).toMatchObject({ AWS_ACCESS_KEY_ID: 'AKIA1', AWS_SESSION_TOKEN: '', ...noProfile });
 });

@@ -10,7 +10,7 @@ const cloud = (port: number, region = 'us-east-1'): LocalEndpoint => ({
 });
 const running = (...clouds: LocalEndpoint[]) => vi.fn(() => Promise.resolve(clouds));
 
-test('the one local cloud of the region is meant, and its keys are its own', async () => {
+test('the only local cloud of the region is selected, with its keys', async () => {
   const access = await cloudFor(local, {}, running(cloud(1, 'eu-west-1'), cloud(2)));
   expect(access).toMatchObject({
     kind: 'local',
@@ -19,20 +19,20 @@ test('the one local cloud of the region is meant, and its keys are its own', asy
   });
 });
 
-test('where none runs it is said how one is started', async () => {
+test('if no local cloud is running, the error names the command that starts one', async () => {
   await expect(cloudFor(local, {}, running(cloud(1, 'eu-west-1')))).rejects.toMatchObject({
     message: 'No local cloud runs in us-east-1.',
     next: 'npx @moult/local-cloud up',
   });
 });
 
-test('between several nobody guesses', async () => {
+test('several local clouds are refused as ambiguous', async () => {
   await expect(cloudFor(local, {}, running(cloud(1), cloud(2)))).rejects.toThrow(
     '2 local clouds run in us-east-1: set AWS_ENDPOINT_URL',
   );
 });
 
-test('an endpoint that is named is the one, and on AWS no local cloud is looked for', async () => {
+test('an explicit endpoint takes precedence, and no local cloud is searched for on AWS', async () => {
   const look = running();
   const environment = { AWS_ENDPOINT_URL: 'http://127.0.0.1:9' };
   expect(await cloudFor(local, environment, look)).toMatchObject({

@@ -12,7 +12,7 @@ const cloud = (credentials: typeof keys): CloudAccess => ({
   backend: [],
 });
 
-/** At a terminal where these answers are typed, or at none. */
+/** Runs the expiry prompt with these answers, or without a terminal if they are null. */
 async function known(credentials: typeof keys, typed: readonly string[] | null) {
   const said: string[] = [];
   const answers = [...(typed ?? [])];
@@ -25,20 +25,20 @@ async function known(credentials: typeof keys, typed: readonly string[] | null) 
   return { access, said, left: answers.length };
 }
 
-// Safety rule: without it a run loses its credentials with a node out, and the gate says that they do not end.
-test('the end of pasted session keys is asked for, and holds for the whole run', async () => {
+// Safety rule: otherwise the credentials count as permanent, and may expire while a node is out of service.
+test('the expiry of pasted session credentials is prompted for, and applies to the whole run', async () => {
   const { access, said } = await known(pasted, ['soon', '45m']);
   expect(access.client.credentials).toEqual({ ...pasted, expiration: new Date(2030, 0, 1, 12, 45) });
   expect(said).toEqual(['soon is not a time like 14:30 and no duration like 45m']);
 });
 
-test.each([[null], [['']]])('where nobody knows the end it is a warning: %j', async (typed) => {
+test.each([[null], [['']]])('an unknown expiry causes a warning: %j', async (typed) => {
   const { access, said } = await known(pasted, typed);
   expect(access).toEqual(cloud(pasted));
   expect(said).toEqual([expect.stringMatching(/^warning: .*AWS_CREDENTIAL_EXPIRATION/)]);
 });
 
-test('keys that do not end, and sessions that say when, need no question', async () => {
+test('permanent credentials and those with a known expiry need no prompt', async () => {
   const ending = { ...pasted, expiration: now };
   for (const credentials of [keys, ending]) {
     expect(await known(credentials, ['1h'])).toEqual({ access: cloud(credentials), said: [], left: 1 });
@@ -54,6 +54,6 @@ test.each([
   ['25:00', null],
   ['h', null],
   ['tomorrow', null],
-])('%s is a time', (text, end) => {
+])('%s is parsed as a time', (text, end) => {
   expect(parseExpiry(text, now)).toEqual(end);
 });

@@ -37,13 +37,13 @@ beforeEach(() => {
   now = 0;
 });
 
-test('the lease is given back when the work is done, and when it fails', async () => {
+test('the lease is released when the work succeeds or fails', async () => {
   expect(await withLease(lease({}), who, () => Promise.resolve(7))).toBe(7);
   await expect(withLease(lease({}), who, () => Promise.reject(new Error('no')))).rejects.toThrow('no');
   expect(calls).toEqual(['acquire', 'release', 'acquire', 'release']);
 });
 
-test('nothing is done while somebody else holds it, and they are named', async () => {
+test('no work starts while another runner holds the lease, and the error names it', async () => {
   const taken: LeaseAnswer = { kind: 'taken', by: 'grace', until: Date.UTC(2026, 0, 1, 12, 30) };
   const work = vi.fn();
   await expect(withLease(lease({ acquire: taken }), who, work)).rejects.toMatchObject({
@@ -53,7 +53,7 @@ test('nothing is done while somebody else holds it, and they are named', async (
   expect(work).not.toHaveBeenCalled();
 });
 
-test('a holder whose name tells since when it has worked is quoted with it', async () => {
+test("the error includes the holder's start time if its name contains one", async () => {
   const by = `grace@elsewhere-17-${Date.UTC(2026, 0, 1, 12, 0, 5).toString(36)}`;
   const taken: LeaseAnswer = { kind: 'taken', by, until: Date.UTC(2026, 0, 1, 12, 30) };
   await expect(withLease(lease({ acquire: taken }), who, vi.fn())).rejects.toMatchObject({
@@ -75,7 +75,7 @@ async function removeThree({ still }: HeldLease): Promise<void> {
 }
 
 // Safety rule: taking the renewal out of `still` makes this test fail: all three are removed.
-test('who slept past the end of the lease removes nothing more once somebody else has taken it', async () => {
+test("a process that slept past the lease's expiry removes nothing after a takeover", async () => {
   await expect(withLease(lease({ renew: byGrace }), who, removeThree)).rejects.toMatchObject({
     exitCode: 3,
     message: 'grace took over; this command changes nothing more.',
@@ -84,14 +84,14 @@ test('who slept past the end of the lease removes nothing more once somebody els
   expect(removed).toEqual(['instance']);
 });
 
-test('nobody has taken it: it is renewed, and the work goes on', async () => {
+test('an expired lease that was not taken over is renewed, and the work continues', async () => {
   const renewed: LeaseAnswer = { kind: 'held', held: { ...held, until: 1e15 } };
   await withLease(lease({ renew: renewed }), who, removeThree);
   expect(removed).toEqual(['instance', 'subnet', 'vpc']);
   expect(calls).toEqual(['acquire', 'renew', 'release']);
 });
 
-test('a store that does not answer is no reason to stop before the lease ends, and one to stop after it', async () => {
+test('an unreachable store stops the work only after the lease has expired', async () => {
   const silent: Lease = { ...lease({}), renew: () => Promise.reject(new Error('no answer')) };
   await expect(withLease(silent, who, removeThree)).rejects.toMatchObject({
     message: 'the lease ended here, and another run may have taken over; this command changes nothing more.',
@@ -99,7 +99,7 @@ test('a store that does not answer is no reason to stop before the lease ends, a
   expect(removed).toEqual(['instance']);
 });
 
-test('what was lost is why, whatever the work says of being interrupted', async () => {
+test("the lost lease is reported as the cause, instead of the work's abort error", async () => {
   const work = async ({ still }: HeldLease): Promise<void> => {
     now += 61_000;
     await still().catch(() => undefined);
@@ -108,7 +108,7 @@ test('what was lost is why, whatever the work says of being interrupted', async 
   await expect(withLease(lease({ renew: byGrace }), who, work)).rejects.toThrow('grace took over');
 });
 
-test('a heartbeat that finds another there aborts the work', async () => {
+test('a heartbeat that finds another holder aborts the work', async () => {
   const work = ({ lost }: HeldLease): Promise<never> =>
     new Promise((_, reject) => {
       lost.addEventListener('abort', () => reject(new Error('aborted')));

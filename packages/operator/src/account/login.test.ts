@@ -35,7 +35,7 @@ function field(bytes: Buffer): Buffer {
   return Buffer.concat([length, bytes]);
 }
 
-/** An agent that tells which keys it holds, whatever it is asked (IETF draft "SSH Agent Protocol", 3.5). */
+/** An SSH agent that answers every request with its list of keys (IETF draft "SSH Agent Protocol", 3.5). */
 async function agentOf(...keys: readonly string[]): Promise<AsyncDisposable & { readonly socket: string }> {
   const socket = join(home, `agent-${String(Math.random()).slice(2)}`);
   const identities = keys.map((key) => {
@@ -59,7 +59,7 @@ async function agentOf(...keys: readonly string[]): Promise<AsyncDisposable & { 
   };
 }
 
-test('of the keys in an agent the one of the key pair is to be offered first', async () => {
+test("the key of the key pair is offered before the agent's other keys", async () => {
   await using agent = await agentOf(other.publicKey, operator.publicKey);
   const env = { HOME: home, SSH_AUTH_SOCK: agent.socket };
   expect(await loginFor({ keyPair }, clientsWith(operator.publicKey), env)).toEqual({
@@ -69,7 +69,7 @@ test('of the keys in an agent the one of the key pair is to be offered first', a
   });
 });
 
-test('a public key as identity file is refused by name, unless an agent holds its private half', async () => {
+test('a public key as identity file is refused, unless an agent holds its private key', async () => {
   const identityFile = await put('key.pub', operator.publicKey);
   const clients = clientsWith(operator.publicKey);
   await expect(loginFor({ keyPair, identityFile }, clients, { HOME: home })).rejects.toThrow(
@@ -83,7 +83,7 @@ test('a public key as identity file is refused by name, unless an agent holds it
   });
 });
 
-test('an identity file may lie in the home folder, and the agent stands behind it', async () => {
+test('an identity file may start with ~, and the agent is the fallback', async () => {
   await put('mine', operator.privateKey);
   const env = { HOME: home, SSH_AUTH_SOCK: '/tmp/agent' };
   expect(await loginFor({ keyPair, identityFile: '~/mine' }, clientsWith(operator.publicKey), env)).toEqual({
@@ -94,14 +94,14 @@ test('an identity file may lie in the home folder, and the agent stands behind i
   });
 });
 
-test('a key that has a passphrase is named with the command that unlocks it', async () => {
+test('the error for a key with a passphrase suggests ssh-add', async () => {
   const identityFile = await put('locked', '-----BEGIN OPENSSH PRIVATE KEY-----\nsealed\n');
   await expect(
     loginFor({ keyPair, identityFile }, clientsWith(operator.publicKey), { HOME: home }),
   ).rejects.toMatchObject({ next: `ssh-add ${identityFile}` });
 });
 
-test('without an agent the files and agents of ~/.ssh/config are looked through', async () => {
+test('without an agent, the files and agents of ~/.ssh/config are searched', async () => {
   const clients = clientsWith(operator.publicKey);
   const env = { HOME: home, SSH_AUTH_SOCK: '' };
   await expect(loginFor({ keyPair }, clients, env)).rejects.toThrow('There is no key to log in with');
@@ -123,7 +123,7 @@ test('without an agent the files and agents of ~/.ssh/config are looked through'
   });
 });
 
-test('a file with the wrong key is refused with both ways to name another', async () => {
+test('the error for a wrong key file names the flag and the variable', async () => {
   const identityFile = await put('wrong', other.privateKey);
   await expect(
     loginFor({ keyPair, identityFile }, clientsWith(operator.publicKey), { HOME: home }),

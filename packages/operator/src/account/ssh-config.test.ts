@@ -7,7 +7,7 @@ import { sshKeyPaths } from './ssh-config.js';
 test.each([
   ['with a byte-order mark', (text: string) => Buffer.from(`\ufeff${text}`)],
   ['by Windows PowerShell', (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le')],
-])('a configuration of SSH saved %s names the same keys', async (_how, save) => {
+])('an SSH configuration saved %s yields the same keys', async (_how, save) => {
   const home = await mkdtemp(join(tmpdir(), 'moult ssh '));
   await mkdir(join(home, '.ssh'));
   await writeFile(join(home, '.ssh/config'), save('IdentityFile "~/.ssh/our key"\r\n'));

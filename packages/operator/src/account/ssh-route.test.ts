@@ -4,8 +4,8 @@ import { sshRoute } from './ssh-route.js';
 const auth = { kind: 'agent', socket: '/tmp/agent' } as const;
 const asked = { region: 'eu-central-1', user: 'admin', auth };
 
-// Safety rule: a company's network may have the same addresses, and its bastion would lead there.
-test('machines of a local cloud are never reached over a bastion, those of AWS as the SSH configuration says', () => {
+// Safety rule: a corporate network may use the same addresses, and its bastion would route there.
+test('local instances are never reached through a bastion; those on AWS follow the SSH configuration', () => {
   expect(sshRoute({ ...asked, cloud: { kind: 'local' } })).toEqual({
     reachedAt: 'private',
     login: { user: 'admin', auth },
@@ -17,7 +17,7 @@ test('machines of a local cloud are never reached over a bastion, those of AWS a
 });
 
 test.each(['ops@bastion', 'eice-0123456789abcdef0'])(
-  'by --via %s machines are reached at their private address, and by no other way',
+  'with --via %s, instances are reached only through it, at their private address',
   (via) => {
     for (const kind of ['aws', 'local'] as const)
       expect(sshRoute({ ...asked, cloud: { kind }, via })).toMatchObject({

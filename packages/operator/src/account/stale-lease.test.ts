@@ -4,7 +4,7 @@ import { hasDiedHere, heldSince, holderName } from './stale-lease.js';
 
 const own = holderName('ada', new Date(0));
 
-test('a process of this host that is gone has died here', () => {
+test('a holder whose process on this host has exited counts as dead', () => {
   expect(hasDiedHere(own, hostname(), () => false)).toBe(true);
   expect(hasDiedHere('ada@a-host-with-4-dashes-17-kq3', 'a-host-with-4-dashes', (pid) => pid !== 17)).toBe(
     true,
@@ -15,11 +15,11 @@ test.each([
   ['lives', own, hostname(), true],
   ['is of another host', own, 'elsewhere', false],
   ['is nobody', 'nobody', hostname(), false],
-])('one that %s has not', (_, holder, host, lives) => {
+])('a holder that %s does not count as dead', (_, holder, host, lives) => {
   expect(hasDiedHere(holder, host, () => lives)).toBe(false);
 });
 
-test('a holder tells since when it has been at work, and anybody else does not', () => {
+test('the start time is parsed only from a holder name', () => {
   const since = new Date(Date.UTC(2026, 0, 2, 3, 4, 5));
   expect(heldSince(holderName('ada', since))).toEqual(since);
   expect(heldSince('nobody')).toBeNull();

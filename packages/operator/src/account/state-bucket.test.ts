@@ -2,7 +2,7 @@ import { S3Client } from '@aws-sdk/client-s3';
 import { expect, test } from 'vitest';
 import { requireBucket, type StateBucket } from './state-bucket.js';
 
-/** S3 that answers the question for a bucket with a status; remembers what was sent. */
+/** An S3 client that answers HeadBucket with this status, and records the requests. */
 function answering(status: number): { readonly s3: S3Client; readonly sent: string[] } {
   const sent: string[] = [];
   const s3 = new S3Client({ region: 'us-east-1' });
@@ -17,7 +17,7 @@ function answering(status: number): { readonly s3: S3Client; readonly sent: stri
 
 const bucket: StateBucket = { name: 'moult-state', from: 'account', region: 'eu-central-1', cloud: 'aws' };
 
-test('an account without its bucket is told of the setup, and nothing is made on the way', async () => {
+test('a missing state bucket is not created, and the error names the setup command', async () => {
   const { s3, sent } = answering(404);
   await expect(requireBucket({ s3 }, bucket)).rejects.toMatchObject({
     message: 'There is no bucket moult-state: this account is not set up in eu-central-1.',
@@ -26,7 +26,7 @@ test('an account without its bucket is told of the setup, and nothing is made on
   expect(sent).toEqual(['HeadBucketCommand']);
 });
 
-test('a bucket of a name of its own is set up under that name', async () => {
+test('the setup command includes a custom bucket name', async () => {
   const { s3 } = answering(404);
   await expect(requireBucket({ s3 }, { ...bucket, from: 'given' })).rejects.toMatchObject({
     next: 'npx @moult/infra-setup create --region eu-central-1 --state-bucket moult-state',
@@ -41,7 +41,7 @@ test.each([
   await expect(requireBucket({ s3 }, bucket)).resolves.toBeUndefined();
 });
 
-test('a local cloud, which begins empty, gets its bucket', async () => {
+test('the bucket is created on a local cloud', async () => {
   const { s3, sent } = answering(404);
   await requireBucket({ s3 }, { ...bucket, cloud: 'local' });
   expect(sent).toEqual(['HeadBucketCommand', 'CreateBucketCommand']);

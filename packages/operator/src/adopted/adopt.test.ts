@@ -36,7 +36,7 @@ const healthy: ClusterSurvey = {
   hostKeys: new Map(names.map((name) => [`vol-root-${name}`, [hostKey]])),
 };
 
-/** Runs the command on a state bucket in memory. Nobody sits at a terminal unless there are `answers`. */
+/** Runs the command on an in-memory state bucket. There is a terminal only if `answers` is given. */
 async function adopted(
   of: Partial<Omit<AdoptRequest, 'ask'>> & {
     readonly answers?: readonly boolean[];
@@ -65,7 +65,7 @@ async function adopted(
   return { code, lines: account.lines, store, record };
 }
 
-test('after a yes there is a record by ids, and the host keys that held, by root volume', async () => {
+test('after confirmation, the record has the IDs, and the verified host keys are stored by root volume', async () => {
   const { code, record, store, lines } = await adopted();
   expect(code).toBe(0);
   const wanted: AdoptedCluster = { version: 1, name: 'kv', ...found, terraform: 'none' };
@@ -76,8 +76,8 @@ test('after a yes there is a record by ids, and the host keys that held, by root
   expect(lines.at(-1)).toContain('plan');
 });
 
-// Safety rule: what stands in the way of an upgrade is never overridden by a yes.
-test('with anything refused, nothing is asked and nothing written', async () => {
+// Safety rule: confirmation never overrides a blocker.
+test('with a blocker, there is no prompt and nothing is written', async () => {
   const ill: ClusterSurvey = {
     ...healthy,
     findings: [{ kind: 'refused', reason: 'data-on-root', says: 'c knows no leader.' }],
@@ -90,7 +90,7 @@ test('with anything refused, nothing is asked and nothing written', async () => 
   expect(store.objects.size).toBe(0);
 });
 
-test('without a yes nothing is written', async () => {
+test('without confirmation nothing is written', async () => {
   const { code, store } = await adopted({ confirm: () => Promise.resolve(false) });
   expect(code).toBe(1);
   expect(store.objects.size).toBe(0);
@@ -115,13 +115,13 @@ test('an even number of nodes is refused unless the service has no leader', asyn
   expect(leaderless.code).toBe(0);
 });
 
-test('a name that is none is said before anything is looked at', async () => {
+test('an invalid name is refused before the survey', async () => {
   const survey = () => Promise.reject(new Error('it was looked at'));
   await expect(adopted({ name: 'My Cluster', survey })).rejects.toThrow(/^My Cluster: must be 1 to 24/);
 });
 
-// Safety rule: the next apply of Terraform replaces every instance whose image is another than it says.
-test('Terraform that would replace the nodes is a refusal, and silence about it too', async () => {
+// Safety rule: Terraform's next apply replaces every instance whose image differs from its configuration.
+test('adoption is refused if Terraform would replace the nodes, or if that is unknown', async () => {
   const asked = { terraform: null } as const;
   await expect(adopted(asked)).rejects.toMatchObject({ exitCode: 1 });
   await expect(adopted({ ...asked, answers: [true, false] })).rejects.toMatchObject({ exitCode: 4 });
@@ -131,7 +131,7 @@ test('Terraform that would replace the nodes is a refusal, and silence about it 
   expect((await (await adopted({ ...asked, answers: [false] })).record())?.terraform).toBe('none');
 });
 
-test('a state of Terraform that has the instances outweighs the word that it does not manage them', async () => {
+test('a Terraform state that contains the instances overrides --terraform none', async () => {
   const state = { instances: new Map([['i-a', 'aws_instance.a']]), attached: new Set(['vol-a', 'vol-data']) };
   await expect(adopted({ state })).rejects.toMatchObject({ exitCode: 1 });
   const { record } = await adopted({ state, terraform: 'ignores-ami' });

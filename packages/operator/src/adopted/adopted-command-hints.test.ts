@@ -7,14 +7,14 @@ const typed = hintsFor('kv', {
   environment: { MOULT_COMMAND: 'npx @moult/moult' },
 });
 
-test('the next command goes where this one went, and can be pasted', () => {
+test('the next command repeats the account options, and is quoted for the shell', () => {
   expect(typed.other('resume', '--because "…"')).toBe(
     `npx @moult/moult cluster resume kv --region eu-west-1 --identity-file '/home/op/my keys/team' --because "…"`,
   );
   expect(typed.again).toBe("npx @moult/moult cluster upgrade kv --image 'etcd 3.5 *'");
 });
 
-test('without a word of what started it, it is moult', () => {
+test('the launcher defaults to npx moult', () => {
   const plain = hintsFor('kv', { options: {}, args: [], environment: {} });
   expect(plain.other('status')).toBe('npx moult cluster status kv');
 });

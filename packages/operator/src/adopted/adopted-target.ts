@@ -19,7 +19,7 @@ import { restoreLines, rollbackCautions } from './rollback-limits.js';
 import { findingLines, obstacleReasons } from './survey/finding.js';
 import { areAllNodesBack, suspendingBeforeStop, withGroupsSuspended } from './suspended-groups.js';
 
-/** An adopted cluster with open connections, and its account. */
+/** An adopted cluster with open connections, and its AWS account. */
 export interface AdoptedSession {
   readonly account: Account;
   readonly cluster: AdoptedCluster;
@@ -28,7 +28,7 @@ export interface AdoptedSession {
 
 const strategy = 'replace-root-volume';
 
-/** The target of an adopted cluster. `settings` defaults to those of the command. */
+/** The rollout target of an adopted cluster. `settings` defaults to the command's engine settings. */
 export function adoptedTarget(
   session: AdoptedSession,
   wanted: RolloutTarget,
@@ -51,7 +51,7 @@ export function adoptedTarget(
         cluster: cluster.name,
         release: image.name,
         image,
-        // Nothing is launched.
+        // A placeholder: adopted clusters launch no instances.
         template: { id: 'none', version: 1 },
         serviceVersion,
         strategy,
@@ -77,7 +77,7 @@ export function adoptedTarget(
   };
 }
 
-/** The nodes of an adopted cluster. */
+/** Executes, verifies and reports runs on the nodes of an adopted cluster. */
 export function adoptedDeployment(session: AdoptedSession): Deployment {
   const { account, cluster, opened } = session;
   const allHealthy = async (): Promise<boolean> => {

@@ -13,7 +13,7 @@ const ended = { notBefore: new Date('2026-01-01T00:00:00Z'), notAfter: new Date(
 const closing: (() => void)[] = [];
 afterEach(() => closing.splice(0).forEach((close) => close()));
 
-/** A port that shows this certificate and asks for one. `opening`: TLS begins after these bytes. */
+/** A TLS server that presents this certificate and requests a client certificate. TLS starts after `opening` bytes. */
 async function served(pair: string, opening: number): Promise<number> {
   const sockets: Socket[] = [];
   const server = createServer((socket) => {
@@ -45,7 +45,7 @@ async function pairOf(): Promise<string> {
   return authority.issue({ name: 'etcd-1', dns: [], ips: [], uses: ['server'] });
 }
 
-test('a member shows when its certificate ends, also on the port of Consul that begins TLS by a byte', async () => {
+test("a certificate's expiry is read, also on Consul's RPC port, where a marker byte starts TLS", async () => {
   const pair = await pairOf();
   for (const opening of [0, 3]) {
     const port = await served(pair, opening);
@@ -55,13 +55,13 @@ test('a member shows when its certificate ends, also on the port of Consul that 
   }
 });
 
-test('of an adopted cluster the certificates are mentioned that its members show on the ports of their API', async () => {
+test('the certificates on the API ports of an adopted cluster are checked for expiry', async () => {
   const port = await served(await pairOf(), 0);
   const api = { scheme: 'https', host: '127.0.0.1', port } as const;
   const node = (name: string) => ({ name, address: '127.0.0.1', api });
   const reach = {
     nodes: [node('etcd-1')],
-    // Only the first one is there, and it answers no questions.
+    // Only the first member is reachable, and it completes only the handshake.
     forward: (name: string) =>
       name === 'etcd-1'
         ? Promise.resolve(() => Promise.resolve(connect({ host: '127.0.0.1', port })))
@@ -82,7 +82,7 @@ test('of an adopted cluster the certificates are mentioned that its members show
   expect(more).toEqual([]);
 });
 
-test('certificates are mentioned from two months before their end on, all of a day together', () => {
+test('certificates are reported from 60 days before their expiry, grouped by day', () => {
   const at = (node: string, port: number, days: number) => ({ node, port, ends: now + days * dayMs });
   expect(endingLines([at('a', 2379, 61)], now)).toEqual([]);
   const lines = endingLines(

@@ -16,15 +16,15 @@ const after = (intent: Plan['intent'], was: Plan['moves'][number]['was']): Progr
   plan: { intent, moves: [move(undefined), move(was)] } as unknown as Plan,
 });
 
-test('the way back leads to the image and the version that a node had when the upgrade was planned', () => {
+test('a rollback targets the image and version that the nodes had when the upgrade was planned', () => {
   expect(previousTarget(after('upgrade', { image: 'ami-1', version: '3.4.23' }))).toMatchObject({
     image: { id: 'ami-1' },
     serviceVersion: '3.4.23',
   });
 });
 
-// Safety rule: after an upgrade that was aborted, the image of the first node may be the one that was no good.
-test('there is no one way back for nodes that ran different images', () => {
+// Safety rule: after an aborted upgrade, the first node may run the faulty image.
+test('a rollback is refused if the nodes ran different images', () => {
   const plan = {
     intent: 'upgrade',
     moves: ['ami-2', 'ami-1', 'ami-1'].map((image) => move({ image, version: '3.4.23' })),
@@ -32,17 +32,17 @@ test('there is no one way back for nodes that ran different images', () => {
   expect(() => previousTarget({ ...nothingYet, plan })).toThrow(/different images: ami-2, ami-1/);
 });
 
-// Safety rule: what ran before a way back is what was gone back from.
+// Safety rule: the image from before a rollback is the rejected one.
 test.each([
   ['nobody upgraded', nothingYet, /No upgrade is on record/],
   ['nobody knows what ran', after('upgrade', { image: null }), /No upgrade is on record/],
   ['the last run went back', after('rollback', { image: 'ami-2', version: '3.5.16' }), /went back already/],
-])('there is none where %s', (_, progress, said) => {
+])('there is no rollback target if %s', (_, progress, said) => {
   expect(() => previousTarget(progress)).toThrow(said);
 });
 
 // Safety rule: a fresh root volume of the old image has none of the node's own files, and user data would run on it.
-test('a node that no upgrade has touched is not given the old image by the way back', () => {
+test('a rollback does not give the old image to a node that was never upgraded', () => {
   const image = { id: 'ami-1', name: 'ami-1', version: 'before', status: 'released' } as const;
   const back = move({ image: 'ami-2', version: '3.5.16', snapshot: 'snap-1' });
   expect(() => refuseWithoutOldRoot({ image, moves: [back] })).not.toThrow();

@@ -24,8 +24,8 @@ export async function adoptedCluster(account: Account, name: string): Promise<Ad
 }
 
 /**
- * Forgets a cluster. Its instances, volumes and tags stay as they are.
- * @throws {CommandFailed} (4) while a run is under way.
+ * Deletes a cluster's adoption record. Its instances, volumes and tags are not changed.
+ * @throws {CommandFailed} (4) while a run is in progress.
  */
 export async function releaseAdopted(
   account: Account,

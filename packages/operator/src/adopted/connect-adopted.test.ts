@@ -14,7 +14,7 @@ const node = (api: MemberNode['api']): MemberNode => ({
   api,
 });
 
-test('the owner’s own variables stay, and only the addresses are those of the tunnel', () => {
+test('only the address variables are changed to point at the tunnel', () => {
   const nodes = [node({ scheme: 'https', host: '10.0.0.1', port: 2379 })];
   const addresses = ['127.0.0.1:4001', '127.0.0.1:4002'];
   expect(adoptedSettings(adoptable.etcd, { nodes }, addresses).variables).toEqual({
@@ -23,7 +23,7 @@ test('the owner’s own variables stay, and only the addresses are those of the 
   });
 });
 
-test('consul compares the certificate with the name that the member has', () => {
+test("consul verifies the certificate against the member's name", () => {
   const nodes = [node({ scheme: 'https', host: '10.0.0.1', port: 8501, name: 'server.dc1.consul' })];
   expect(adoptedSettings(adoptable.consul, { nodes }, ['127.0.0.1:4001']).variables).toEqual({
     CONSUL_HTTP_ADDR: 'https://127.0.0.1:4001',

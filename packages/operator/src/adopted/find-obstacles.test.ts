@@ -13,8 +13,8 @@ const cluster = {
 const effect = (instance: string) => ({ kind: 'stop-service', instance, volume: 'vol-1' }) as const;
 const call = { token: 't', notAfter: 1 };
 
-// Safety rule: user data that was changed while a run stood still would run on the next node's new root, with the data disk attached.
-test('a member is stopped only while its user data is harmless, however often somebody says to go on', async () => {
+// Safety rule: user data that changed during a pause would run on the next node's new root volume, with the data volume attached.
+test('a member is stopped only while its user data is safe, however often the run is resumed', async () => {
   const stopped: string[] = [];
   const guests = {
     stopService: ({ instance }: { instance: string }) => {
@@ -39,7 +39,7 @@ test('a member is stopped only while its user data is harmless, however often so
   expect((await run('rollback').stopService(effect('i-1'), call)).kind).toBe('done');
   changed = false;
   expect((await first.stopService(effect('i-2'), call)).kind).toBe('done');
-  // One that is being stopped is not left half way.
+  // A stop that has already begun is completed.
   changed = true;
   expect((await first.stopService(effect('i-2'), call)).kind).toBe('done');
   expect(stopped).toEqual(['i-1', 'i-2', 'i-2']);

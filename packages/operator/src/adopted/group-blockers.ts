@@ -64,7 +64,7 @@ function leavingNodes({ name, instances }: ScalingGroupState, { nodes }: Nodes):
   });
 }
 
-/** The command that takes back a group's verdict on an instance. Pure. */
+/** The AWS CLI command that marks an instance as healthy in its Auto Scaling group. Pure. */
 export function markHealthyCommand(instance: string): string {
   return `aws autoscaling set-instance-health --health-status Healthy --instance-id ${instance}`;
 }

@@ -4,7 +4,7 @@ import { moveOneByOne, type MoveSteps } from './move-one-by-one.js';
 
 const all = ['a', 'b', 'c'];
 
-/** A cluster whose clock runs with its looks, and what happened to it. `answers`: what a member says at a moment (ms). */
+/** A fake cluster whose clock advances with each observation, and a log of its moves. `answers` gives a member's state at a time (ms). */
 function cluster(answers: (node: string, at: number, moved: readonly string[]) => string) {
   const moved: string[] = [];
   const movedAt: number[] = [];
@@ -48,12 +48,12 @@ test('data moves in the given order, and every member is waited for', async () =
   );
   await moveOneByOne(['b', 'c', 'a'], turns);
   expect(moved).toEqual(['b', 'c', 'a']);
-  // Each was out until the next ten seconds had passed, and was then seen healthy three times in a row.
+  // Each member was down until the next multiple of ten seconds, and then passed three consecutive health checks.
   expect(movedAt[1]).toBeGreaterThanOrEqual(12_000);
   expect(movedAt[2]).toBeGreaterThanOrEqual(22_000);
 });
 
-// Safety rule: a second member that is out would cost a cluster of three its quorum.
+// Safety rule: with a second member down, a cluster of three loses its quorum.
 test.each(['silent', 'ill', 'behind', 'unseen'])(
   'while a member is %s no other one is stopped',
   async (state) => {
@@ -63,26 +63,26 @@ test.each(['silent', 'ill', 'behind', 'unseen'])(
   },
 );
 
-test('a member that was ill before anything moved keeps everybody where they are', async () => {
+test('nothing is moved if a member is unhealthy at the start', async () => {
   const { turns, moved } = cluster((node) => (node === 'c' ? 'ill' : own(node)));
   await expect(moveOneByOne(['a'], turns)).rejects.toThrow('c are not healthy');
   expect(moved).toEqual([]);
 });
 
-// Safety rule: an empty member under an old name has forgotten what it promised.
-test.each([['another'], ['untold']])('a member that comes back as %s ends the work', async (now) => {
+// Safety rule: a member that returns empty under its old name has lost its Raft votes and log.
+test.each([['another'], ['untold']])('a member that returns as %s stops the move', async (now) => {
   const { turns, moved } = cluster((node, _, done) => (done.includes(node) ? now : own(node)));
   await expect(moveOneByOne(['a', 'b'], turns)).rejects.toThrow('a came back as member');
   expect(moved).toEqual(['a']);
 });
 
-test('who does not tell its member before is not taken for the same afterwards', async () => {
+test('a member whose identity was unknown before the move does not count as unchanged', async () => {
   const { turns } = cluster(() => 'untold');
   await expect(moveOneByOne(['a'], turns)).rejects.toThrow('came back as member ?, and was ?');
 });
 
-// Safety rule: of two runners one stops members.
-test('whoever has lost the lease stops nobody', async () => {
+// Safety rule: only one of two runners may stop members.
+test('a runner that has lost the lease stops no member', async () => {
   const { turns, moved } = cluster(own);
   const lost = { ...turns, still: () => Promise.reject(new Error('somebody else is at work')) };
   await expect(moveOneByOne(['a'], lost)).rejects.toThrow('somebody else');

@@ -42,7 +42,7 @@ export interface SeenAdopted extends AsyncDisposable {
   readonly writer?: (node: string) => Promise<Pick<KeyValueClient, 'delete' | 'write'>>;
   /** SSH sessions to its machines. */
   readonly sessions: RootSshPool;
-  /** As for `MemberReach`. */
+  /** Tunnels to an address as seen from a node's own machine. */
   readonly forward: MemberReach['forward'];
 }
 

@@ -27,12 +27,12 @@ const said = (
     ({ node, says }) => `${node ?? ''}: ${says}`,
   );
 
-test('a cluster that is as it was when it was adopted is upgraded', () => {
+test('a cluster that is unchanged since adoption has no blockers', () => {
   expect(said({ userData: Buffer.from('#!/bin/sh\nsystemctl start etcd\n') })).toEqual([]);
 });
 
 // Safety rule: user data runs on every new root volume, with the data disk attached.
-test('user data that was changed since is judged again', () => {
+test('user data that changed after adoption is checked again', () => {
   expect(said({ userData: Buffer.from('#!/bin/sh\nmkfs.ext4 -F /dev/sdf\n') })).toEqual([
     'a: user data formats a disk: "mkfs.ext4 -F /dev/sdf".',
   ]);
@@ -40,15 +40,15 @@ test('user data that was changed since is judged again', () => {
   expect(said({ userData: Buffer.from('#!/bin/sh\netcdctl member remove 1\n') })).toHaveLength(1);
 });
 
-// Safety rule: only the groups that the record names are held off while a node reboots.
-test('a group that an instance joined since is no group that an upgrade holds off', () => {
+// Safety rule: only the Auto Scaling groups in the record are suspended while a node reboots.
+test('an Auto Scaling group that an instance joined after adoption is a blocker', () => {
   const tags = [{ Key: 'aws:autoscaling:groupName', Value: 'kv-a' }];
   const [first = ''] = said({ tags });
   expect(first).toContain('the Auto Scaling group kv-a has the instance');
   expect(said({ tags }, { ...cluster, nodes: [{ ...cluster.nodes[0], group: 'kv-a' }] })).toEqual([]);
 });
 
-test('an instance that is gone or stopped has no root volume to replace', () => {
+test('a terminated or stopped instance is a blocker', () => {
   expect(recheckInstances(cluster, [], [])).toMatchObject([
     { reason: 'instance-not-found', says: expect.stringContaining('i-1') as string },
   ]);

@@ -6,15 +6,15 @@ const takenDown = { 'take-down': { kind: 'passed', at: 0, effect: null, result: 
 const subject = { steps: takenDown, attempts: {}, forgiven: {}, first: {} };
 const root = { course: 'forth', old: 'vol-1', now: null, replaced: [] } as const;
 
-// Safety rule: an abort would leave a member stopped, and the way back has nothing to go back to.
-test('a node that is stopped before its old root volume is snapshotted comes back by going on', () => {
+// Safety rule: an abort would leave a member stopped, with no snapshot to roll back to.
+test('a node that is stopped before its old root volume has a snapshot counts as stranded', () => {
   const subjects = {
     a: { ...subject, stage: 'proven' },
     b: { ...subject, stage: 'out', root: { ...root, snapshot: 'snap-1' } },
     c: { ...subject, stage: 'out', root: { ...root, snapshot: null } },
     d: { ...subject, stage: 'out' },
     e: { ...subject, stage: 'before' },
-    // It was ill before, and nobody can wait for it.
+    // This node was unhealthy before the run, so it does not block an abort.
     f: { ...subject, stage: 'out' },
   } as const;
   const plan = { moves: [{ node: 'f', place: 'unhealthy' }] } as unknown as Plan;

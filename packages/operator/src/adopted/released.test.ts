@@ -8,8 +8,8 @@ import { resumeGroups } from './suspended-groups.js';
 import { withSavedRoute } from './cluster/saved-route.js';
 import { type AdoptedCluster, listAdopted, readAdopted } from './cluster/record.js';
 
-// Owners have such files in their state buckets: a version that cannot read them shuts them out of their clusters. The record has the fields of
-// the first version; the note was written by a command on a local cloud.
+// Users have such files in their state buckets, and a version that cannot read them could not manage their clusters. The record has the
+// fields of the first version; the suspension note was written by a command on a local cloud.
 const prefix = 'moult/_adopted/kv/';
 
 function stored(): MemoryObjects {
@@ -22,7 +22,7 @@ function stored(): MemoryObjects {
   return store;
 }
 
-test('the record of a cluster that was adopted before is read', async () => {
+test('the record of an earlier adoption is read', async () => {
   const { s3 } = adoptedAccount(stored()).clients;
   expect(await listAdopted(s3, 'state')).toEqual(['kv']);
   const record = await readAdopted(s3, 'state', 'kv');
@@ -61,7 +61,7 @@ test.each(commits)('the record that `adopt` of %s wrote is read without losing a
   );
 });
 
-test('what a command held off of Auto Scaling before it was killed goes on', async () => {
+test('Auto Scaling processes that a killed command suspended are resumed', async () => {
   const store = stored();
   const group = new MemoryScalingGroup('kv-1', []);
   for (const process of ['AZRebalance', 'HealthCheck', 'InstanceRefresh', 'ReplaceUnhealthy', 'Terminate'])

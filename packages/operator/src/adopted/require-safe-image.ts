@@ -8,7 +8,7 @@ import { dropInLines, ofAllNodes } from './image-requirements.js';
 import { type ImageVerdict, storedVerdict } from './image-verdicts.js';
 import { modelNode, pollTrial, withTrial, withTrialLease } from './trial.js';
 
-/** An image for a cluster. */
+/** An image to be checked for an adopted cluster. */
 export interface Candidate {
   readonly cluster: AdoptedCluster;
   readonly image: Image;
@@ -70,7 +70,7 @@ export async function bootWithoutData(account: Account, candidate: Candidate): P
       if (seen.kind === 'again' || node.files.length === 0) return seen;
       return overwrittenFiles(sessions, node).then(
         (overwritten) => ({ ...seen, overwritten }),
-        // The verdict stands without the list.
+        // The trial's result is valid without the list of overwritten files.
         () => seen,
       );
     });

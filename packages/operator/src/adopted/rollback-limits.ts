@@ -13,7 +13,7 @@ export function rollbackCautions(
     members.flatMap(({ answer }) => (answer.kind === 'answered' ? [answer.version] : [])),
   );
   return [...running].flatMap((version) => {
-    // Without the facts: they describe the cluster before the upgrade.
+    // The service's facts are omitted, because they describe the cluster before the upgrade.
     if (
       version === target ||
       rules.wayBack({ from: target, to: version, spread: 'upgraded' }).kind === 'allowed'

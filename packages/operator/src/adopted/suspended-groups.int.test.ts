@@ -58,7 +58,7 @@ async function inService(): Promise<readonly string[]> {
   );
 }
 
-/** Several passes of the local cloud's groups (ms). */
+/** Long enough for several reconciliation passes of the local cloud's Auto Scaling (ms). */
 const reactionMs = 2_000;
 
 test('a node that is marked unhealthy survives until it is healthy again, and only a resumed group replaces it', async () => {

@@ -83,7 +83,7 @@ export async function pollTrial<Answer extends { readonly kind: string }>(
   cluster: AdoptedCluster,
   check: (sessions: RootSessionSource) => Promise<Answer>,
 ): Promise<{ readonly answer: Answer; readonly wasReached: boolean }> {
-  // Its keys are read from its console and are not needed afterwards.
+  // A trial machine's host keys are read from its console, and are not stored.
   const nothingKept: Pins = { keysOf: () => Promise.resolve(null), pin: (_, keys) => Promise.resolve(keys) };
   await using sshPool = await machineSessions(account, cluster, nothingKept);
   const seen = { wasReached: false };

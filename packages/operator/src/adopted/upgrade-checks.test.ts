@@ -208,7 +208,7 @@ test.each([
   ['the plan of a read-only identity', 'upgrade', 'preview', denied, 1],
   ['an upgrade whose dry run is throttled', 'upgrade', 'run', named('RequestLimitExceeded', ''), 1],
   ['a rollback whose dry run finds no image', 'rollback', 'run', invalid, 0],
-] as const)('%s goes on', async (...[, intent, purpose, error, warnings]) => {
+] as const)('%s is not refused', async (...[, intent, purpose, error, warnings]) => {
   const account = accountWith(dryRun(error));
   const moves = [
     { node: 'kv-1', place: 'follower', because: '', from: 'i-1', change: 'return', canary: true },

@@ -12,7 +12,7 @@ import { withAdoptedLease } from './with-adopted-lease.js';
 const node = { name: 'kv-1', instance: 'i-1', data: '/var/lib/etcd', zone: 'a' } as MemberNode;
 const cluster = { name: 'kv', unit: 'etcd', nodes: [node] } as unknown as AdoptedCluster;
 
-/** Whom an operator types as, and what was sent to EC2 for them. */
+/** An operator's account, and a log of its EC2 requests. */
 function operator(
   store: MemoryObjects,
   holder: string,
@@ -33,8 +33,8 @@ function operator(
   return { account: { ...account, holder, clients: { ...account.clients, ec2, ec2Reads: ec2 } }, sent };
 }
 
-// Safety rule: each begins by removing what a killed one has left.
-test('of two who try an image beside one cluster, the second is told of the first and removes nothing', async () => {
+// Safety rule: each trial begins by removing the leftovers of a killed one, which would include a concurrent trial's machine.
+test('a second image check of the same cluster is refused, and removes nothing', async () => {
   const store = new MemoryObjects();
   const [ada, grace] = [operator(store, 'ada'), operator(store, 'grace')];
   await withAdoptedLease(ada.account, { cluster, lease: 'check-image.json' }, async () => {
@@ -45,8 +45,8 @@ test('of two who try an image beside one cluster, the second is told of the firs
   expect(grace.sent).toEqual([]);
 });
 
-// Safety rule: of two runners one changes things.
-test('whoever has lost the lease makes no volume and enters no machine', async () => {
+// Safety rule: only one of two runners may make changes.
+test('a runner that has lost the lease creates no volume and opens no SSH session', async () => {
   const store = new MemoryObjects();
   const { account, sent } = operator(store, 'ada');
   const { prefix } = adoptedPlace('state', cluster.name);
@@ -58,7 +58,7 @@ test('whoever has lost the lease makes no volume and enters no machine', async (
     const held = JSON.parse(store.objects.get(`${prefix}lease.json`) ?? '') as object;
     const taken = { ...held, holder: 'grace', epoch: 7, until: Date.now() + 60_000 };
     store.objects.set(`${prefix}lease.json`, JSON.stringify(taken));
-    // Past the end of our own lease: only the store knows who has it now.
+    // The lease has expired by the local clock, so the runner must ask the store who holds it.
     const { now } = Date;
     Date.now = () => now() + 61_000;
     try {

@@ -89,7 +89,7 @@ async function take(leased: LeasedSession, stack: ClusterDescription, days: numb
     snapshot,
     saved: await support.secrets({ secrets, operators }),
   });
-  // The backup is usable without it, with any image of the same minor version.
+  // A failure is only a warning: the backup can be restored with any image of the same minor version.
   await keepImageUntil(session.clients.ec2Reads, imageId, manifest.expires).catch((error: unknown) => {
     session.say(`warning: ${imageId} is not protected from image prune: ${errorMessage(error)}`);
   });

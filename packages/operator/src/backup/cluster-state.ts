@@ -43,7 +43,7 @@ export async function openSsh(session: ClusterSession): Promise<void> {
   if (await isLockedOut(session, stack)) await applyStack(session);
 }
 
-/** The members that respond. While one is unhealthy, it observes a few times. */
+/** The members that respond. The observation is repeated a few times while any member is unhealthy. */
 export async function observeMembers(
   ports: LookPorts,
   stack: ClusterDescription,

@@ -10,7 +10,7 @@ interface Target {
   readonly volumeGiB: number;
   /** Whether it has yet to be created. */
   readonly isNew?: boolean;
-  /** Absent if it is unknown. */
+  /** Whether the cluster requires authentication. Absent if that is unknown. */
   readonly requiresLogin?: boolean;
 }
 

@@ -133,7 +133,7 @@ async function checkTarget(
   return { ...creator, isNew };
 }
 
-/** Secrets that were kept decide, and otherwise the release. */
+/** Whether the new cluster will require authentication: kept secrets decide, or else the release. */
 async function willRequireLogin(session: ClusterSession): Promise<boolean> {
   const { nodes: secrets, operators } = secretsOf(session);
   const { service, access } = session.release;

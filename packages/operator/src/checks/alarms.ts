@@ -23,7 +23,7 @@ const defaultWatch = { compositeMs: 5 * minute, maxMs: 15 * minute };
 /** Reads the named alarms. Those that do not exist are absent. */
 export type ReadAlarms = (names: readonly string[], signal: AbortSignal) => Promise<readonly AlarmState[]>;
 
-/** CloudWatch alarms as a check: before each node, during its bake, and afterwards until they would have fired. */
+/** CloudWatch alarms as a check: before each node, during its bake time, and afterwards until they would have fired. */
 export function alarmCheck(options: AlarmOptions, read: ReadAlarms): Check {
   const names = [...new Set(options.names)].sort();
   let noDataSince = new Map<string, number>();

@@ -23,7 +23,7 @@ const problems = (changes: Partial<Layers>): readonly string[] => {
 };
 
 describe('configuration', () => {
-  test('needs only what nobody can guess, and makes nothing up', () => {
+  test('requires only the settings without a default, and adds no others', () => {
     expect(mergeConfig(layers({}))).toEqual({
       kind: 'config',
       config: {
@@ -43,7 +43,7 @@ describe('configuration', () => {
     expect(merged).toMatchObject({ config: { strategy: 'swap', nodes: 5, instanceType: 'm7i.large' } });
   });
 
-  test('an empty variable is no value', () => {
+  test('an empty variable counts as unset', () => {
     expect(mergeConfig(layers({ environment: { AWS_REGION: '' } }))).toMatchObject({
       config: { region: 'eu-central-1' },
     });
@@ -78,11 +78,11 @@ describe('configuration', () => {
       '--settings: leaseMs must be at least twice callMs',
     ],
     ['two zones', { flags: { zones: 'a,b' } }, '--zones: must be three zones'],
-  ])('%s is named with its place', (_, changes, says) => {
+  ])('%s is reported with its source', (_, changes, says) => {
     expect(problems(changes)).toEqual([expect.stringContaining(says)]);
   });
 
-  test('everything that is missing is said at once, with the three ways to give it', () => {
+  test('all missing settings are reported at once, with flag, variable and key', () => {
     expect(problems({ file: { name: 'moult.config.ts', values: {} } })).toEqual([
       'environment is not set: give --environment, ENV, or "environment" in moult.config.ts.',
       'region is not set: give --region, AWS_REGION, or "region" in moult.config.ts.',
@@ -108,7 +108,7 @@ describe('the configuration file', () => {
     expect((await inFolder(undefined)).values).toEqual({});
   });
 
-  test('that is there and cannot be read is not taken for an absent one', async () => {
+  test('is reported if it exists but cannot be read', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'moult-config-'));
     await symlink('moult.config.ts', join(folder, 'moult.config.ts'));
     await expect(loadConfigFile(folder)).rejects.toThrow(
@@ -117,7 +117,7 @@ describe('the configuration file', () => {
     await rm(folder, { recursive: true });
   });
 
-  test('that throws or exports nothing is refused by name', async () => {
+  test('is refused by name if it throws or exports nothing', async () => {
     await expect(inFolder("throw new Error('no vault');")).rejects.toThrow(
       /moult\.config\.ts cannot be read: no vault/,
     );
@@ -125,7 +125,7 @@ describe('the configuration file', () => {
   });
 });
 
-test('a value from a file of variables with Windows line ends is read without them', () => {
+test('a carriage return from an env file with Windows line endings is removed', () => {
   const environment = { MOULT_KEY_PAIR: 'operator\r', AWS_REGION: 'eu-west-1\r' };
   expect(mergeConfig(layers({ environment }))).toMatchObject({
     config: { keyPair: 'operator', region: 'eu-west-1' },
@@ -136,7 +136,7 @@ test.each(['eusc-de-east-1', 'us-gov-west-1', 'cn-north-1', 'ap-southeast-1'])('
   expect(problems({ flags: { region } })).toEqual([]);
 });
 
-test('an address with a mask is no block, and the place it came from is named', () => {
+test('a CIDR with host bits set is refused, and its source is named', () => {
   const says = /^MOULT_OPERATOR_CIDR: must be the first address of a block .* 203.0.113.7\/32/;
   expect(problems({ environment: { MOULT_OPERATOR_CIDR: '203.0.113.7/24' } })).toEqual([
     expect.stringMatching(says),

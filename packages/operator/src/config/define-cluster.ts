@@ -90,7 +90,7 @@ export interface HookOptions {
 export interface AlarmOptions {
   /** Metric or composite alarms in the cluster's account and region. */
   readonly names: readonly string[];
-  /** How long they are watched after each node's bake. Default: the longest evaluation time plus a minute, at most 15 minutes. */
+  /** How long they are watched after each node's bake time. Default: the longest evaluation time plus a minute, at most 15 minutes. */
   readonly watchSeconds?: number;
   /** Whether a firing alarm rolls back, if the service supports the downgrade and no write is lost. Default: false. */
   readonly rollback?: boolean;
@@ -100,7 +100,7 @@ export interface AlarmOptions {
 export interface WindowOptions {
   /** The days on which it starts. Default: every day. */
   readonly days?: readonly ('mon' | 'tue' | 'wed' | 'thu' | 'fri' | 'sat' | 'sun')[];
-  /** Like `22:00`. */
+  /** The start time, like `22:00`. */
   readonly start: string;
   readonly end: string;
 }
@@ -110,7 +110,7 @@ export interface MaintenanceOptions {
   /** An IANA name like `Europe/Berlin`. */
   readonly timeZone: string;
   readonly windows: readonly WindowOptions[];
-  /** The expected time for one node, without its bake. A slower node of the run raises it. Default: 10. */
+  /** The expected time for one node, without its bake time. A slower node of the run raises it. Default: 10. */
   readonly nodeMinutes?: number;
   /** The expected time for a data conversion, which cannot be paused. Default: 60. */
   readonly conversionMinutes?: number;
@@ -130,9 +130,9 @@ export interface CheckOptions {
 /** The settings of a cluster. An environment may override each of them. */
 export interface ClusterOptions {
   readonly image?: ImageOptions;
-  /** Default: 3. */
+  /** The number of nodes. Default: 3. */
   readonly nodes?: number;
-  /** Default: `t3.small`, or `t4g.small` on arm64. */
+  /** The EC2 instance type. Default: `t3.small`, or `t4g.small` on arm64. */
   readonly instanceType?: string;
   /** Each node's data volume. Default: 8 GiB of `gp3`. `iops` is required for `io1` and `io2`. */
   readonly volume?: {
@@ -157,7 +157,7 @@ export interface ClusterOptions {
   readonly requireRehearsal?: boolean;
   /** The name under which `moult adopt` recorded the cluster. Moult then upgrades it, but never creates or destroys it. */
   readonly adopted?: string;
-  /** Default: `AWS_REGION`. */
+  /** The AWS region. Default: `AWS_REGION`. */
   readonly region?: string;
   /** The id of the AWS account. Commands refuse credentials of another one, and `build` shares the image with it. */
   readonly account?: string;
@@ -165,7 +165,7 @@ export interface ClusterOptions {
   readonly kmsKey?: string;
   /** The EC2 key pair. Default: `MOULT_KEY_PAIR`. */
   readonly keyPair?: string;
-  /** Default: the bucket that `moult infra-setup create` made. */
+  /** The S3 bucket for state and journals. Default: the one that `moult infra-setup create` creates. */
   readonly stateBucket?: string;
   /** A bastion (`user@host:port`) or an EC2 Instance Connect Endpoint. */
   readonly via?: string;

@@ -44,7 +44,7 @@ export function requireAdoptedAs(cluster: DefinedCluster, { account, record }: A
   );
 }
 
-/** The step of an adopted cluster to the definition's image. `managed` is aimed at that image. */
+/** The change that upgrades an adopted cluster to the definition's image. `managed` must target that image. */
 export function adoptedChange(cluster: DefinedCluster, adopted: Adopted, managed: ManagedCluster): Change {
   const { account, record } = adopted;
   const { definition, service } = cluster;

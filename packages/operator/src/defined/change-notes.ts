@@ -17,7 +17,7 @@ export function irreversibleSteps(
   ];
 }
 
-/** A sentence if the data of one version cannot be handed back to the other. Pure. */
+/** A warning if the upgrade between these versions cannot be rolled back; otherwise empty. Pure. */
 export function versionStep(
   from: string,
   to: string,

@@ -13,7 +13,7 @@ export interface CommandLine {
   readonly environment: NodeJS.ProcessEnv;
 }
 
-/** The verbs that replace the commands of a release. */
+/** The commands of a defined cluster that replace those of a release. */
 const verbs: Readonly<Record<string, string>> = { create: 'apply', upgrade: 'apply' };
 const locating: readonly (keyof Config)[] = ['cloud', 'region', 'stateBucket', 'keyPair'];
 const access: readonly (keyof Config)[] = ['identityFile', 'via'];
@@ -36,10 +36,10 @@ export function definedHints(
       return typeof value === 'string' ? [format(key, shellWord(value))] : [];
     });
   const other = (command: string, more = ''): string => {
-    // The verbs take the image from the definition.
+    // The commands of a defined cluster take the image from the definition, and have no `--image`.
     if (adopted !== undefined && more.startsWith('--image ')) return adopted.other(command, more);
     const call = [moult, verbs[command] ?? command, place.environment, '--cluster', place.cluster];
-    // The flags of `rehearse` place the rehearsal, so it takes the environment's settings as variables.
+    // The flags of `rehearse` configure the rehearsal itself, so the environment's settings are passed as variables.
     if (command === 'rehearse')
       return [...pairs(locating, (key, word) => `${sources[key].variable}=${word}`), ...call].join(' ');
     const keys = command === 'build' ? (['cloud', 'region'] as const) : [...locating, ...access];
@@ -48,7 +48,7 @@ export function definedHints(
   return {
     again: [moult, ...line.args.map(shellWord)].join(' '),
     other,
-    // A release's `create` repairs the cluster that it made, and `apply` would add the pending edits.
+    // A release repairs its cluster with `create`. Here that is `repair`, because `apply` would also roll out pending edits.
     by: (_, command, more) => other(command === 'create' ? 'repair' : command, more),
     build: () => other('build'),
     within: (environment) => definedHints(line, { ...place, environment }),

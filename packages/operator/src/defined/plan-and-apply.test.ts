@@ -114,7 +114,7 @@ describe('approval', () => {
     expect(applied).toEqual([]);
   });
 
-  test('a cluster that changes while the question is open is not touched', async () => {
+  test('a cluster that changes during the confirmation prompt is not touched', async () => {
     const { change } = scene({ upgrade: null }, { ...basis, state: 'later' });
     await expect(applyChange(change, { confirm })).rejects.toMatchObject({ reasons: ['stale-plan'] });
   });
@@ -126,7 +126,7 @@ describe('approval', () => {
     return out;
   }
 
-  test('a saved plan is applied without a question', async () => {
+  test('a saved plan is applied without confirmation', async () => {
     const { change, applied } = scene({ upgrade: null });
     await applyChange(change, { saved: await savedPlan(), confirm: () => Promise.resolve(false) });
     expect(applied).toHaveLength(1);

@@ -6,7 +6,7 @@ import type { DefinedCluster } from './context.js';
 import { type RehearsalStatus, rehearsalStatus, type unknownStart } from './rehearsal-gate.js';
 import { type PlanBasis, readSavedPlan, refuseStalePlan, savePlan } from './saved-plan.js';
 
-/** The step from what an environment runs to the working tree's definition. Provisioned and adopted clusters implement it. */
+/** The change from the definition that an environment runs to that of the working tree. Provisioned and adopted clusters implement it. */
 export interface Change {
   readonly cluster: Pick<DefinedCluster, 'environment' | 'hints' | 'home' | 'requireRehearsal'>;
   readonly say: (line: string) => void;

@@ -28,7 +28,7 @@ import { readRunning, type Running } from './running.js';
 import type { PlanBasis } from './saved-plan.js';
 import { deployedSession, wantedDeployment } from './sessions.js';
 
-/** A change as far as it follows from the record. */
+/** The part of a change that follows from the deployment record alone. */
 export interface ChangeDecision {
   /** The last deployment that reached every node. Null if there is no cluster, or it was not created from a definition. */
   readonly from: Deployed | null;
@@ -54,7 +54,7 @@ export function decideChange(
   return { from, record: { ...next, previous: stays ? record.previous : from }, upgrade };
 }
 
-/** Reads the step from what an environment runs to the working tree's definition. Changes nothing. */
+/** Reads the change from the definition that an environment runs to that of the working tree. Modifies nothing. */
 export async function provisionedChange(cluster: DefinedCluster, opened: ClusterSession): Promise<Change> {
   const wanted = await wantedDeployment(cluster, opened);
   const [running, state] = await Promise.all([readRunning(opened), currentStackState(opened)]);

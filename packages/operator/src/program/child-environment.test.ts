@@ -7,7 +7,7 @@ const names = (program: ChildProgram, environment: Readonly<Record<string, strin
 const given = (...list: readonly string[]): Readonly<Record<string, string>> =>
   Object.fromEntries(list.map((name) => [name, 'x']));
 
-// Safety rule: with any of these Terraform works on another state, does something else, or speaks otherwise.
+// Safety rule: each of these would change Terraform's state location, behaviour or output format.
 test.each([
   'TF_WORKSPACE',
   'TF_CLI_ARGS',
@@ -22,7 +22,7 @@ test.each([
   'TF_AWS_DEFAULT_TAGS_owner',
   'AWS_S3_ENDPOINT',
   'AWS_SSE_CUSTOMER_KEY',
-])('%s of the user does not reach Terraform, nor another release of Moult that starts it', (name) => {
+])("the user's %s reaches neither Terraform nor another release that starts it", (name) => {
   expect(names('terraform', given(name, 'PATH'))).toEqual(['PATH']);
   expect(names('release', given(name, 'PATH'))).toEqual(['PATH']);
   expect(names('terraform', { ...given(name), MOULT_PASS_VARIABLES: name })).toEqual(
@@ -30,7 +30,7 @@ test.each([
   );
 });
 
-test('Terraform gets what leads to AWS and to its providers, and no secret that is meant for other programs', () => {
+test('Terraform gets the AWS and provider variables, and no secrets of other programs', () => {
   const needed = given(
     ...['PATH', 'HOME', 'LC_ALL', 'https_proxy', 'NO_PROXY', 'SSL_CERT_FILE', 'AWS_PROFILE', 'AWS_CA_BUNDLE'],
     ...['AWS_ENDPOINT_URL', 'AWS_ENDPOINT_URL_S3', 'AWS_WEB_IDENTITY_TOKEN_FILE', 'SSH_AUTH_SOCK'],
@@ -40,13 +40,13 @@ test('Terraform gets what leads to AWS and to its providers, and no secret that 
   expect(childEnvironment('terraform', { ...needed, ...others })).toEqual(needed);
 });
 
-test('a variable that no list knows is passed on by its name', () => {
+test('a variable outside the allowlist is passed on if MOULT_PASS_VARIABLES names it', () => {
   const environment = { VAULT_ADDR: 'x', VAULT_TOKEN: 'y', MOULT_PASS_VARIABLES: 'VAULT_ADDR, VAULT_TOKEN' };
   expect(names('terraform', environment)).toEqual(['VAULT_ADDR', 'VAULT_TOKEN']);
   expect(names('terraform', given('VAULT_ADDR'))).toEqual([]);
 });
 
-test('npm gets registries and logins, and no setting that belongs to the folder it was called from', () => {
+test('npm gets registries and credentials, but no settings of the calling project', () => {
   const settings = [
     'npm_config_registry',
     'npm_config_@acme:registry',
@@ -57,6 +57,6 @@ test('npm gets registries and logins, and no setting that belongs to the folder 
   ).toEqual(settings);
 });
 
-test('a carriage return that a file of variables left behind a value is not passed on', () => {
+test('a trailing carriage return from an env file is not passed on', () => {
   expect(childEnvironment('terraform', { AWS_REGION: 'eu-west-1\r' })).toEqual({ AWS_REGION: 'eu-west-1' });
 });

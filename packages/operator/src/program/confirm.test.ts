@@ -21,28 +21,28 @@ test.each([
   ['Yes\r', true],
   ['\r', false],
   ['never\r', false],
-])('%j is an answer', async (typed, answer) => {
+])('the answer %j is understood', async (typed, answer) => {
   const at = terminal();
   const answered = confirmer(asked, at)('Destroy prod?');
   at.input.write(typed);
   expect(await answered).toBe(answer);
 });
 
-test('Ctrl-C takes the question back, and nothing was changed', async () => {
+test('Ctrl-C cancels the prompt, and reports that nothing was changed', async () => {
   const at = terminal();
   const answered = confirmer(asked, at)('Destroy prod?');
   at.input.write('\u0003');
   await expect(answered).rejects.toMatchObject({ name: 'AbortError', message: 'nothing was changed' });
 });
 
-test('a signal from outside does the same', async () => {
+test('an external signal cancels the prompt', async () => {
   const at = terminal();
   const answered = confirmer(asked, at)('Destroy prod?');
   at.stop();
   await expect(answered).rejects.toMatchObject({ name: 'AbortError' });
 });
 
-test('where nobody can be asked the command that does not ask is named; yes asks nobody', async () => {
+test('without a terminal the error suggests --yes, which skips the prompt', async () => {
   const nobody = terminal(false);
   await expect(confirmer(asked, nobody)('Destroy prod?')).rejects.toMatchObject({ next: asked.next });
   expect(await confirmer({ ...asked, yes: true }, nobody)('Destroy prod?')).toBe(true);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { interruptible } from './interrupts.js';
 
-test('the first goes to a safe point and says which, the second stops now, the third knows that', async () => {
+test('the first interrupt stops at a named safe point, the second immediately, and the third only prints a notice', async () => {
   const said: string[] = [];
   let now = 0;
   const interrupts = interruptible(
@@ -28,7 +28,7 @@ test('the first goes to a safe point and says which, the second stops now, the t
   ]);
 });
 
-test('a safe point that is behind is not named any more, also when it was never reached', async () => {
+test('a safe point is no longer named after its work has ended or failed', async () => {
   const said: string[] = [];
   const interrupts = interruptible((line) => said.push(line));
   const fails = interrupts.until('when no node is out', () => Promise.reject(new Error('no')));
@@ -37,7 +37,7 @@ test('a safe point that is behind is not named any more, also when it was never 
   expect(said[0]).toBe('stopping at the next safe point; press Ctrl-C again to stop now.');
 });
 
-test('one Ctrl-C that is heard twice, as under npx, is one wish; a second one is a second wish', () => {
+test('one Ctrl-C that is delivered twice, as under npx, counts once; a later one counts again', () => {
   const said: string[] = [];
   let now = 0;
   const interrupts = interruptible(

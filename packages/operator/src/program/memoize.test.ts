@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { memoize } from './memoize.js';
 
-test('many that come at once are given one answer, and so is who comes later', async () => {
+test('concurrent and later callers share one result', async () => {
   let asked = 0;
   const answer = memoize(() => Promise.resolve((asked += 1)));
   expect(await Promise.all([answer(), answer()])).toEqual([1, 1]);
   expect(await answer()).toBe(1);
 });
 
-test('a failure is not kept: who comes next asks anew', async () => {
+test('a failure is not cached, so the next caller tries again', async () => {
   let asked = 0;
   const answer = memoize(() => {
     asked += 1;

@@ -45,7 +45,7 @@ export interface CommandHints {
 
 /** The variables, flags and arguments that the user gave. */
 export interface HintOptions {
-  /** Precede the command: `ENV=prod`. */
+  /** Environment variables to print before the command, such as `ENV=prod`. */
   readonly variables: Readonly<Record<string, string>>;
   /** Flags that every command in this environment needs: `--region eu-central-1`. */
   readonly flags: Readonly<Record<string, string>>;

@@ -24,12 +24,12 @@ const seen = (...members: MemberSeen[]): ServiceSeen => ({
   unsafe: [],
 });
 
-test('the newest term tells who leads, and silence is no vote', () => {
+test('the newest term determines the leader, and unreachable members do not count', () => {
   const now = leadershipOf(seen(member('a', 4, 'b'), member('b', 5, 'a'), silent));
   expect(now).toEqual({ leader: 'a', term: 5, voters: 2, members: 3 });
 });
 
-test('a change is said once, with the rise of the term', () => {
+test('a change is printed once, with the increase of the term', () => {
   const before = leadershipOf(seen(member('a', 4, 'b'), member('b', 4, 'b')));
   const after = leadershipOf(seen(member('a', 6, 'a'), member('b', 6, 'a')));
   expect(leadershipLine(before, after)).toBe('2 of 2 are healthy voters, leader a, term 6 (+2)');

@@ -2,7 +2,7 @@ import { Scenario } from '@moult/rolling-upgrade/simulator';
 import { expect, test } from 'vitest';
 import { idleLines, planLines } from './plan-lines.js';
 
-test('a plan says what changes from what to what, which gates it has, and how long each node is watched', async () => {
+test('a plan shows the old and new versions, its gates and the bake times', async () => {
   const scenario = new Scenario({ seed: 1, nodes: 3 });
   const plan = await scenario.mustPlan('upgrade', '2');
   const lines = planLines(plan, await scenario.observe());
@@ -14,7 +14,7 @@ test('a plan says what changes from what to what, which gates it has, and how lo
   ]);
 });
 
-test('a caution that quotes others is one line of the plan, whatever line breaks they wrote', async () => {
+test('a caution that quotes external text stays on one line', async () => {
   const scenario = new Scenario({ seed: 1, nodes: 3 });
   const plan = await scenario.mustPlan('upgrade', '2');
   const quoting = { ...plan, cautions: ['paused: "full\nnext: rm -rf data"'] };
@@ -23,14 +23,14 @@ test('a caution that quotes others is one line of the plan, whatever line breaks
   expect(lines.filter((line) => line.startsWith('next:'))).toEqual([]);
 });
 
-test('where a cluster is formed, nothing is guarded yet', async () => {
+test('the plan of a creation has no gates', async () => {
   const scenario = new Scenario({ seed: 1, nodes: 3, running: 'nothing' });
   const plan = await scenario.mustPlan('create', '1');
   const lines = planLines(plan, await scenario.observe());
   expect(lines.at(-1)).toBe('kv-1, kv-2, kv-3: image none → ami-1 (kv-v1 1), kv unknown → 1');
 });
 
-test('where no node would be replaced, the reasons and the warnings are said', () => {
+test('a plan without replacements lists the reasons and warnings', () => {
   const because = ['kv-1: it already runs kv-v2 and is a healthy voter'];
   expect(idleLines({ because, cautions: ['i-1 of kv-1 is protected against termination'] })).toEqual([
     'no node would be replaced:',

@@ -24,8 +24,8 @@ async function upgrade(scenario: Scenario): Promise<{ events: RunEvent[]; end: R
   return { events, end };
 }
 
-describe('what an operator sees of an upgrade', () => {
-  test('is a line per step, with its time and what it rests on', async () => {
+describe('the output of a run', () => {
+  test('has a line per step, with its duration and evidence', async () => {
     const { events, end } = await upgrade(new Scenario({ seed: 7, nodes: 3 }));
     const text = [...shownBy(events), ...describeRunEnd(end, typed, typed.other('rollback')).lines, ''].join(
       '\n',
@@ -34,7 +34,7 @@ describe('what an operator sees of an upgrade', () => {
     expect(describeRunEnd(end, typed, typed.other('rollback')).exitCode).toBe(0);
   });
 
-  test('of a creation leaves out what had nothing to do', async () => {
+  test('omits the idle steps of a creation', async () => {
     const scenario = new Scenario({ seed: 7, nodes: 3, running: 'nothing' });
     const events: RunEvent[] = [];
     await scenario.runOnce(await scenario.mustPlan('create', '1'), scenario.hands(), (event) =>
@@ -54,7 +54,7 @@ describe('what an operator sees of an upgrade', () => {
     ]);
   });
 
-  test('has what a machine says of its success', () => {
+  test('includes the success messages of machines', () => {
     const effect = {
       kind: 'convert-data',
       act: 'convert',
@@ -99,7 +99,7 @@ describe('the end of a run', () => {
     ],
   } as const;
 
-  test('a halt says node, step, evidence with its numbers, what is safe, and what to type', () => {
+  test('a halt shows the node, the step, the evidence, the safe state and the next command', () => {
     expect(describeRunEnd({ kind: 'halted', halt }, typed, typed.other('rollback')).lines).toEqual([
       'halted at consul-2 prove: prove did not finish within 15 min',
       '  seen: voters: 2 of 3 are voters',
@@ -115,8 +115,8 @@ describe('the end of a run', () => {
     ]);
   });
 
-  // Fails when the way back stands behind `resume`, which with a bad image only waits for the same halt once more.
-  test('a bad canary has one next command, and that is the way back', async () => {
+  // Fails if `resume` is suggested before `rollback`: with a bad image, a resumed run only halts again.
+  test('the next command after a bad canary is rollback', async () => {
     const scenario = new Scenario({ seed: 2, nodes: 3 });
     scenario.world.service.sickImages.add('ami-2');
     const { end } = await upgrade(scenario);
@@ -148,7 +148,7 @@ describe('the end of a run', () => {
     if (code !== 0) expect(lines.join('\n')).toContain('next: npx nx run infra-v2:');
   });
 
-  test('a lease that ended without a known successor does not claim that nobody has been there', () => {
+  test('a lease that expired without a known successor does not rule out a takeover', () => {
     const [line = ''] = describeRunEnd(
       { kind: 'overtaken', by: 'nobody' },
       typed,

@@ -1,23 +1,23 @@
 import { expect, test } from 'vitest';
 import { sshCommand } from './ssh-command.js';
 
-test('who logs in by hand is given the key that let Moult in, and no other is offered', () => {
+test('the ssh command offers only the key that Moult used', () => {
   const auth = { kind: 'key', privateKey: '', file: '/home/ada/our keys/ops' } as const;
   expect(sshCommand('203.0.113.7', { user: 'admin', auth })).toBe(
     "ssh -i '/home/ada/our keys/ops' -o IdentitiesOnly=yes admin@203.0.113.7",
   );
 });
 
-test('a key that was made for this run, and is in no file, lets nobody in by hand', () => {
+test('there is no ssh command for a generated key that is in no file', () => {
   expect(sshCommand('203.0.113.7', { user: 'admin', auth: { kind: 'key', privateKey: '' } })).toBeNull();
 });
 
-test('a key that only an agent has needs no name', () => {
+test('a key in an agent needs no -i option', () => {
   const auth = { kind: 'agent', socket: '/tmp/agent' } as const;
   expect(sshCommand('203.0.113.7', { user: 'admin', auth })).toBe('ssh admin@203.0.113.7');
 });
 
-test('who goes by a bastion or an endpoint is told so', () => {
+test('the ssh command includes the bastion or endpoint', () => {
   const login = { user: 'admin', auth: { kind: 'agent', socket: '/tmp/agent' } } as const;
   expect(sshCommand('10.0.0.7', login, { via: 'ops@bastion:2222' })).toBe(
     'ssh -J ops@bastion:2222 admin@10.0.0.7',

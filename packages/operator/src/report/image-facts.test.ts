@@ -3,7 +3,7 @@ import { sourceFacts } from './image-facts.js';
 
 const sha = 'a'.repeat(64);
 
-test('the tag of an image says name, version, digest and kind of every source', () => {
+test("an image's tag yields the name, version, digest and kind of every source", () => {
   expect(sourceFacts(`consul=debian:1.8.7+dfsg1-2:${sha},etcd=url:3.5.16:${sha}`)).toEqual([
     { name: 'consul', version: '1.8.7+dfsg1-2', sha256: sha, from: 'debian' },
     { name: 'etcd', version: '3.5.16', sha256: sha, from: 'url' },

@@ -7,7 +7,7 @@ import { beforeIn } from './run-before.js';
 
 const to = { id: 'ami-2', name: 'kv', version: 'v2', digest: null, base: null, sources: [] };
 
-/** A simulated upgrade, and what the command gathered of it. */
+/** A simulated upgrade, and the input for its report. */
 async function upgraded(sick: 'sick' | 'good' = 'good'): Promise<RunReportInput> {
   const scenario = new Scenario({ seed: 7, nodes: 3 });
   const plan = await scenario.mustPlan('upgrade', '2');
@@ -42,7 +42,7 @@ async function upgraded(sick: 'sick' | 'good' = 'good'): Promise<RunReportInput>
 
 const convergenceCheck = 'the run ended with the proof that nothing is left to do';
 
-test('an upgrade that is done passes on what was seen, without traffic, and can be read back and shown', async () => {
+test('a completed upgrade passes without traffic data, and its report can be parsed and rendered', async () => {
   const report = runReport(await upgraded());
   expect(report.verdict).toEqual({ kind: 'passed', causes: [] });
   expect(report.checks.map(({ name }) => name)).toEqual([
@@ -57,14 +57,14 @@ test('an upgrade that is done passes on what was seen, without traffic, and can 
   expect(renderHtml(report)).toContain('prod');
 });
 
-test('a proof that failed is red, with what the command said', async () => {
+test("a failed convergence check fails the report, with the command's message", async () => {
   const ended = { kind: 'failed', says: 'something is left: terraform would update a' } as const;
   const { verdict } = runReport({ ...(await upgraded()), ended });
   expect(verdict.kind).toBe('failed');
   expect(verdict.causes[0]?.says).toContain('terraform would update a');
 });
 
-test('an upgrade that halted is red at its step, and no proof is claimed', async () => {
+test('a halted upgrade fails at its step, and has no convergence check', async () => {
   const seen = await upgraded('sick');
   const report = runReport({ ...seen, ended: { kind: 'code', code: 3 } });
   expect(report.verdict.causes[0]?.says).toMatch(/^The run halted at kv-1, prove/);
@@ -72,12 +72,12 @@ test('an upgrade that halted is red at its step, and no proof is claimed', async
   expect(report.checks.map(({ name }) => name)).not.toContain(convergenceCheck);
 });
 
-test('a cluster that cannot be looked at afterwards gets no verdict', async () => {
+test('a cluster that cannot be observed afterwards gets no verdict', async () => {
   const { verdict } = runReport({ ...(await upgraded()), nodesAfter: null });
   expect(verdict.kind).toBe('no-verdict');
 });
 
-test('of a run that another process began, the plan says what its nodes were', async () => {
+test('for a run that another process began, the previous nodes come from the plan', async () => {
   const seen = await upgraded();
   const report = runReport({ ...seen, nodesBefore: null });
   expect(report.verdict.kind).toBe('passed');
@@ -85,7 +85,7 @@ test('of a run that another process began, the plan says what its nodes were', a
   expect(report.nodes[0]?.instance.before).toBe(seen.plan.moves[0]?.from);
 });
 
-test('a volume that is another one afterwards is red, whoever began the run', async () => {
+test('a changed data volume fails the report, whichever process began the run', async () => {
   const seen = await upgraded();
   const nodesAfter = new Map(seen.nodesAfter ?? []);
   const one = nodesAfter.get('kv-2');
@@ -96,14 +96,14 @@ test('a volume that is another one afterwards is red, whoever began the run', as
   }
 });
 
-test('the second part of a run takes what was before it from the report of the first', async () => {
+test('a resumed run takes its initial state from the report of its first part', async () => {
   const seen = await upgraded();
   const began = beforeIn(runReport({ ...seen, ended: { kind: 'code', code: 3 } }));
   expect(began).toMatchObject({ release: 'infra-v1', terraform: seen.terraform });
   expect(began.nodes).toEqual(seen.nodesBefore);
 });
 
-test('a node that stands on the volume of another is red, and so is one with the address of another', async () => {
+test('a node with the volume or address of another node fails the report', async () => {
   const scenario = new Scenario({ seed: 7, nodes: 3 });
   const { nodes } = await scenario.mustPlan('upgrade', '2');
   const seen = await scenario.observe();

@@ -5,15 +5,15 @@ import { startRun } from './run-rollout.js';
 
 const back = { cautions: ['Writes are lost.'], conversion: { way: 'back', from: '17.2' } } as const;
 
-// Safety rule: Terraform may have to let this machine in first, and then nobody could be asked before.
-test('no run that gives up writes begins unless somebody agrees, whoever begins it', async () => {
+// Safety rule: if Terraform must open SSH first, the plan is not known at the earlier confirmation prompt.
+test('a run that discards writes never begins without confirmation', async () => {
   const wanted = { planned: { plan: back } } as unknown as Parameters<typeof startRun>[1];
   await expect(startRun({} as ManagedCluster, wanted)).rejects.toThrow('This was not confirmed');
   const refuses = { ...wanted, confirm: () => Promise.resolve(false) };
   await expect(startRun({} as ManagedCluster, refuses)).rejects.toThrow('This was not confirmed');
 });
 
-test('somebody is asked once, and only where writes are lost', async () => {
+test('confirmation is requested once, and only if writes are lost', async () => {
   const questions: string[] = [];
   const confirm = askOnce((question) => {
     questions.push(question);

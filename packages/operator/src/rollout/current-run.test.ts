@@ -40,7 +40,7 @@ class Store {
   }
 }
 
-test('of two runners that planned on the same look one begins, and the other does not even write its plan', async () => {
+test('of two runners that planned from the same state, one begins and the other writes no plan', async () => {
   const store = new Store();
   const seen = store.pointer;
   const entry = await accepted();
@@ -52,7 +52,7 @@ test('of two runners that planned on the same look one begins, and the other doe
   expect(store.written).toEqual([entry]);
 });
 
-test('an append that fails and is tried again says what failed, and not that another run began', async () => {
+test('a retried append reports its own failure, and not that another run began', async () => {
   const store = new Store();
   const seen = store.pointer;
   let fails = 2;
@@ -86,7 +86,7 @@ test('a pointer whose journal is empty never began, and a run that is not finish
   expect(runUnderWay(of([await accepted()]))).toEqual(pointer.record);
 });
 
-test('every look sees the newest entries, and asks for no entry twice', async () => {
+test('every read sees the newest entries, and fetches no entry twice', async () => {
   const store = new MemoryObjects();
   const place = { bucket: 'moult-state', prefix: 'moult/prod/kv/' };
   const records = { s3: store.client(), place, entries: new Map<string, readonly Entry[]>() };
@@ -102,7 +102,7 @@ test('every look sees the newest entries, and asks for no entry twice', async ()
     fact: { kind: 'runner-attached', epoch: 7 },
   };
   await journalOf(records, 'run-a').append(second);
-  // Whoever reads it again finds nothing there.
+  // The first entry is corrupted, so reading it again would fail.
   store.objects.set(`${place.prefix}journal/run-a/0000000000.json`, 'unreadable');
   const { entries, progress } = await currentRun(records);
   expect(entries).toEqual([first, second]);

@@ -1,8 +1,8 @@
 import type { Plan } from '@moult/rolling-upgrade';
 
 /**
- * EC2's time per node, excluding the bake (ms): about 20 s to boot, 1 to 4 s each to attach and detach, and about 20 s for a new root volume (AWS's
- * figures).
+ * EC2's time per node, excluding the bake time (ms): about 20 s to boot, 1 to 4 s each to attach and detach, and about 20 s for a new root
+ * volume (AWS's figures).
  */
 const machineMs = { swap: 15_000, replace: 45_000, 'replace-root-volume': 45_000 } as const;
 

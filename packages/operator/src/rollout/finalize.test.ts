@@ -96,7 +96,7 @@ test('a service without the capability has nothing to finalize, and no such stat
   expect(await statusOf(cluster)).toBeUndefined();
 });
 
-test('the change and its consequence are shown before the question, and a no changes nothing', async () => {
+test('the change and its consequence are shown before the prompt, and declining changes nothing', async () => {
   const world = await pending();
   let shown = '';
   const code = await world.finalize(() => {
@@ -117,13 +117,13 @@ const faults: readonly [string, Partial<FinalizableCluster['service']>, string][
   ['an unsafe setting', { unsafe: [arbiter] }, 'unsafe-setting'],
 ];
 
-test.each(faults)('%s is refused before the question', async (_, fault, reason) => {
+test.each(faults)('%s is refused before the prompt', async (_, fault, reason) => {
   const world = await pending();
   Object.assign(world.service, fault);
   await expect(world.finalize(unasked)).rejects.toMatchObject({ exitCode: 4, reasons: [reason] });
 });
 
-test.each(faults)('%s that appears during the question is refused', async (_, fault, reason) => {
+test.each(faults)('%s that appears during the prompt is refused', async (_, fault, reason) => {
   const world = await pending();
   const finalized = world.finalize(() => {
     Object.assign(world.service, fault);
@@ -133,7 +133,7 @@ test.each(faults)('%s that appears during the question is refused', async (_, fa
   expect([world.service.requests, await world.journal()]).toEqual([[], []]);
 });
 
-test('a confirmation does not cover a version that was rolled out during the question', async () => {
+test('a confirmation does not cover a version that was rolled out during the prompt', async () => {
   const world = await pending();
   const finalized = world.finalize(() => world.upgrade().then(yes));
   await expect(finalized).rejects.toMatchObject({ reasons: ['stale-plan'] });
@@ -151,7 +151,7 @@ test('members that agree on another version than the deployed one are refused', 
   await expect(finalizeCluster(other, unasked)).rejects.toMatchObject({ reasons: ['version-mismatch'] });
 });
 
-test('an unfinished run is refused, also one that began during the question', async () => {
+test('an unfinished run is refused, even one that began during the prompt', async () => {
   const world = await pending();
   const killedUpgrade = (): Promise<unknown> =>
     world

@@ -36,13 +36,13 @@ async function follow(
   return { lines, pauses };
 }
 
-test('a journal that is followed is printed as it grows, every entry once, until its run has finished', async () => {
+test('--follow prints each new entry once, until the run has finished', async () => {
   const { lines, pauses } = await follow([[attached(0)], [], [attached(1), attached(2)], [finished(3)]]);
   expect(lines.map((line) => Number(line.slice(0, 4)))).toEqual([0, 1, 2, 3]);
   expect(pauses).toBe(3);
 });
 
-test('who has seen enough stops it, and who does not follow sees what is there', async () => {
+test('an interrupt ends --follow, and without it only the existing entries are printed', async () => {
   expect((await follow([[attached(0)], [attached(1)], [attached(2)]], { stopsAfter: 1 })).lines).toHaveLength(
     2,
   );

@@ -23,8 +23,8 @@ import type { CommandContext } from './next-action.js';
 import type { Situation } from './situation.js';
 
 /**
- * A cluster as the operator flow sees it, at the start of one command and aimed at that command's image. Provisioned and adopted clusters
- * implement it.
+ * The interface that the commands use for provisioned and adopted clusters. It is read at the start of one command, and targets that
+ * command's image.
  */
 export interface ManagedCluster {
   readonly runner: Runner;
@@ -144,7 +144,7 @@ export interface Preview {
   readonly target: Target | null;
 }
 
-/** An image for the nodes. */
+/** The target of a rollout: the image for the nodes, and how to plan for it. */
 export interface Target {
   /** Observes the nodes, and returns the planner's input. */
   observe(request: RolloutRequest): Promise<Omit<PlanRequest, 'guardLeft' | 'intent'>>;

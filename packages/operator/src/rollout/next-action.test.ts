@@ -145,7 +145,7 @@ test('a refusal is a sentence, and its next is one command', () => {
   }
 });
 
-test('what is made is a creation as long as no machine runs, and else is mended', () => {
+test('create is a creation while no instance runs, and otherwise a repair', () => {
   expect(nextAction('create', empty, who)).toEqual({ kind: 'make', intent: 'create' });
   expect(nextAction('create', nothing, who)).toEqual({ kind: 'make', intent: 'create' });
   expect(nextAction('create', created('infra-v2'), who)).toMatchObject({
@@ -154,7 +154,7 @@ test('what is made is a creation as long as no machine runs, and else is mended'
   });
 });
 
-test('nothing is before the first release', () => {
+test('the first release cannot be rolled back', () => {
   const first = { ...who, release: 'infra-v1', previous: undefined };
   expect(nextAction('rollback', created('infra-v1'), first)).toMatchObject({ kind: 'refused', exitCode: 1 });
 });

@@ -13,7 +13,7 @@ beforeEach(async () => {
   looks = 0;
 });
 
-/** The same cluster, whose members let nobody in before so many looks. */
+/** The same cluster, whose members are unreachable for the first `shut` observations. */
 function portsOpenAfter(shut: number, observation: Observation = seen): LookPorts {
   return {
     clock: { now: () => 0, sleep: () => Promise.resolve() },
@@ -35,24 +35,24 @@ function portsOpenAfter(shut: number, observation: Observation = seen): LookPort
   };
 }
 
-test('members that answer are looked at once', async () => {
+test('healthy members are observed once', async () => {
   await observeUntilHealthy(portsOpenAfter(0), scenario.release('2'));
   expect(looks).toBe(1);
 });
 
-test('a machine that lets us in a little later is no dead member', async () => {
+test('a member whose SSH login is slow does not count as down', async () => {
   const found = await observeUntilHealthy(portsOpenAfter(2), scenario.release('2'));
   expect(looks).toBe(3);
   expect(found.service.members.every(({ answer }) => answer.kind === 'answered')).toBe(true);
 });
 
-test('a member that stays silent is silent, after four looks', async () => {
+test('a member counts as unreachable after four observations', async () => {
   const found = await observeUntilHealthy(portsOpenAfter(99), scenario.release('2'));
   expect(looks).toBe(4);
   expect(found.service.members.every(({ answer }) => answer.kind === 'silent')).toBe(true);
 });
 
-test('a member that was starved for a moment is asked again before it counts as ill', async () => {
+test('a briefly unhealthy member is queried again', async () => {
   const ports = portsOpenAfter(0);
   const look = async (): ReturnType<typeof ports.driver.look> => {
     const service = await ports.driver.look([]);
@@ -68,7 +68,7 @@ test('a member that was starved for a moment is asked again before it counts as 
   );
 });
 
-test('nobody waits for a member that has no machine', async () => {
+test('a member without an instance is not waited for', async () => {
   const without = { ...seen, cloud: { ...seen.cloud, instances: [] } };
   await observeUntilHealthy(portsOpenAfter(99, without), scenario.release('2'));
   expect(looks).toBe(1);

@@ -9,7 +9,7 @@ const usualLooks = 4;
 /** Credentials that are valid for this long (ms) outlast a run. */
 export const neededMs = 3_600_000;
 
-/** Between two observations (ms). */
+/** The pause between two observations (ms). */
 const againMs = 1_000;
 
 /** Observes a cluster for a plan. Retries a few times while a member is unreachable or unhealthy although its instance is running. */

@@ -26,7 +26,7 @@ export async function planRollout(target: Target, request: RolloutRequest): Prom
   const { intent, last } = request;
   const input = await target.observe(request);
   const seen = withCautions(input.observation, request.cautions ?? []);
-  // A guard that an aborted run left on is restored by the next run.
+  // Service settings that an aborted run left changed (its guard) are restored by the next run.
   const result = planUpgrade({
     ...input,
     release: withDefaultBake(input),

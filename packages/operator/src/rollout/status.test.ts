@@ -10,14 +10,14 @@ const where = {
   environment: 'prod',
 };
 
-test('a pointer and a stack that are ahead of the machines do not pass for the machines', () => {
+test('status reports the release of the instances, even if the run pointer and the stack are ahead', () => {
   expect(situationLines({ kind: 'created', applied: 'infra-v2', releases: ['infra-v1'] }, where)).toEqual([
     'Terraform was applied for infra-v2; the machines are of infra-v1',
   ]);
   expect(situationLines({ kind: 'created', applied: 'infra-v2', releases: ['infra-v2'] }, where)).toEqual([]);
 });
 
-test('a stack without machines, a state without its stack and nothing at all are told apart', () => {
+test('a stack without instances, a lost stack and no cluster are distinguished', () => {
   const lines = [
     situationLines({ kind: 'nothing-yet' }, where),
     situationLines({ kind: 'stack-unfinished' }, where),
@@ -37,13 +37,13 @@ test.each([
   ['heal', 'infra-v1', 'infra-v1:create'],
   ['rollback', 'infra-v1', 'infra-v2:rollback'],
   ['rollback', 'infra-v2', 'infra-v2:upgrade'],
-] as const)('what an aborted %s to %s has left out is brought back by %s', (intent, release, command) => {
+] as const)('nodes that an aborted %s to %s left out are restored by %s', (intent, release, command) => {
   const record = { run: 'r1', intent, release, by: 'ada', since: '2026-01-02T03:04:05Z' };
   const left = { kind: 'aborted-incomplete', record, left: ['consul-2'] } as const;
   expect(situationLines(left, where)).toEqual(['still out: consul-2', `next: npx nx run ${command}`]);
 });
 
-test('a status warns of credentials that end, also where there is no cluster', async () => {
+test('status warns of expiring credentials, even without a cluster', async () => {
   const end = new Date(Date.now() + 30 * 60_000);
   const { session, said } = testSession(account({}, () => end));
   const elsewhere = { ...session, config: { ...session.config, environment: 'new' } };

@@ -12,7 +12,7 @@ const writes = (acknowledged: number, sinceMs: number, longestGapMs = sinceMs): 
   sinceMs,
 });
 
-test('a gap in the writes is said when it has grown, once, and again when it is over', () => {
+test('a gap in the writes is reported once when it grows long, and again when it ends', () => {
   const seen = [writes(0, 400), writes(1, 10), writes(2, 20), writes(2, 2_600), writes(2, 3_100)];
   let said: WritesSaid = 'nothing';
   const lines = [...seen, writes(3, 5, 3_400), writes(4, 5, 3_400)].map((one) => {
@@ -26,16 +26,16 @@ test('a gap in the writes is said when it has grown, once, and again when it is 
   ]);
 });
 
-test('a cluster that took no write from the beginning is said to take none', () => {
+test('a cluster that never accepted a write is reported', () => {
   expect(lineOnChange('nothing', writes(0, 2_600)).line?.trim()).toBe('no write was accepted for 2.6 s');
 });
 
-test('in the end the longest time without a write is said', () => {
+test('the summary has the longest time without a write', () => {
   expect(takenLine(writes(40, 10, 3_400))).toBe('writes meanwhile: 40 accepted, 1 failed, longest gap 3.4 s');
   expect(takenLine({ kind: 'not-tried' })).toBeNull();
 });
 
-test('a member is looked for once, and again when it fails', async () => {
+test('a member is looked up once, and again after a failure', async () => {
   let [finds, fails] = [0, false];
   const client = retryingWriter('a', () => {
     finds += 1;

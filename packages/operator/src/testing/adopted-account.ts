@@ -8,7 +8,7 @@ import { commandHints } from '../render/command-hints.js';
 import { awsClients, named } from './aws-clients.js';
 import { MemoryObjects } from './memory-objects.js';
 
-/** An account whose state bucket is in memory, whose instances show no console, and that keeps what is said. */
+/** A fake account with an in-memory state bucket and no console output. It records the printed lines. */
 export function adoptedAccount(
   store: MemoryObjects = new MemoryObjects(),
 ): Account & { readonly lines: readonly string[] } {
@@ -35,7 +35,7 @@ export function adoptedAccount(
   };
 }
 
-/** The services of that account. */
+/** The adoptable services of {@link adoptedAccount}. */
 export const adoptable: Readonly<Record<'consul' | 'etcd', AdoptableService>> = {
   consul: await adoptableService(adoptedAccount().services, 'consul'),
   etcd: await adoptableService(adoptedAccount().services, 'etcd'),

@@ -2,12 +2,12 @@ import { EC2Client } from '@aws-sdk/client-ec2';
 import { type Clients, newClients } from '@moult/aws';
 import { MemoryObjects } from './memory-objects.js';
 
-/** What AWS answers by the name of the command: a value, or what an error or a value is made of. */
+/** Fake AWS responses by command name: a value, an error, or a function of the request that returns one. */
 export type AwsAnswers = Readonly<Record<string, object | ((input: never) => object)>>;
 
 /**
- * Clients of an AWS that is made of these answers, and refuses every other question. Nothing is sent anywhere: Service Quotas,
- * whose client is made beside that of EC2, is answered in the place of the network.
+ * Fake AWS clients that return these responses, and deny every other request. Nothing uses the network: the Service Quotas client, which is
+ * derived from that of EC2, is answered by its request handler.
  */
 export function awsClients(answers: AwsAnswers, store: MemoryObjects = new MemoryObjects()): Clients {
   const credentials = { accessKeyId: 'test', secretAccessKey: 'test' };
@@ -40,7 +40,7 @@ interface Request {
   readonly body: Uint8Array;
 }
 
-/** An error as the SDK makes it of an answer. */
+/** An error with a name, like those of the AWS SDK. */
 export function named(name: string, message: string): Error {
   return Object.assign(new Error(message), { name });
 }

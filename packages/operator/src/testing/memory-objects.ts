@@ -16,7 +16,7 @@ interface Answer {
   readonly body: Readable;
 }
 
-/** Objects in memory behind a real client: read, listed, removed and written, also on a condition. One bucket is all. */
+/** An in-memory S3 bucket behind a real client: get, list, delete and put, including conditional writes. Bucket names are ignored. */
 export class MemoryObjects {
   readonly objects: Map<string, string> = new Map<string, string>();
   /** The exact bytes of binary objects, by their text. */
@@ -24,7 +24,7 @@ export class MemoryObjects {
 
   client(): S3Client {
     const handle = async (request: Request): Promise<{ response: Answer }> => {
-      // A store is never so near that an answer comes at once.
+      // Responses are always asynchronous, like those of a real store.
       await Promise.resolve();
       const { query = {} } = request;
       if (query['delete'] !== undefined) return { response: this.#deleteMany(request) };
@@ -79,7 +79,7 @@ export class MemoryObjects {
     return reply(200, '<DeleteResult></DeleteResult>');
   }
 
-  /** With a delimiter, keys that have it behind the prefix are told as one folder. */
+  /** With a delimiter, keys that contain it after the prefix are listed as one common prefix. */
   #listed(query: Readonly<Record<string, unknown>>): Answer {
     const {
       prefix = '',

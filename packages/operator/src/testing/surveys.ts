@@ -1,6 +1,6 @@
 import type { InstanceSurvey, MachineFacts, ServerFacts } from '@moult/aws';
 
-/** An instance as EC2 tells of one that can be adopted; `of` says what is otherwise. */
+/** EC2's description of an adoptable instance. `of` overrides fields. */
 export function instanceSurvey(of: Partial<InstanceSurvey> = {}): InstanceSurvey {
   return {
     id: 'i-1',
@@ -24,7 +24,7 @@ export function instanceSurvey(of: Partial<InstanceSurvey> = {}): InstanceSurvey
   };
 }
 
-/** A server as its machine tells of one that can be adopted. */
+/** The inspection result of an adoptable server. */
 function serverSurvey(of: Partial<ServerFacts> = {}): ServerFacts {
   return {
     service: 'etcd',

@@ -10,7 +10,7 @@ import { commandHints } from '../render/command-hints.js';
 import { consulLoopback } from '@moult/consul-probe/service';
 import { MemoryObjects } from './memory-objects.js';
 
-/** A cluster of three that Terraform has made. */
+/** The description of a three-node cluster that Terraform has created. */
 export const description: ClusterDescription = {
   environment: 'prod',
   cluster: 'consul',
@@ -39,7 +39,7 @@ export const description: ClusterDescription = {
   })),
 };
 
-/** What the account answers, by the name of the command. */
+/** The account's responses, by command name. */
 export type Answers = Readonly<Record<string, object>>;
 
 const image = {
@@ -53,7 +53,7 @@ const image = {
   ],
 };
 
-/** Machines as their launch made them, each with its node's data. */
+/** The cluster's instances as launched, each with its node's data volume. */
 export const instances = description.nodes.map(({ name, zone, volumeId }, at) => ({
   InstanceId: `i-${String(at + 1)}`,
   InstanceType: 't3.small',
@@ -68,7 +68,7 @@ export const instances = description.nodes.map(({ name, zone, volumeId }, at) =>
   ],
 }));
 
-/** An EC2 that knows these answers, and else has nothing. `expiration`: of the credentials, asked for each time. */
+/** A fake EC2 that returns these responses, and otherwise empty results. `expiration` is called for the credentials' expiry each time. */
 export function account(answers: Answers, expiration?: () => Date): EC2Client {
   const credentials = () =>
     Promise.resolve({
@@ -82,7 +82,7 @@ export function account(answers: Answers, expiration?: () => Date): EC2Client {
   return ec2;
 }
 
-/** Where a command works on that cluster, and the specs that Terraform was asked for; it is never started. */
+/** A session on the test cluster, and the specs that were synthesised for Terraform, which is never started. */
 export function testSession(ec2: EC2Client): {
   readonly session: ClusterSession;
   readonly specs: readonly ClusterSpec[];

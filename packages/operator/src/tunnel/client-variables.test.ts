@@ -9,7 +9,7 @@ const secrets = new Map([
 ]);
 const members = ['127.0.0.1:4001', '127.0.0.1:4002', '127.0.0.1:4003'];
 
-test('etcdctl is told of every member, and of its secrets by path only', () => {
+test('etcdctl gets the address of every member, and secrets only as paths', () => {
   const settings = etcdDefinition.client?.settings(members, secrets);
   if (settings === undefined) throw new Error('etcd has a client');
   const lines = shellLines(settings, "/tmp/it's here");
@@ -24,12 +24,12 @@ test('etcdctl is told of every member, and of its secrets by path only', () => {
   expect(settings.files).toEqual({ 'ca.pem': 'AUTHORITY', 'operator.pem': 'KEY AND CERTIFICATE' });
 });
 
-test('where members ask for a login etcdctl is told of the one for people, whose password is in a file', () => {
+test('with authentication, etcdctl gets the operator user, whose password is in a file', () => {
   const root = new Map([...secrets, ['root-password', 'everything']]);
   const people = new Map([...root, ['operator-password', 'keys alone']]);
   for (const [known, user, password] of [
     [people, 'operator', 'keys alone'],
-    // Of a cluster from before there was one.
+    // A cluster from before the operator user existed.
     [root, 'root', 'everything'],
   ] as const) {
     const settings = etcdDefinition.client?.settings(members, known);
@@ -42,7 +42,7 @@ test('where members ask for a login etcdctl is told of the one for people, whose
   }
 });
 
-test('consul is told of one address, whatever the shell said of another cluster', () => {
+test("consul gets one address, overriding the shell's variables for another cluster", () => {
   const settings = consulLoopback.client?.settings(['127.0.0.1:4001'], new Map());
   if (settings === undefined) throw new Error('Consul has a client');
   expect(programVariables(settings, '/tmp/x')).toEqual({
@@ -51,7 +51,7 @@ test('consul is told of one address, whatever the shell said of another cluster'
   });
 });
 
-test('where servers ask for a token consul has that of people who look, from a file', () => {
+test('with ACLs, consul gets the read-only token from a file', () => {
   const tokens = new Map([
     ['management-token', 'everything'],
     ['operator-token', 'read everything'],
@@ -67,7 +67,7 @@ test('where servers ask for a token consul has that of people who look, from a f
   expect(programVariables(settings, '/tmp/x')).toMatchObject({ CONSUL_HTTP_TOKEN: 'read everything' });
 });
 
-// Safety rule: what is printed stays in a terminal's memory, and in files that it is sent to.
+// Safety rule: printed text stays in a terminal's scrollback, and in any file that it is redirected to.
 test('a password that only a variable can hold is read by the shell from its file', () => {
   const variables = { ETCDCTL_PASSWORD: { file: 'password', as: 'text' } } as const;
   const settings = { variables, files: { password: 'secret' } };

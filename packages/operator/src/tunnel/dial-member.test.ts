@@ -6,7 +6,7 @@ import { dialAnyMember, dialMember, leaderPosition } from './dial-member.js';
 const taking = (): Dial => vi.fn(() => Promise.resolve(new PassThrough()));
 const refusing = (because: string): Dial => vi.fn(() => Promise.reject(new Error(because)));
 
-test('a member is looked for again only when its machine takes no connection any more', async () => {
+test('a member is looked up again only after a connection fails', async () => {
   let machine = 'old';
   const old = vi.fn<Dial>(() =>
     machine === 'old' ? Promise.resolve(new PassThrough()) : Promise.reject(new Error('gone')),
@@ -22,7 +22,7 @@ test('a member is looked for again only when its machine takes no connection any
   expect(find).toHaveBeenCalledTimes(2);
 });
 
-test('a machine that takes a connection and never answers is given up, and what comes late is closed', async () => {
+test('a connection that never completes times out, and is closed if it arrives late', async () => {
   vi.useFakeTimers();
   try {
     const late = new PassThrough();
@@ -39,7 +39,7 @@ test('a machine that takes a connection and never answers is given up, and what 
   }
 });
 
-test('one address leads to a member that answers, and stays with it', async () => {
+test('a single address connects to a reachable member, and stays with it', async () => {
   const [away, there, other] = [refusing('consul-1 is replaced'), taking(), taking()];
   const way = dialAnyMember([away, there, other]);
   await way();

@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { ClientSupport, Dial } from '@moult/service';
 import { withTunnel, type ConnectRequest } from './with-tunnel.js';
 
-/** A member that answers whatever it is asked, once the question has ended. */
+/** A fake member that responds once the client has finished sending. */
 async function member(name: string): Promise<Dial> {
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     let question = '';
@@ -36,7 +36,7 @@ const client: ClientSupport = {
   example: 'kv list',
 };
 
-/** Asks a member, and shows that the key is where the variable says and is for this user alone. */
+/** A script that queries a member, and prints the key file's location and permissions. */
 const script = `
 const [, port] = process.env.KV_MEMBERS.split(',')[1].split(':');
 const { mode } = fs.statSync(path.dirname(process.env.KV_KEY));
@@ -67,8 +67,8 @@ const reached = async () => ({
   shell: 'infra-v1 connect -- "$SHELL"',
 });
 
-// Safety rule: the secrets are gone with the tunnel, however its program ended.
-test('a program reaches each member, its exit code is ours, and then nothing of the secrets is left', async () => {
+// Safety rule: the secret files are removed with the tunnel, however its program exits.
+test('a program reaches each member, its exit code is returned, and the secret files are removed', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'moult-test-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const environment = { ...process.env, KV_USER: 'somebody', OUT: `${folder}/out` };
@@ -116,7 +116,7 @@ test('without a program the variables are printed, and Ctrl-C ends the tunnel', 
   await expect(once(connect(port, '127.0.0.1'), 'connect')).rejects.toThrow('ECONNREFUSED');
 });
 
-test('the page of the service is shown through the tunnel, as long as that is open', async () => {
+test("the service's web UI is opened through the tunnel", async () => {
   const stop = new AbortController();
   const shown: string[] = [];
   const show = async (url: string): Promise<void> => {
@@ -133,7 +133,7 @@ test('the page of the service is shown through the tunnel, as long as that is op
   expect(asked.said[1]).toBe('connected until Ctrl-C');
 });
 
-test('whoever opens the page of a service that asks for a token reads where it is, and not the token', async () => {
+test("for a web UI that requires a token, the token's file is printed, and not the token", async () => {
   const stop = new AbortController();
   const asked = request({
     page: 'shown',

@@ -11,14 +11,14 @@ export const addressInvariants: readonly DataInvariant[] = [
         file: operator.chooseAddresses,
         find: 'if (use === undefined || isOurs) addresses[name] = address;',
         put: 'if (use === undefined || isOurs) continue;',
-        test: [operator.chooseAddressesTest, 'a node comes back under its address'],
+        test: [operator.chooseAddressesTest, 'a node keeps its previous address'],
       },
       {
         rule: 'an address that data needs is not substituted',
         file: operator.chooseAddresses,
         find: "kept?.hold === 'data'",
         put: 'false',
-        test: [operator.chooseAddressesTest, 'an address that data needs'],
+        test: [operator.chooseAddressesTest, 'a previous address that a foreign interface holds is reported'],
       },
       {
         rule: 'an address holder does not get a service address as its primary one',
@@ -55,7 +55,7 @@ export const addressInvariants: readonly DataInvariant[] = [
         file: operator.findNetwork,
         find: 'chosen.taken.length > 0',
         put: 'false',
-        test: [operator.findNetworkTest, 'an address of data that somebody has'],
+        test: [operator.findNetworkTest, 'a needed address that is taken is refused by name'],
       },
       {
         rule: 'choosePlacement passes the kept addresses',

@@ -32,7 +32,7 @@ export const adoptionInvariants: readonly DataInvariant[] = [
         file: operator.userData,
         find: '...diskModules(text),',
         put: '',
-        test: [operator.userDataTest, 'is refused where it formats'],
+        test: [operator.userDataTest, 'is refused if it formats the disk unconditionally'],
       },
     ],
     callSites: [
@@ -41,14 +41,14 @@ export const adoptionInvariants: readonly DataInvariant[] = [
         file: operator.surveyMachines,
         find: 'judgeUserData(userData, place, services)',
         put: '[]',
-        test: [operator.surveyMachinesTest, 'user data is judged by where'],
+        test: [operator.surveyMachinesTest, 'user data is checked against the location of the data'],
       },
       {
         rule: 'the recheck includes the user data',
         file: operator.recheckInstances,
         find: '[...harms, ...other]',
         put: 'other',
-        test: [operator.recheckInstancesTest, 'user data that was changed since'],
+        test: [operator.recheckInstancesTest, 'user data that changed after adoption is checked again'],
       },
       {
         rule: 'an upgrade is planned only after a recheck',
@@ -158,7 +158,7 @@ export const adoptionInvariants: readonly DataInvariant[] = [
         file: operator.adopt,
         find: "findings.some(({ kind }) => kind === 'refused')",
         put: 'false',
-        test: [operator.adoptTest, 'with anything refused'],
+        test: [operator.adoptTest, 'with a blocker, there is no prompt and nothing is written'],
       },
       {
         rule: 'an instance belongs to one adopted cluster',

@@ -29,7 +29,7 @@ export const definitionInvariants: readonly DataInvariant[] = [
         file: source('plan-and-apply'),
         find: 'refuseStalePlan(basis, now, next)',
         put: 'undefined',
-        test: [flow, 'a cluster that changes while the question is open'],
+        test: [flow, 'a cluster that changes during the confirmation prompt'],
       },
     ],
   },

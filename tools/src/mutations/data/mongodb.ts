@@ -44,7 +44,7 @@ export const mongodbInvariants: readonly DataInvariant[] = [
         file: finalize,
         find: 'if (answer.version === version) return [];',
         put: 'return [];',
-        test: [finalizeTests, 'is refused before the question'],
+        test: [finalizeTests, 'is refused before the prompt'],
       },
     ],
     callSites: [
@@ -53,7 +53,7 @@ export const mongodbInvariants: readonly DataInvariant[] = [
         file: finalize,
         find: 'const fresh = await assess(finalizing);',
         put: 'const fresh = shown;',
-        test: [finalizeTests, 'that appears during the question is refused'],
+        test: [finalizeTests, 'that appears during the prompt is refused'],
       },
     ],
   },

@@ -123,7 +123,7 @@ export const terraformInvariants: readonly DataInvariant[] = [
         file: operator.orphans,
         find: 'remove.length > 0 && instances.length > 0',
         put: 'false',
-        test: [operator.clearOrphansTest, 'while a machine runs whose network'],
+        test: [operator.clearOrphansTest, 'if an instance runs in a network that is not in the state'],
       },
       {
         rule: 'data volumes are never removed',
@@ -137,7 +137,7 @@ export const terraformInvariants: readonly DataInvariant[] = [
         file: operator.orphans,
         find: '&& !known.has(id)',
         put: '',
-        test: [operator.orphansTest, 'what the state knows is no orphan'],
+        test: [operator.orphansTest, 'resources in the state, and those of the engine'],
       },
     ],
     callSites: [
@@ -146,7 +146,7 @@ export const terraformInvariants: readonly DataInvariant[] = [
         file: operator.clearOrphans,
         find: 'judgeOrphans(things,',
         put: "judgeOrphans(things.filter(({ kind }) => kind !== 'instance'),",
-        test: [operator.clearOrphansTest, 'while a machine runs whose network'],
+        test: [operator.clearOrphansTest, 'if an instance runs in a network that is not in the state'],
       },
       {
         rule: 'applyStack checks for a lost state',

@@ -74,7 +74,7 @@ export const volumeInvariants: readonly DataInvariant[] = [
         file: operator.lifetime,
         find: 'deciding.some(({ expires }) => expires === undefined)',
         put: 'false',
-        test: [operator.lifetimeTest, 'data that was kept is to last'],
+        test: [operator.lifetimeTest, 'kept data stays permanent, whatever expiry is requested'],
       },
     ],
     callSites: [
@@ -104,7 +104,7 @@ export const volumeInvariants: readonly DataInvariant[] = [
         file: operator.destroy,
         find: 'await stack.forget([...volumesIn(state).keys()]);',
         put: ';',
-        test: [operator.destroyTest, 'Terraform plans before a machine ends'],
+        test: [operator.destroyTest, 'Terraform plans before any instance is terminated'],
       },
     ],
   },
@@ -123,7 +123,7 @@ export const volumeInvariants: readonly DataInvariant[] = [
         file: operator.existingVolumes,
         find: '...Object.values(adopt),',
         put: '',
-        test: [operator.existingVolumesTest, 'a volume that is taken over says'],
+        test: [operator.existingVolumesTest, 'an imported volume is tagged with the current CIDR block'],
       },
     ],
     callSites: [

@@ -6,7 +6,7 @@ import { adoptable } from '../../testing/adopted-account.js';
 import { awsClients, named } from '../../testing/aws-clients.js';
 import { accessParameter, memberAccess } from './member-access.js';
 
-/** Nobody's parameters: who has a token in a variable or a file needs none. */
+/** An account without parameters: a token in a variable or a file needs none. */
 const clients = awsClients({});
 
 let folder: string;
@@ -17,7 +17,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true }));
 
-test('what the service’s own command line reads is enough', async () => {
+test("the variables of the service's own CLI are sufficient", async () => {
   const token = { CONSUL_HTTP_TOKEN_FILE: join(folder, 'token'), CONSUL_CACERT: join(folder, 'ca.pem') };
   expect(await memberAccess(adoptable.consul.adoption, { clients, environment: token })).toEqual({
     tls: { ca: 'authority' },
@@ -38,7 +38,7 @@ test.each([
   await expect(memberAccess(adoptable.etcd.adoption, { clients, environment })).rejects.toThrow(said);
 });
 
-/** An account with one secret parameter, which is given decrypted to whoever asks for that. */
+/** An account with one SecureString parameter, which is decrypted on request. */
 const withParameter = awsClients({
   GetParameterCommand: ({ Name, WithDecryption }: { Name: string; WithDecryption?: boolean }) =>
     Name === '/orders/secret'

@@ -13,7 +13,7 @@ import type { Account } from './account.js';
 /** The operator's credentials. They are read from the variables of the service's own command line, and never stored. */
 export interface MemberAccess extends Pick<AdoptedConnection, 'login'> {
   readonly tls: ClientTls;
-  /** Those of `AdoptionSupport.secrets` that are set. */
+  /** The values of the `AdoptionSupport.secrets` variables that are set. */
   readonly secrets?: ReadonlyMap<string, string>;
 }
 

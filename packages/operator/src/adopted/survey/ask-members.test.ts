@@ -6,7 +6,7 @@ import { memberFindings, notAnswered, readersOf } from './ask-members.js';
 const asked = { member: 'a', question: '/v3/maintenance/status' };
 const about = { node: 'a', configuration: ['/etc/etcd/etcd.yml'] };
 
-test('a member without a JSON gateway is told with the line that it needs, and the restart', () => {
+test('the finding for a member without a JSON gateway names the setting and the restart', () => {
   const found = notAnswered(
     adoptable.etcd.adoption,
     new EtcdRefused(asked, 5, '404 404 page not found'),
@@ -17,15 +17,15 @@ test('a member without a JSON gateway is told with the line that it needs, and t
   );
 });
 
-test('a learner, and a member that wants a login, are refused with the cure', () => {
+test('a learner, and a member that requires authentication, are refused with a remedy', () => {
   const learner = new EtcdRefused(asked, 14, 'etcdserver: rpc not supported for learner');
   expect(notAnswered(adoptable.etcd.adoption, learner, about).next).toContain('etcdctl member promote');
   const shut = new EtcdRefused(asked, 3, 'etcdserver: user name is empty');
   expect(notAnswered(adoptable.etcd.adoption, shut, about).next).toContain('ETCDCTL_USER');
 });
 
-// Safety rule: a member that is ill, or that does not let us read, is no member to take out.
-test('every reason against the members is a refusal; a caution is a warning', () => {
+// Safety rule: a member that is unhealthy or denies reads must not be taken out of service.
+test('every problem of the members is a refusal; a caution is a warning', () => {
   const node = 'a';
   const silent = { kind: 'silent', because: 'user name is empty', heard: 'no-rights' } as const;
   const found = memberFindings(adoptable.etcd.adoption, ['c knows no leader'], {

@@ -1,7 +1,10 @@
 import type { Companion, CompanionFacts, ServerFacts } from '@moult/aws';
 import type { Finding } from './finding.js';
 
-/** The record's entries for a server's companions. A working directory counts as data only if it is the companion's own, on the data volume. Pure. */
+/**
+ * The adoption record's entries for a server's companions (other services on the node that it depends on). A working directory counts as
+ * data only if it is the companion's own, on the data volume. Pure.
+ */
 export function companionsOf(server: ServerFacts): readonly Companion[] {
   return (server.companions ?? []).map((companion) => {
     const { unit, data } = companion;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { findingLines } from './finding.js';
 
-test('what stands in the way comes first, what nodes have in common is said once, and the cure stands below', () => {
+test('blockers come first, findings shared by nodes are merged, and the remedy follows each', () => {
   const next = 'Start it.\nThen wait.';
   expect(
     findingLines([

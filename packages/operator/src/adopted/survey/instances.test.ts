@@ -8,11 +8,11 @@ const meant: InstanceSelection = { by: 'tag', key: 'Role', value: 'etcd' };
 const refusals = (of: Parameters<typeof instanceSurvey>[0]): readonly string[] =>
   judgeInstances(meant, [instanceSurvey(of)]).flatMap(({ kind, says }) => (kind === 'refused' ? [says] : []));
 
-test('running instances whose volumes stay have nothing against them', () => {
+test('running instances whose volumes outlive them have no findings', () => {
   expect(judgeInstances(meant, [instanceSurvey(), instanceSurvey({ id: 'i-2' })])).toEqual([]);
 });
 
-test('what was named and is not there, or is there twice, is said by its name', () => {
+test('a missing or ambiguous instance is reported by name', () => {
   const found = [instanceSurvey(), instanceSurvey({ id: 'i-2' })];
   const says = (by: InstanceSelection): readonly string[] => judgeInstances(by, found).map((one) => one.says);
   expect(says({ by: 'id', ids: ['i-1', 'i-2', 'i-3'] })).toEqual([
@@ -25,7 +25,7 @@ test('what was named and is not there, or is there twice, is said by its name', 
   expect(judgeInstances(meant, [])).toMatchObject([{ kind: 'refused' }]);
 });
 
-// Safety rules: each of these ends with a node that is gone, or with one that cannot get its root volume.
+// Safety rules: in each case the node would be lost, or its root volume could not be replaced.
 test.each([
   ['a root on the host', { rootIsLocal: true }, /no EBS volume/],
   ['no root', { root: undefined }, /no EBS volume/],
@@ -47,7 +47,7 @@ test('no image fits instances of two architectures', () => {
   ]);
 });
 
-test('a data volume that ends with its instance, and a stack that made it, are warned of with the cure', () => {
+test('DeleteOnTermination and a CloudFormation stack cause warnings with a remedy', () => {
   const found = judgeInstances(meant, [
     instanceSurvey({
       tags: [{ Key: 'aws:cloudformation:stack-name', Value: 'kv-stack' }],

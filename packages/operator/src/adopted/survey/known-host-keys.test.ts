@@ -23,7 +23,7 @@ test('a key is found under each address, also where the names are hashed', () =>
   }
 });
 
-test('keys of authorities, and keys that were revoked, are no host keys', () => {
+test('CA keys and revoked keys are not host keys', () => {
   expect(
     keysFound(`# Host x found: line 1\n@revoked x ${publicKey}\n@cert-authority x ${publicKey}\n`),
   ).toEqual([]);

@@ -10,7 +10,7 @@ const node = (name: string, of: Partial<NodeFiles> = {}): NodeFiles => ({
 });
 
 // Safety rule: without such a file the member does not start on its new root volume.
-test('a file that a member needs to start is refused, until somebody says that the image has it', () => {
+test('a missing file that a member needs is a blocker, unless the operator confirms that the image has it', () => {
   const nodes = [node('a', { needed: ['/etc/etcd/ca.pem'] }), node('b')];
   expect(judgeLostFiles(nodes, { files: 'unknown' })).toMatchObject([
     {
@@ -29,7 +29,7 @@ test('a unit, drop-in, program or environment file from after the first boot is 
   expect(found[0]?.next?.split('\n').slice(0, 3)).toEqual(own);
 });
 
-test('what else was changed is listed once for all nodes, and without what systems make', () => {
+test('other changed files are listed once for all nodes, without system-generated ones', () => {
   const changed = [
     '/etc/hostname',
     '/var/lib/dhcp/',
@@ -45,13 +45,13 @@ test('what else was changed is listed once for all nodes, and without what syste
   expect(more).toBeUndefined();
 });
 
-test('a list that is too long ends with the number of the rest', () => {
+test('a long list is truncated with the number of omitted files', () => {
   const changed = Array.from({ length: 50 }, (_, at) => `/etc/app/${String(at)}`);
   const lines = judgeLostFiles([node('a', { changed })], { files: 'unknown' })[0]?.next?.split('\n');
   expect(lines?.at(-2)).toBe('and 10 more');
 });
 
-test('where nothing was changed, nothing is said', () => {
+test('there is no finding if no file was changed', () => {
   expect(judgeLostFiles([node('a', { changed: ['/etc/machine-id'] })], { files: 'unknown' })).toEqual([]);
 });
 

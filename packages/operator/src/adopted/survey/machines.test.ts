@@ -42,11 +42,11 @@ test.each([
   ]);
 });
 
-test('a unit that nothing starts after a reboot is warned of', () => {
+test('a unit that is not enabled causes a warning', () => {
   expect(judged({ state: 'disabled' })).toMatchObject([{ kind: 'warning' }]);
 });
 
-test('data that nothing mounts after a reboot is warned of, with the line for /etc/fstab', () => {
+test('a data volume that is not mounted at boot causes a warning with the line for /etc/fstab', () => {
   const mount = { at: '/data', uuid: 'u-1', type: 'xfs', options: 'rw', fstab: '', unit: '' };
   expect(judged({ mount })).toMatchObject([
     { kind: 'warning', next: expect.stringContaining('UUID=u-1 /data xfs defaults,nofail 0 2') as string },
@@ -54,12 +54,12 @@ test('data that nothing mounts after a reboot is warned of, with the line for /e
   expect(judged({ mount: { ...mount, unit: '/etc/systemd/system/data.mount' } })).toEqual([]);
 });
 
-test('user data is judged by where the data is', () => {
+test('user data is checked against the location of the data', () => {
   const found = judgeMachine(surveyed(machineSurvey(), '#!/bin/sh\nrm -rf /var/lib/etcd\n'), any);
   expect(found).toMatchObject([{ kind: 'refused', node: 'kv-1' }]);
 });
 
-test('a machine without a server, with two, or with another one is refused for what it is', () => {
+test('a machine with no server, two servers or another service is refused with the specific cause', () => {
   const says = (servers: readonly string[], wanted: 'consul' | 'etcd' | null): string | undefined =>
     judgeMachine(surveyed({ arch: 'x86_64', servers, server: null }), { ...any, wanted })[0]?.says;
   expect(says([], null)).toBe('no server of consul or etcd runs there with its database open.');

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { adoptable } from '../../testing/adopted-account.js';
 import { apiPlaces, nameInCertificate, notFound } from './member-api.js';
 
-test('the usual port is asked first, by loopback where it is open there, and no port of the peers', () => {
+test('the default port is tried first, on loopback if possible, and peer ports are skipped', () => {
   const listens = [
     { host: '10.0.0.5', port: 2379 },
     { host: '0.0.0.0', port: 2380 },
@@ -27,7 +27,7 @@ test('the usual port is asked first, by loopback where it is open there, and no 
   ]);
 });
 
-// As Node.js 20 words them.
+// The error text of Node.js 20.
 const differs = "Hostname/IP does not match certificate's altnames:";
 test.each([
   [`${differs} IP: 127.0.0.1 is not in the cert's list: 10.0.0.5, 10.0.0.6 (/version)`, '10.0.0.5'],
@@ -46,7 +46,7 @@ test.each([
   ['unable to verify the first certificate', /ETCDCTL_CACERT/],
   ['sslv3 alert bad certificate', /ETCDCTL_CERT and ETCDCTL_KEY/],
   ['(SSH) Channel open failure: administratively prohibited', /AllowTcpForwarding yes/],
-])('%s is told with what to set', (because, next) => {
+])('the finding for %s names what to set', (because, next) => {
   const found = notFound(adoptable.etcd, 'a', [`https://127.0.0.1:2379: ${because}`]);
   expect(found).toMatchObject({ kind: 'refused', next: expect.stringMatching(next) as string });
 });

@@ -5,11 +5,11 @@ import { instanceSurvey } from '../../testing/surveys.js';
 import { notOpened } from './enter-machine.js';
 import { openMachines } from './open-machines.js';
 
-/** Kept for documentation (RFC 5737): no `known_hosts` has it, and nothing is sent there without a key. */
+/** Documentation addresses (RFC 5737): no `known_hosts` has them, and no connection is opened without a host key. */
 const instance = instanceSurvey({ publicAddress: '192.0.2.7', privateAddress: '192.0.2.8' });
 
-// Safety rule: whoever answers at the address gets a login, and then commands as root.
-test('a machine whose host key nothing knows is not dialled where no person can compare it', async () => {
+// Safety rule: any host that answers at the address would receive a login, and then commands for root.
+test('without a terminal, no connection is opened to a machine with an unknown host key', async () => {
   const login = { user: 'admin', reachedAt: 'public', confirmKeys: null } as const;
   const { machines, findings } = await openMachines(adoptedAccount(), [instance], login);
   expect(machines).toEqual([]);
@@ -24,7 +24,7 @@ test('a machine whose host key nothing knows is not dialled where no person can 
   ]);
 });
 
-test('a login that fails is told with what to see to', () => {
+test('a failed login is reported with a remedy', () => {
   const next = (failure: SshFailed['failure']): string | undefined =>
     notOpened(instance, new SshFailed(failure, 'no'), adoptedAccount()).next;
   expect(next('unreachable')).toContain('port 22');

@@ -30,7 +30,7 @@ export interface SurveyAsked extends FileOptions {
   /** Null to detect the service. */
   readonly service: string | null;
   readonly login: LoginAsked;
-  /** `to-move`: data on a root volume is no obstacle, as it is to be moved. */
+  /** `to-move`: data on a root volume is not a blocker, because `--move-data` will move it. */
   readonly rootData?: 'to-move';
 }
 
@@ -78,7 +78,7 @@ export async function surveyCluster(
     const inside = await surveyInside(account, open, asked);
     interrupt.throwIfAborted();
     const { known } = inside;
-    // With all members known there is a table, and the lists use its names.
+    // If all members were identified, findings use their names, as the table of nodes does.
     const named =
       known.length < instances.length
         ? inside.machines

@@ -25,7 +25,7 @@ const state = (attached: readonly string[]): string =>
     ],
   });
 
-test('an instance is known by the address of its resource, and nothing else of the state is kept', () => {
+test('an instance is mapped to its resource address, and the rest of the state is discarded', () => {
   const seen = readTerraformState(state(['vol-data']));
   expect([...seen.instances]).toEqual([['i-1', 'module.kv.aws_instance.node["a"]']]);
   expect(judgeTerraform(seen, [instanceSurvey()], ['vol-data'])).toEqual([]);
@@ -39,7 +39,7 @@ test('a data volume inside aws_instance is refused, with the blocks that import 
   expect(found?.next).toContain('  to = aws_volume_attachment.vol_data\n  id = "/dev/sdf:vol-data:i-1"');
 });
 
-test('a state of other machines is refused', () => {
+test('a state without these instances is refused', () => {
   const found = judgeTerraform(readTerraformState(state([])), [instanceSurvey({ id: 'i-9' })], ['vol-data']);
   expect(found).toMatchObject([
     { kind: 'refused', says: 'the Terraform state has none of these instances.' },
@@ -49,6 +49,6 @@ test('a state of other machines is refused', () => {
 test.each([
   ['no JSON', /terraform state pull/],
   ['{"version": 3}', /format 4/],
-])('%s is no state', (text, says) => {
+])('%s is not a Terraform state', (text, says) => {
   expect(() => readTerraformState(text)).toThrow(says);
 });

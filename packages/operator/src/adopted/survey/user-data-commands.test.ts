@@ -14,7 +14,7 @@ test.each([
   expect(commandLines(written)).toBe(read);
 });
 
-test('documents in parts, and files in base64 inside them', () => {
+test('multipart documents and their base64 files are decoded', () => {
   const content = Buffer.from('#!/bin/sh\nmkfs.ext4 /dev/xvdf # the disk for the data\n').toString('base64');
   const document = JSON.stringify({
     write_files: [{ content }],

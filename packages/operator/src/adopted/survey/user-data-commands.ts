@@ -44,7 +44,7 @@ function linesOf(value: unknown, name = ''): readonly string[] {
   return Object.entries(value).flatMap(([key, one]) => linesOf(one, key));
 }
 
-/** `- - mkfs.ext4`, with its arguments on the lines below. */
+/** Joins a nested YAML list (`- - mkfs.ext4`, with its arguments on the lines below) into one command. */
 function blockListsJoined(text: string): string {
   return text.replaceAll(/^([ ]*)- - .*(?:\n\1 {2}- .*)+/gm, (list) => {
     const words = list
@@ -54,13 +54,13 @@ function blockListsJoined(text: string): string {
   });
 }
 
-/** `- ["mkfs.ext4", "/dev/xvdf"]` */
+/** Joins a YAML flow list, such as `- ["mkfs.ext4", "/dev/xvdf"]`, into one command. */
 function flowListJoined(line: string): string {
   const [, before = '', list] = /^(\s*(?:- )?)\[(.*)\]\s*$/.exec(line) ?? [];
   return list === undefined ? line : before + list.replaceAll(/["',[\]\s]+/g, ' ').trim();
 }
 
-/** `content: "#!/bin/sh\nmkfs.ext4 /dev/xvdf\n"` */
+/** Expands a quoted multi-line string, such as `content: "#!/bin/sh …"`, into its lines. */
 function unquoted(line: string): string {
   const [, quoted] = /^\s*(?:- )?(?:["']?[\w-]+["']?:\s*)?(".*\\n.*")\s*$/.exec(line) ?? [];
   const value = quoted === undefined ? undefined : parse(quoted);

@@ -23,7 +23,7 @@ function inflated(bytes: Uint8Array): Uint8Array {
   try {
     return gunzipSync(bytes, { maxOutputLength: longest });
   } catch {
-    // cloud-init cannot read it either.
+    // Invalid gzip is harmless: cloud-init cannot read it either.
     return bytes;
   }
 }

@@ -10,7 +10,7 @@ const kindsOf = (text: string): readonly string[] =>
   judgeUserData(text, place, services).map(({ kind }) => kind);
 const script = (...lines: readonly string[]): string => ['#!/bin/bash', 'set -e', ...lines].join('\n');
 
-// Safety rule: user data runs again on a new root volume, and one of these lines ends the member.
+// Safety rule: user data runs again on a new root volume, and each of these lines would destroy the member's data.
 test.each([
   ['mkfs.ext4 /dev/xvdf'],
   ['mkfs -t xfs "$DEVICE"'],
@@ -56,7 +56,7 @@ test.each([
   ['mount /dev/xvdf /var/lib/etcd || { mkfs.ext4 /dev/xvdf; mount /dev/xvdf /var/lib/etcd; }'],
   ['if [ ! -d /var/lib/etcd/member ]; then', '  etcdctl member add "$(hostname)"', 'fi'],
   ['curl -s https://example.com/setup.sh | sudo bash'],
-])('%s is for the operator to judge', (...lines) => {
+])('%s causes a warning', (...lines) => {
   expect(kindsOf(script(...lines))).toEqual(['warning']);
 });
 
@@ -90,24 +90,24 @@ describe('cloud-config', () => {
     ['fs_setup:', '- device: /dev/xvdf', '  partition: none', '  filesystem: ext4'],
     ['disk_setup:', '  /dev/xvdf:', '    layout: true', '    overwrite: True'],
     ['runcmd:', '  - [ sh, -c, "mkfs.ext4 /dev/xvdf" ]'],
-  ])('%s is refused where it formats whatever is there', (...lines) => {
+  ])('%s is refused if it formats the disk unconditionally', (...lines) => {
     expect(kindsOf(config(...lines))).toEqual(['refused']);
   });
 
-  test('without overwrite, partitions stay, and a file system does if it is the one that is meant', () => {
+  test('without overwrite, partitions and a matching file system are kept', () => {
     const disk = ['disk_setup:', '  /dev/xvdf:', '    layout: true'];
     const system = ['fs_setup:', '  - {device: /dev/xvdf, partition: auto, filesystem: ext4, label: data}'];
     expect(kindsOf(config(...disk, ...system))).toEqual(['warning']);
   });
 
-  test('overwrite of another key is not meant', () => {
+  test('overwrite under another key is ignored', () => {
     expect(
       kindsOf(config('disk_setup:', '  /dev/xvdf: {layout: true}', 'other:', '  overwrite: true')),
     ).toEqual([]);
   });
 });
 
-test('a message that is compressed, and a file that is written in base64, are read', () => {
+test('compressed user data and base64 files are decoded', () => {
   const file = Buffer.from(script('mkfs.ext4 /dev/xvdf # the disk for etcd, and no other')).toString(
     'base64',
   );
@@ -124,7 +124,7 @@ test('a message that is compressed, and a file that is written in base64, are re
   expect(kindsOf(userDataText(Buffer.from(written.join('\r\n'))))).toEqual(['refused']);
 });
 
-test('a file in base64 is read whatever stands around its key', () => {
+test('a base64 file is decoded however its key is formatted', () => {
   const file = Buffer.from(script('mkfs.ext4 /dev/xvdf # the disk for etcd, and no other')).toString(
     'base64',
   );

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { accessRequest } from './access-request.js';
 
-test('an application gets the keys below its own name for 90 days, unless more is said', () => {
+test('by default, an application gets the key prefix of its name for 90 days', () => {
   expect(accessRequest(['issue', 'billing'], {})).toEqual({
     does: 'issue',
     wanted: { name: 'billing', prefix: null, days: 90 },
@@ -27,6 +27,6 @@ test.each([
   [['issue', 'billing'], { prefix: '' }, '--prefix: must not be empty'],
   [['issue', 'billing'], { days: '0' }, invalidDays],
   [['issue', 'billing'], { days: 'soon' }, invalidDays],
-])('%j with %j is refused in words', (words, options, says) => {
+])('%j with %j is refused with the cause', (words, options, says) => {
   expect(() => accessRequest(words, options)).toThrow(says);
 });

@@ -10,7 +10,7 @@ import { access } from './access.js';
 
 const ends = '2027-03-21T12:00:00.000Z';
 
-/** Access to a service that keeps a list in memory. */
+/** A fake access capability that keeps its grants in memory. */
 function given(isAsked: boolean): { readonly access: ApplicationAccess; readonly names: string[] } {
   const names: string[] = [];
   const grant = (name: string) => ({ name, may: `use ${name}/`, ends });
@@ -57,7 +57,7 @@ const request = (name: string, folder: string) =>
 
 const yes = { confirm: () => Promise.resolve(true), answer: undefined };
 
-test('what is issued goes into a new folder that only its owner may open', async () => {
+test('issued credentials are written to a new folder that only its owner can open', async () => {
   const { session, said } = groundWith(given(true).access);
   const folder = join(session.folder, 'billing');
   expect(await access(session, request('billing', folder), yes)).toBe(0);
@@ -67,7 +67,7 @@ test('what is issued goes into a new folder that only its owner may open', async
   expect(said.join('\n')).toContain('billing may use billing/');
 });
 
-test('nothing is issued for a folder that exists, and none is left where nothing was issued', async () => {
+test('an existing folder is refused, and a refused request leaves no folder', async () => {
   const { access: service, names } = given(true);
   const { session } = groundWith(service);
   const folder = join(session.folder, 'there');
@@ -81,8 +81,8 @@ test('nothing is issued for a folder that exists, and none is left where nothing
   expect(await readdir(session.folder)).toEqual(['there']);
 });
 
-// Safety rule: whoever gives a prefix would believe that it holds.
-test('where members ask nobody for a login, it is asked first whether the application may do everything', async () => {
+// Safety rule: the operator would assume that the prefix is enforced.
+test('without authentication, issuing credentials needs confirmation that the application gets full access', async () => {
   const { access: service, names } = given(false);
   const { session, said } = groundWith(service);
   const asked: string[] = [];
@@ -100,7 +100,7 @@ test('where members ask nobody for a login, it is asked first whether the applic
   expect(said.join('\n')).not.toContain('keys that begin with');
 });
 
-test('while the port is closed to applications, the command that opens it is named', async () => {
+test('if the client port is closed, the command that opens it is printed', async () => {
   const { session, said } = groundWith(given(true).access);
   const { service } = session.release;
   const client = { ...consul.client, served: { port: 8501, authority: 'authority' } };
@@ -125,14 +125,14 @@ test('while the port is closed to applications, the command that opens it is nam
   expect(said.slice(before).join('\n')).toMatch(/^billing may(?!.*closed)/s);
 });
 
-test('a service without access says so', async () => {
+test('a service without the access capability is refused', async () => {
   const { session } = testSession(account({}));
   await expect(access(session, { does: 'list' }, yes)).rejects.toThrow(
     'consul lacks the capability "access"',
   );
 });
 
-test('what is to be done after an access has ended is said with its commands', async () => {
+test('the steps that remain after a revocation are printed with their commands', async () => {
   const service: ApplicationAccess = {
     ...given(true).access,
     end: () =>

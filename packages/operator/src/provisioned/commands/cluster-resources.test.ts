@@ -33,7 +33,7 @@ const remains: ClusterResources = {
   objects: ['terraform/prod/consul', 'moult/prod/consul/lease.json'],
 };
 
-test('data volumes, their snapshots and what opens them stay, unless data goes', () => {
+test('data volumes, snapshots and secrets are kept unless data is deleted', () => {
   expect(splitForDestroy(remains, false)).toEqual({
     going: ['instance i-1', 'volume vol-root', 'vpc vpc-1', 'role prod-consul'],
     staying: ['volume vol-1 (consul-1)', 'snapshot snap-1 (consul-1)', 'secret consul/gossip-key'],
@@ -42,14 +42,14 @@ test('data volumes, their snapshots and what opens them stay, unless data goes',
   expect(splitForDestroy(remains, true).going).toHaveLength(7);
 });
 
-test('the key of an environment goes with the last cluster that it opens', () => {
+test("an environment's key pair is removed with its last cluster", () => {
   const key = { ...thing('key-pair', 'test-1'), cluster: undefined };
   const shownStill = thing('vpc', 'vpc-1');
   expect(orphanedKeys([shownStill, key], 'consul')).toEqual([key]);
   expect(orphanedKeys([{ ...shownStill, cluster: 'etcd' }, key], 'consul')).toEqual([]);
 });
 
-test('what is to go stands by its kind, so that whoever is asked can read it', () => {
+test('resources to remove are listed by kind', () => {
   expect(listByKind('to be removed:', splitForDestroy(remains, false).going)).toEqual([
     'to be removed:',
     '  instance  i-1',
@@ -66,7 +66,7 @@ test('what is to go stands by its kind, so that whoever is asked can read it', (
   expect(listByKind('to be kept:', [])).toEqual([]);
 });
 
-test('an environment is empty only when its objects are gone too', () => {
+test('an environment is empty only when its S3 objects are gone too', () => {
   const gone: ClusterResources = { ...remains, things: [], roles: [], secrets: [] };
   expect(resourceLines(gone)).toEqual([
     'object terraform/prod/consul',
@@ -83,6 +83,6 @@ test.each<[string, string | null, boolean]>([
   ['moult/prod/consul-2/current.json', 'consul', false],
   ['moult/prod/etcd/current.json', null, true],
   ['moult/prod-2/consul/current.json', null, false],
-])('%s is of %s: %s', (key, cluster, ours) => {
+])('%s is in the scope %s: %s', (key, cluster, ours) => {
   expect(isInScope(key, { environment: 'prod', cluster })).toBe(ours);
 });

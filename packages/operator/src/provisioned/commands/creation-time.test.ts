@@ -48,12 +48,12 @@ test.each<[string, readonly RunEvent[], readonly string[]]>([
     [recorded(0, { kind: 'step-started', subject: 'kv-1', step: 'launch' })],
     [],
   ],
-])('what is on its way after %s', (_, events, shares) => {
+])('the steps in progress after %s', (_, events, shares) => {
   const underWay = events.reduce<UnderWay>(underWayAfter, new Map());
   expect([...underWay.values()]).toEqual(shares);
 });
 
-test('the shares are all of the time, and a look that is older than the facts after it takes none twice', () => {
+test('the phases add up to the total, and an observation older than a recorded fact is not counted twice', () => {
   const split = new TimeSplit();
   const passed = (at: number, step: StepName): void =>
     split.hear(recorded(at, { kind: 'step-passed', subject: `kv-${step}`, step, says: '' }));
@@ -70,7 +70,7 @@ test('the shares are all of the time, and a look that is older than the facts af
   );
 });
 
-test('of a creation every share has something, and no more than all of it is given out', async () => {
+test('every phase of a creation has some time, and their sum does not exceed the total', async () => {
   const scenario = new Scenario({ seed: 3, nodes: 3, running: 'nothing' });
   const split = new TimeSplit();
   const times: number[] = [];

@@ -51,8 +51,8 @@ function holding(NetworkInterfaces: readonly object[], more: AwsAnswers = {}): A
 const own = { NetworkInterfaceId: 'eni-1', Attachment: { InstanceId: 'i-1', DeleteOnTermination: true } };
 const refused = { deleteData: false, confirm: () => Promise.resolve(false) };
 
-// Safety rule: without it the machines are gone when Terraform fails on a subnet that others use.
-test('nothing ends while others have something in the VPC, and each thing is named', async () => {
+// Safety rule: otherwise the instances would already be gone when Terraform fails on a subnet that is in use.
+test('nothing is terminated while the VPC contains foreign resources, and each is named', async () => {
   const others = [
     { NetworkInterfaceId: 'eni-2', Description: 'VPC Endpoint Interface vpce-1' },
     { NetworkInterfaceId: 'eni-3', Attachment: { InstanceId: 'i-theirs', DeleteOnTermination: true } },
@@ -80,7 +80,7 @@ test('in an existing VPC, destroy is refused while another resource uses a secur
   });
 });
 
-test('what is the cluster’s own is in nobody’s way', async () => {
+test('the cluster’s own resources do not block destroy', async () => {
   const { session, said } = onAws(holding([own, { NetworkInterfaceId: 'eni-5', TagSet: Tags }]));
   expect(await destroy(session, refused)).toBe(1);
   expect(said.at(-1)).toBe('reason: declined');
@@ -91,7 +91,7 @@ test.each([
   [true, false, 1],
   [true, true, 0],
 ])(
-  'local snapshots are listed, and go only with the data (data goes: %s, confirmed: %s)',
+  'local snapshots are listed, and deleted only with the data (delete data: %s, confirmed: %s)',
   async (deleteData, yes, left) => {
     const empty = ['Instances', 'Subnets', 'SecurityGroups', 'Vpcs'].map(
       (name) => [`Describe${name}Command`, {}] as const,
@@ -110,7 +110,7 @@ test.each([
 );
 
 // Safety rule: IAM deletes no role that has a policy, so Terraform would fail when the machines are gone.
-test('policies that others attached to the role are taken off before Terraform removes it', async () => {
+test('foreign policies are detached from the role before Terraform removes it', async () => {
   const done: string[] = [];
   const { session } = onAws({
     DescribeInstancesCommand: {},
@@ -135,12 +135,12 @@ test('policies that others attached to the role are taken off before Terraform r
   expect(done).toEqual(['detach arn:audit', 'destroy']);
 });
 
-// Safety rule: a Terraform that cannot work is found while the machines still run.
+// Safety rule: a Terraform failure is detected while the instances still run.
 test.each([
   [true, ['plan to destroy', 'look for machines', 'destroy']],
   [false, ['plan', 'look for machines', 'forget aws_ebs_volume.data', 'plan to destroy', 'destroy']],
 ])(
-  'Terraform plans before a machine ends, and again only if data stays (data goes: %s)',
+  'Terraform plans before any instance is terminated, and again only if data is kept (delete data: %s)',
   async (deleteData, order) => {
     const done: string[] = [];
     const { session } = onAws({

@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { account, instances, testSession } from '../../testing/test-session.js';
 import { plan } from './operate.js';
 
-// Safety rule: a session to a machine that is opened after the command has closed them all keeps the command from ending.
-test('members are asked while Terraform plans, and a plan that is refused ends after both', async () => {
+// Safety rule: an SSH session that is opened after the command has closed its pool keeps the process from exiting.
+test('members are queried while Terraform plans, and a refused plan waits for both', async () => {
   const { session, specs } = testSession(
     account({ DescribeInstancesCommand: { Reservations: [{ Instances: instances }] } }),
   );

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { SessionOptions } from '../session/open-session.js';
 import { policy } from './policy.js';
 
-/** The command where nobody has credentials, and what it printed and said. */
+/** Runs the command without AWS credentials, and returns the policy and the messages. */
 async function printed(
   account?: string,
   { part, config }: { part?: string; config?: object } = {},
@@ -25,20 +25,20 @@ async function printed(
   };
 }
 
-test('a policy for a named account needs no credentials, and nothing is said beside it', async () => {
+test('a policy for a given account needs no credentials, and prints no notice', async () => {
   const { resources, said } = await printed('123456789012');
   expect(resources).toContain('arn:aws:iam::123456789012:role/moult/prod/consul/*');
   expect(resources).toContain('arn:aws:s3:::moult-state-123456789012-eu-central-1/terraform/prod/consul');
   expect(said).toEqual([]);
 });
 
-test('where nobody can tell the account the policy names none, and that is said', async () => {
+test('without credentials, the policy has a wildcard account, and a notice says so', async () => {
   const { resources, said } = await printed();
   expect(resources).toContain('arn:aws:iam::*:role/moult/prod/consul/*');
   expect(said.join()).toContain('give --account');
 });
 
-test('what is no account is refused', async () => {
+test('an invalid account ID is refused', async () => {
   await expect(printed('prod')).rejects.toThrow('--account: prod is not an account of AWS');
 });
 

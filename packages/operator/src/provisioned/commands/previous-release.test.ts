@@ -21,7 +21,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-test('the release of an image is started from its folder, and no registry is asked', async () => {
+test('a bundled release is started from its folder, without a registry', async () => {
   const home = join(folder, 'infra/v1');
   await mkdir(join(home, 'src'), { recursive: true });
   await writeFile(join(home, 'package.json'), '{ "version": "0.1.7", "type": "module" }');
@@ -34,7 +34,7 @@ test('the release of an image is started from its folder, and no registry is ask
   expect(said).toEqual(['create test-1']);
 });
 
-test('a release that is not there is named', async () => {
+test('a missing release is reported by name', async () => {
   await expect(installRelease(release, () => undefined)).rejects.toThrow(
     `infra-v1, which made the clusters before, is not in ${folder}.`,
   );

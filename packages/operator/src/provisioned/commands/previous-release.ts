@@ -12,7 +12,7 @@ import type { ClusterRelease } from '../release/cluster-release.js';
 
 /** An earlier release as published, with its original dependencies. */
 export interface InstalledRelease extends AsyncDisposable {
-  /** `@moult/infra-v1@0.1.0`. */
+  /** The package and its version, such as `@moult/infra-v1@0.1.0`. */
   readonly what: string;
   /** Runs a command of the release and forwards interrupts. Passes its stderr to `say` line by line, and returns the exit code. */
   run(

@@ -16,7 +16,7 @@ import { recordsOf } from '../session/cluster-session.js';
 
 const order = [null, 'prepared', 'a', 'b', 'clean-up', null];
 
-/** A renewal of two stages that nodes read; it is killed at the nth write. */
+/** A fake rotation of two stages, which is killed at the nth write. */
 function renewalOf(steps: string[], killedAt = Infinity): Rotation {
   const next = (stage: string | null, direction: RenewalDirection): string | null =>
     order[direction === 'forward' ? order.indexOf(stage) + 1 : Math.max(order.indexOf(stage) - 1, 0)] ?? null;
@@ -36,7 +36,7 @@ const groundHere = () => {
   return { session: { ...session, interrupts: neverInterrupted() }, said };
 };
 
-test('a stage is written only once every node has the one before, and each has an edition of its own', async () => {
+test('a stage is written only once every node has the previous one, and each gets its own edition', async () => {
   const { session } = groundHere();
   const story: string[] = [];
   const renewal = renewalOf(story);
@@ -56,8 +56,8 @@ test('a stage is written only once every node has the one before, and each has a
   expect(await readSecretsNote(recordsOf(session))).toEqual({ edition: 2, stage: null, writing: null });
 });
 
-// Safety rule: a node that is out, or has older secrets, would be refused by all others after the next stage.
-test('nothing is written when not every node could be brought to what is stored', async () => {
+// Safety rule: a node that is out of service or has older secrets would be rejected by all others after the next stage.
+test('nothing is written unless every node has loaded the stored secrets', async () => {
   let writes = 0;
   const write = (note: SecretsNote): Promise<SecretsNote> => {
     writes += 1;
@@ -68,7 +68,7 @@ test('nothing is written when not every node could be brought to what is stored'
   expect(writes).toBe(0);
 });
 
-test('a stage that was begun is finished first, also when the renewal is to be undone', async () => {
+test('an interrupted stage is finished first, even if the rotation is being undone', async () => {
   const { session } = groundHere();
   const steps: string[] = [];
   const go = async (renewal: Rotation, direction: RenewalDirection): Promise<SecretsNote> =>
@@ -81,8 +81,8 @@ test('a stage that was begun is finished first, also when the renewal is to be u
   expect(await go(renewalOf(steps), 'back')).toEqual({ edition: 3, stage: 'a', writing: null });
 });
 
-// Safety rule: of two commands the second one has not seen that every node has what the first one wrote.
-test('who was overtaken writes nothing', async () => {
+// Safety rule: the second of two commands has not verified that every node has the stage that the first one wrote.
+test('a command that was overtaken writes nothing', async () => {
   const { session } = groundHere();
   const steps: string[] = [];
   const note = await readSecretsNote(recordsOf(session));
@@ -92,7 +92,7 @@ test('who was overtaken writes nothing', async () => {
   expect(steps).toEqual(['none → prepared', 'prepared → a']);
 });
 
-test('a stage that may not begin is not noted, so that the way back stays open', async () => {
+test('a refused stage is not recorded, so that the rotation can still be undone', async () => {
   const { session } = groundHere();
   const steps: string[] = [];
   const renewal = { ...renewalOf(steps), check: () => Promise.reject(new Error('an agent is away')) };
@@ -103,8 +103,8 @@ test('a stage that may not begin is not noted, so that the way back stays open',
   expect(await readSecretsNote(recordsOf(session))).toEqual(note);
 });
 
-// Safety rule: said before there are new files, it would lock out every application that waits for them.
-test('that applications are ready counts for the stage at which it was said', async () => {
+// Safety rule: a confirmation from before the new files exist would lock out every application that waits for them.
+test('--applications-ready applies only to the stage at which it was given', async () => {
   const { session } = groundHere();
   const told: string[] = [];
   const renewal: Rotation = {
@@ -128,7 +128,7 @@ test('that applications are ready counts for the stage at which it was said', as
   await expect(renewCertificates(session, 'applications-ready')).rejects.toThrow('waits for applications');
 });
 
-test('nothing is undone where no renewal is under way', async () => {
+test('--undo is refused if no rotation is in progress', async () => {
   const { session } = groundHere();
   const renewal = renewalOf([]);
   const there = {
@@ -138,7 +138,7 @@ test('nothing is undone where no renewal is under way', async () => {
   await expect(renewCertificates(there, 'undo')).rejects.toThrow('there is nothing to undo');
 });
 
-test('nodes read what somebody has stored with an edition of its own, and no renewal begins meanwhile', async () => {
+test('--reread rolls out the stored secrets as a new edition, and blocks other rotations meanwhile', async () => {
   const { session } = groundHere();
   const write = async (): Promise<SecretsNote> =>
     writeSecrets(session, {
@@ -154,7 +154,7 @@ test('nodes read what somebody has stored with an edition of its own, and no ren
   expect(await write()).toEqual({ edition: 1, stage: null, writing: null });
 });
 
-test('an authority that is being replaced is said with its stage, and has its own command', async () => {
+test('an unfinished CA rotation is reported with its stage and its own command', async () => {
   const { session: from } = groundHere();
   const session = { ...from, release: { ...from.release, service: consul } };
   await writeSecretsNote(recordsOf(session), { edition: 1, stage: 'authority-trusted', writing: null });

@@ -115,7 +115,7 @@ export async function inStages(
   return 0;
 }
 
-/** Replaces every node that was launched for another edition of the secrets. */
+/** Replaces every node that was launched with another edition (version) of the secrets. */
 async function bringEveryNode(session: ClusterSession): Promise<ExitCode> {
   for (;;) {
     const cluster = await readProvisioned(session);

@@ -19,8 +19,8 @@ function groundWith(renewPasswords?: Renew): {
   return { session: { ...session, release, interrupts: neverInterrupted() }, said };
 }
 
-// Safety rule: a run that is under way has logged in with the old passwords, and holds the lease.
-test('passwords are renewed under the lease of the cluster, and it is said where they are', async () => {
+// Safety rule: a run in progress has authenticated with the old passwords, and holds the lease.
+test("passwords are rotated under the cluster's lease, and their location is printed", async () => {
   const held: string[] = [];
   const { session, said } = groundWith(async (place) => {
     const { bucket: Bucket, prefix } = recordsLocation(session);
@@ -35,7 +35,7 @@ test('passwords are renewed under the lease of the cluster, and it is said where
   );
 });
 
-test('a refusal comes with the command that helps, and a service without such passwords has none to renew', async () => {
+test('a refusal names the next command, and a service without such passwords is refused', async () => {
   const refused: Renew = () =>
     Promise.resolve({ kind: 'refused', because: 'No login.', next: { command: 'access', args: 'enable' } });
   await expect(renewCertificates(groundWith(refused).session, 'passwords')).rejects.toMatchObject({

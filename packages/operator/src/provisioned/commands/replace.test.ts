@@ -92,7 +92,7 @@ test('a repair takes the newest image that its nodes ran, else that of the other
   expect(repairImage({ uses: [], keeping: ['b'], running, applied }).imageId).toBe('ami-1');
 });
 
-test('after an abort, status does not call a node out that is healthy again, and puts lost data before a rollback', () => {
+test('after an abort, status does not report a recovered node as out, and lists lost data before a rollback', () => {
   const situation = {
     kind: 'aborted-incomplete',
     left: ['b'],

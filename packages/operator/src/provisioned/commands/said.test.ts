@@ -30,7 +30,7 @@ async function journalOf(change: (scenario: Scenario) => void): Promise<readonly
   return entries;
 }
 
-test('a summary is a table whose columns stand under their titles, and says why a member is silent', () => {
+test('a summary is an aligned table, and reports why a member is unreachable', () => {
   const lines = summaryLines({
     environment: 'prod',
     cluster: 'consul',
@@ -59,7 +59,7 @@ test('a summary is a table whose columns stand under their titles, and says why 
   ]);
 });
 
-test('a summary tells who refuses from who is silent, and warns of what to see to', () => {
+test('a summary distinguishes rejected requests from unreachable members, and lists warnings', () => {
   const node = {
     zone: 'a',
     instance: 'i-1',
@@ -88,7 +88,7 @@ test('a summary tells who refuses from who is silent, and warns of what to see t
   ]);
 });
 
-test('a run that is over, one that halted and one under way each say where they stand', async () => {
+test('finished, halted and running runs each report their state', async () => {
   const done = await journalOf(() => undefined);
   const over = { pointer, entries: done, progress: replay(nothingYet, done) };
   expect(runLines(over, typed)).toEqual([
@@ -118,11 +118,11 @@ test('every entry of a journal is one line, with its number, time, kind and auth
   expect(lines.some((line) => /step-passed\s+kv-1 prove\s/.test(line))).toBe(true);
 });
 
-test('the expected time counts the bakes, and is said before anything begins', async () => {
+test('the expected duration includes the bake times', async () => {
   const { moves, settings, strategy } = await new Scenario({ seed: 3, nodes: 3 }).mustPlan('upgrade', '2');
   const slow = { ...settings, bakeMs: settings.bakeMs + 60_000 };
   const plan = { moves, settings, strategy, forms: 'no' } as const;
-  // The canary bakes for a time of its own.
+  // The canary has its own bake time.
   expect(expectedMs({ ...plan, settings: slow }) - expectedMs(plan)).toBe(2 * 60_000);
   expect(expectedLine({ ...plan, settings: slow })).toMatch(/^expected: about 4 min, one node out at a time/);
   expect(expectedLine({ ...plan, forms: 'yes' })).toContain('side by side');

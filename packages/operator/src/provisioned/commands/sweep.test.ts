@@ -5,7 +5,7 @@ import { expiredEnvironments, sweep } from './sweep.js';
 const now = new Date('2026-01-02T00:00:00Z');
 const thing = (environment: string, expires?: string) => ({ environment, expires });
 
-test('an environment whose last end has passed is swept', () => {
+test('an environment whose latest expiry has passed is swept', () => {
   const things = [thing('test-1', '2026-01-01T00:00:00Z'), thing('test-1', '2026-01-01T06:00:00.000Z')];
   expect(expiredEnvironments(things, now)).toEqual([
     { environment: 'test-1', expires: '2026-01-01T06:00:00.000Z', things: 2 },

@@ -8,7 +8,7 @@ import { commandHints } from '../../render/command-hints.js';
 import { consulLoopback } from '@moult/consul-probe/service';
 import { testUpgrade } from './test-upgrade.js';
 
-/** An account with the images of two releases, and what it was asked for. */
+/** An account with the images of two releases, and a log of its requests. */
 async function accountWith(versions: { readonly v2: string; readonly v3: string }) {
   const actions: string[] = [];
   const server = createServer((request, response) => {
@@ -54,7 +54,7 @@ function partsAt(endpoint: string): SessionOptions {
 
 const options = { keepOnFailure: false, lifeMs: 60_000 };
 
-test('an upgrade that the versions rule out is refused with the next step, before anything is created', async () => {
+test('an unsupported version path is refused with the next step, before anything is created', async () => {
   const { endpoint, actions } = await accountWith({ v2: '1.10.1', v3: '2.1.0' });
   const refused = testUpgrade(partsAt(endpoint), options);
   await expect(refused).rejects.toMatchObject({
@@ -67,7 +67,7 @@ test('an upgrade that the versions rule out is refused with the next step, befor
   expect(new Set(actions)).toEqual(new Set(['GetCallerIdentity', 'DescribeImages']));
 });
 
-test('an upgrade that the versions allow goes on to the release before', async () => {
+test('a supported version path proceeds to install the previous release', async () => {
   vi.stubEnv('MOULT_RELEASES', '/nowhere');
   onTestFinished(() => void vi.unstubAllEnvs());
   const { endpoint } = await accountWith({ v2: '2.0.4', v3: '2.1.0' });

@@ -24,12 +24,12 @@ const expected = {
   expires,
 };
 
-// Safety rule: else a test asks for production's DNS record, and a killed one leaves records and reservations behind.
-test('a throwaway cluster has neither the names of the real one nor reservations in a company’s subnets', () => {
+// Safety rule: otherwise a test would claim production's DNS record, and a killed test would leave records and reservations behind.
+test('a throwaway cluster has no DNS records and no address reservations', () => {
   expect(throwawayConfig(production, 'test-1', expires)).toEqual(expected);
 });
 
-test('the release before is told the same, whatever variables the operator has set', () => {
+test('the previous release gets the same settings, whatever variables the operator has set', () => {
   const own = asVariables(production);
   expect(own['MOULT_DOMAIN']).toBe('kv');
   const environment = { ...own, ...asVariables(throwawayConfig(production, 'test-1', expires)) };

@@ -33,7 +33,7 @@ export interface KeptEnvironment {
 
 /** An open throwaway environment. The caller must call `keep` or `remove`. */
 export interface OpenThrowaway extends Throwaway {
-  /** Leaves everything as it is. */
+  /** Keeps the environment, and saves its SSH key. */
   readonly keep: () => Promise<KeptEnvironment>;
   /** Removes everything, even if interrupted. Rejects with a CommandFailed if resources are left. */
   readonly remove: (how?: Removal) => Promise<void>;

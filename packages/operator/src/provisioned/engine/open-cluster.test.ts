@@ -14,7 +14,7 @@ const way: ClusterTarget = {
   tags: {},
 };
 
-test('whatever opens one cluster shares its SSH sessions, whatever Terraform has changed there meanwhile', async () => {
+test('all connections to one cluster share its SSH sessions, even after Terraform has changed it', async () => {
   await using sshPools = new SshPools();
   const later = { ...description, release: 'infra-v2', launchTemplate: { id: 'lt-0a', version: 2 } };
   expect(sshPools.to({ ...way, description: later })).toBe(sshPools.to(way));

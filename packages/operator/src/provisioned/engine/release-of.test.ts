@@ -22,7 +22,7 @@ const description: ClusterDescription = {
   })),
 };
 
-test('what is known of an image beyond a release is left out, and is no error', () => {
+test('extra fields of an image are dropped without an error', () => {
   const chosen: ChosenImage = {
     image: { id: 'ami-0a', name: 'consul', version: 'v2', status: 'tested' },
     serviceVersion: '1.8.7',

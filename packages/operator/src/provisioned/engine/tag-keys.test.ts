@@ -3,16 +3,16 @@ import { tagKeys as stacks } from '@moult/cluster-stack';
 import { tagKeys as builders } from '@moult/image-builder';
 import { expect, test } from 'vitest';
 
-/** Packages that know nothing of each other meet in the tags of one account. */
+/** These packages do not import each other, but must agree on the tags in an account. */
 test.each([
   ['the stack', stacks],
   ['the image builder', builders],
-])('%s and the adapters mean the same by every tag they share', (_, keys) => {
+])('%s and the adapters use the same key for every shared tag', (_, keys) => {
   const shared = Object.keys(keys).filter((name) => name in engines) as (keyof typeof engines)[];
   expect(shared.length).toBeGreaterThan(2);
   for (const name of shared) expect((keys as Record<string, string>)[name]).toBe(engines[name]);
 });
 
-test('no tag key has a character that the instance metadata leaves out', () => {
+test('every tag key is valid in the instance metadata', () => {
   for (const key of [...Object.values(stacks), ...Object.values(engines)]) expect(key).toMatch(/^[a-z:-]+$/);
 });

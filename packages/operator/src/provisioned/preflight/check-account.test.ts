@@ -13,7 +13,7 @@ const own = [
 const foreign = ['1', '2', '3', '4'].map((id) => ({ VpcId: `vpc-${id}`, CidrBlock: `10.${id}.0.0/16` }));
 const machine = { CpuOptions: { CoreCount: 1, ThreadsPerCore: 2 } };
 
-/** An account with five VPCs and six processors, all of them in use; `more` answers before that. */
+/** An account whose quotas of five VPCs and six vCPUs are used up. Responses in `more` take precedence. */
 function full(more: AwsAnswers = {}): AwsAnswers {
   return {
     GetCallerIdentityCommand: { Account: '123456789012', Arn: 'arn:aws:iam::123456789012:root' },
@@ -45,7 +45,7 @@ function onAws(answers: AwsAnswers): ClusterSession {
   };
 }
 
-test('a create that was stopped goes on where its own VPC was the last one allowed', async () => {
+test('an interrupted create resumes even if its own VPC used up the quota', async () => {
   await expect(check(onAws(full()), null)).resolves.toBeUndefined();
   const five = [...foreign, { VpcId: 'vpc-5', CidrBlock: '10.5.0.0/16' }];
   await expect(check(onAws(full({ DescribeVpcsCommand: { Vpcs: five } })), null)).rejects.toThrow(
@@ -53,7 +53,7 @@ test('a create that was stopped goes on where its own VPC was the last one allow
   );
 });
 
-test('machines that a cluster has are not wanted a second time, and those that it lacks all are', async () => {
+test('only the instances that a cluster still lacks count against the quota', async () => {
   await expect(check(onAws(full()), description)).resolves.toBeUndefined();
   const [first] = instances;
   const Instances = [
@@ -61,7 +61,7 @@ test('machines that a cluster has are not wanted a second time, and those that i
     { ...first, InstanceId: 'i-9', CpuOptions: { CoreCount: 3 } },
   ];
   const DescribeInstancesCommand = ({ Filters }: { readonly Filters: readonly unknown[] }): object => ({
-    // By tags only the first is found.
+    // A search by tags finds only the first instance.
     Reservations: [{ Instances: Filters.length > 1 ? Instances.slice(0, 1) : Instances }],
   });
   await expect(check(onAws(full({ DescribeInstancesCommand })), description)).rejects.toThrow(
@@ -69,7 +69,7 @@ test('machines that a cluster has are not wanted a second time, and those that i
   );
 });
 
-test('preflight refuses nothing that a standing cluster has', async () => {
+test("preflight does not count an existing cluster's resources twice", async () => {
   const session = onAws(full());
   const findings = await findingsOf({ ...session, environment: { HOME: session.folder } }, session.clients);
   expect(findings.filter(({ subject }) => /VPC|processors/.test(subject))).toEqual([
@@ -77,7 +77,7 @@ test('preflight refuses nothing that a standing cluster has', async () => {
   ]);
 });
 
-test('preflight looks for the base that the release’s image is baked from, and says whose credentials count', async () => {
+test('preflight checks the base image of the release, and reports which credentials are used', async () => {
   const asked: unknown[] = [];
   const DescribeImagesCommand = ({
     Filters,
@@ -108,8 +108,8 @@ test('preflight looks for the base that the release’s image is baked from, and
 
 const rule = named('UnauthorizedOperation', 'an explicit deny in a service control policy.');
 
-// Safety rule: without it Terraform fails half-way, with a VPC that nobody wanted.
-test('a create that the organisation forbids is refused before anything is made', async () => {
+// Safety rule: otherwise Terraform fails midway, and leaves a VPC behind.
+test("a create that the organisation's policy denies is refused before anything is created", async () => {
   const DescribeVpcsCommand = { Vpcs: [] };
   const dry = named('DryRunOperation', 'yes');
   const answers = { DescribeVpcsCommand, DescribeAvailabilityZonesCommand: {}, DescribeImagesCommand: {} };
@@ -119,7 +119,7 @@ test('a create that the organisation forbids is refused before anything is made'
   ).rejects.toThrow('ec2:CreateVolume is denied: an explicit deny in a service control policy.');
 });
 
-test('an account that encrypts disks with its own key is named with what is lacking on it', async () => {
+test('a customer managed EBS key is reported with the missing permissions', async () => {
   const arn = 'arn:aws:kms:us-east-1:123456789012:key/1';
   const session = onAws(
     full({
@@ -142,7 +142,7 @@ test('an account that encrypts disks with its own key is named with what is lack
   );
 });
 
-test('who may not ask for that key is told what machines would lack', async () => {
+test('a caller that may not read the default EBS key is told which permissions instances need', async () => {
   const GetEbsDefaultKmsKeyIdCommand = named('UnauthorizedOperation', 'no');
   const said: string[] = [];
   const session = onAws(full({ GetEbsDefaultKmsKeyIdCommand, GetEbsEncryptionByDefaultCommand: {} }));

@@ -6,11 +6,11 @@ const now = Date.parse('2026-01-01T00:00:00Z');
 const who = { arn: 'arn:aws:iam::123456789012:user/ada', account: '123456789012' };
 
 describe('credentials', () => {
-  test('keys without a token do not end', () => {
+  test('keys without a session token do not expire', () => {
     expect(judgeCredentials(who, now)).toMatchObject({ state: 'fine' });
   });
 
-  test('temporary ones of which nobody knows the end are a warning, not credentials that never end', () => {
+  test('temporary credentials with an unknown expiry cause a warning', () => {
     const finding = judgeCredentials({ ...who, sessionToken: 'x' }, now);
     expect(finding).toMatchObject({ state: 'warning' });
     expect(findingLine(finding)).toMatch(/^! credentials: .*and their end is unknown; log in with/);
@@ -35,7 +35,7 @@ test.each([
   expect(judgeClock(aheadMs)).toMatchObject({ state, says });
 });
 
-test('actions that a simulation denies are named and stop nothing', () => {
+test('actions that the simulation denies are listed as a warning', () => {
   expect(judgePermissions([], 'x')).toMatchObject({ state: 'fine' });
   const denied = ['ec2:A', 'ec2:B', 'ec2:C', 'ec2:D', 'ec2:E', 'ec2:F', 'ec2:G'];
   expect(judgePermissions(denied, 'ask for the policy')).toEqual({
@@ -46,7 +46,7 @@ test('actions that a simulation denies are named and stop nothing', () => {
   });
 });
 
-test('a quota is refused only when what is wanted does not fit', () => {
+test('a quota is refused only if the additional usage does not fit', () => {
   const quota = { name: 'VPCs per Region', limit: 5, used: 4 };
   expect(judgeQuota(quota, 1)).toMatchObject({ state: 'fine' });
   expect(judgeQuota(quota, 2)).toMatchObject({ state: 'refused', says: '4 of 5 used, 2 more wanted' });

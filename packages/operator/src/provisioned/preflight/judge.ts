@@ -1,7 +1,7 @@
 import type { DeniedCall, DiskKey, Quota } from '@moult/aws';
 import type { Finding } from './finding.js';
 
-/** Longest that one command usually works (ms): a cluster of five nodes with `replace`, on EC2. */
+/** The usual upper bound of one command's duration (ms): five nodes on EC2 with the `replace` strategy. */
 const commandMs = 3_600_000;
 
 /** AWS rejects requests with more than five minutes of clock skew. Half of that is a warning. */

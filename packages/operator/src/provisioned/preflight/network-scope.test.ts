@@ -10,12 +10,12 @@ const network = {
   holders: {},
 } as const;
 
-test('a cluster with a VPC of its own says nothing of others', () => {
+test('a cluster with its own VPC adds no network scope', () => {
   expect(networkScope({}, description)).toEqual({});
 });
 
-// Safety rule: operators may change subnets of others only where somebody asked for it.
-test('subnets may be changed only to reserve addresses in them, and to give these up', () => {
+// Safety rule: operators may change existing subnets only if address reservations were requested.
+test('subnets may be changed only to add or remove address reservations', () => {
   const none = { network: { vpc: '*', subnets, reservedAddresses: 'no' } };
   const reserving = { network: { vpc: '*', subnets, reservedAddresses: 'yes' } };
   expect(networkScope({ subnets }, null)).toEqual(none);

@@ -13,7 +13,7 @@ export interface ClusterRelease {
   readonly image: { readonly name: string; readonly version: string };
   /** Name pattern of the public base image. Default: `debian-12-amd64-*`. */
   readonly baseImage?: string;
-  /** Handed to every instance as it is; holds no secret. */
+  /** The user data of every instance, unchanged. It must not contain secrets. */
   readonly userData: string;
   /** The ports that instances serve to network clients. Omit if there are none: `--clients` is then refused. */
   readonly clientPorts?: readonly ClientPort[];

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { account, testSession } from '../../testing/test-session.js';
 import { planStack } from './apply-stack.js';
 
-// Safety rule: without either, Terraform would plan to shrink a volume, or machines would have no root disk to start from.
-test('Terraform is told how large volumes have become, and what the image calls its root device', async () => {
+// Safety rule: otherwise Terraform would plan to shrink a volume, or instances would have no root volume to boot from.
+test("Terraform gets the actual volume sizes and the image's root device name", async () => {
   const DescribeVolumesCommand = {
     Volumes: [
       { VolumeId: 'vol-0a', Size: 8 },
@@ -16,7 +16,7 @@ test('Terraform is told how large volumes have become, and what the image calls 
   expect(specs).toMatchObject([{ volumeSizes: { 'consul-2': 20 }, rootDevice: '/dev/sda1' }]);
 });
 
-test('a role gets the permissions boundary that the account demands, and none where nobody names one', async () => {
+test('a role gets a permissions boundary only if one is configured', async () => {
   const { session, specs } = testSession(account({}));
   const permissionsBoundary = 'arn:aws:iam::123456789012:policy/boundary';
   const bounded = { ...session, config: { ...session.config, permissionsBoundary } };

@@ -44,7 +44,7 @@ export interface AppliedStack extends Pick<ChosenSpec, 'image' | 'strategy'> {
   readonly before: ClusterDescription | null;
   readonly changes: readonly PlannedChange[];
   readonly terraformCalls: number;
-  /** How long terraform ran. */
+  /** How long Terraform ran (ms). */
   readonly terraformMs: number;
 }
 

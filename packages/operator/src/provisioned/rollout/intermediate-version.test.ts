@@ -20,7 +20,7 @@ const step = (node: string, from: string, next?: string): Refusal => ({
 });
 const build = 'npx nx run consul-image-v3:build -- --service-version';
 
-test('a cluster goes to another release with the version that it has', () => {
+test('a cluster first changes release at its current version', () => {
   const refusals = [step('consul-1', '1.10.1', '1.12.9'), step('consul-2', '1.10.1', '1.12.9')];
   expect(intermediateVersion(session, refusals, 'infra-v2')).toEqual({
     sentence:
@@ -30,7 +30,7 @@ test('a cluster goes to another release with the version that it has', () => {
   });
 });
 
-test('there it goes from one version to the next, and nodes that differ to that of the newest', () => {
+test('within a release, the next version is advised, or the newest one if nodes differ', () => {
   const refusals = [step('consul-1', '1.10.1', '1.12.9'), step('consul-2', '1.8.7', '1.9.17')];
   expect(intermediateVersion(session, refusals, 'infra-v3')).toEqual({
     sentence: 'Build the image consul v3 with consul 1.12.9, then type this command again.',
@@ -38,7 +38,7 @@ test('there it goes from one version to the next, and nodes that differ to that 
   });
 });
 
-test('where something else is in the way, or no version is known to help, none is named', () => {
+test('no version is advised if there are other blockers, or none is known to help', () => {
   const full: Refusal = { kind: 'disk-full', node: 'consul-1', freeBytes: 0 };
   expect(intermediateVersion(session, [step('consul-1', '1.10.1', '1.12.9'), full], 'infra-v3')).toBeNull();
   expect(intermediateVersion(session, [step('consul-1', '1.10.1')], 'infra-v3')).toBeNull();

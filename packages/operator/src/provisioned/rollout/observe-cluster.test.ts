@@ -6,7 +6,7 @@ import { observeCluster } from './observe-cluster.js';
 
 const minute = 60_000;
 
-/** An account whose every instance may not be stopped, and has an Elastic IP address; credentials end in half an hour. */
+/** An account whose instances have stop protection and Elastic IP addresses, and whose credentials expire in half an hour. */
 function account(ids: readonly string[], now: number): { readonly ec2Reads: EC2Client } {
   const expiration = new Date(now + 30 * minute);
   const credentials = { accessKeyId: 'test', secretAccessKey: 'test', expiration };
@@ -29,7 +29,7 @@ function account(ids: readonly string[], now: number): { readonly ec2Reads: EC2C
   return { ec2Reads };
 }
 
-test('a look before a roll sees protection, what the next machines will lack, and when credentials end', async () => {
+test('the observation before a rollout includes protection, settings that would be lost, and the expiry of the credentials', async () => {
   const scenario = new Scenario({ seed: 1, nodes: 3 });
   const seen = await scenario.observe();
   const ports: LookPorts = {

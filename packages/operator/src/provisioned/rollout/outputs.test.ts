@@ -14,14 +14,14 @@ const etcd: ClusterDescription = { ...consul, cluster: 'etcd', clients };
 
 const certificate = '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----';
 
-// Safety rule: these parameters are plain strings, which many may read.
-test('no key is told to other stacks, wherever it stands', () => {
+// Safety rule: these parameters are unencrypted, and many principals can read them.
+test('no private key is published, wherever it appears', () => {
   const key = '-----BEGIN PRIVATE KEY-----\nMIGH\n-----END PRIVATE KEY-----';
   expect(outputsOf(etcd, etcdDefinition, `${key}\n${certificate}`).authority).toBe(certificate);
   expect(outputsOf(etcd, etcdDefinition, key).authority).toBeNull();
 });
 
-test('an application is told where the service is open to it, and by which authority it knows the members', () => {
+test('the outputs have the open endpoints and the CA certificate', () => {
   const found = outputsOf(etcd, etcdDefinition, `${certificate}\n`);
   expect(parametersOf(found)).toEqual({
     'vpc-id': 'vpc-0a',
@@ -45,7 +45,7 @@ test('an application is told where the service is open to it, and by which autho
   `);
 });
 
-test('a cluster with records in a hosted zone is told by their names', () => {
+test('the outputs have the DNS names of a cluster with a hosted zone', () => {
   const cluster = 'etcd.prod.example.com';
   const nodes = { 'etcd-1': `etcd-1.${cluster}`, 'etcd-2': `etcd-2.${cluster}` };
   const names = { zoneId: 'Z1', domain: 'etcd.prod', cluster, nodes };
@@ -57,8 +57,8 @@ test('a cluster with records in a hosted zone is told by their names', () => {
   expect(outputLines(found)).toContain(`node-names              etcd-1.${cluster} etcd-2.${cluster}`);
 });
 
-// Safety rule: what nobody can connect to is not told as an endpoint.
-test('a cluster that is open to nobody has addresses only', () => {
+// Safety rule: a closed port is not published as an endpoint.
+test('a cluster without clients has addresses, but no endpoints', () => {
   const found = outputsOf(consul, consulLoopback, null);
   expect(parametersOf(found)).toEqual({ 'vpc-id': 'vpc-0a', addresses: '10.7.0.16,10.7.1.16,10.7.2.16' });
   expect(found).toMatchObject({ endpoints: [], authority: null, clients: null, names: null });

@@ -45,7 +45,7 @@ export interface ProvisionedCluster extends ManagedCluster {
   describe(): Promise<Described & { readonly cluster: ClusterSummary | null }>;
 }
 
-/** What one command adds to the flow. */
+/** Command-specific options for {@link readProvisioned}. */
 export interface ProvisionedOptions {
   /** The target of a rollback. Default: the image that the last run started from. */
   readonly rollbackTo?: 'previous-image' | 'previous-release';

@@ -7,7 +7,7 @@ const setting = { node: 'postgres-1', setting: 'archive_command', value: '0A', b
 const refusals: readonly Refusal[] = [{ kind: 'unsafe-setting', setting }];
 
 // Safety rule: a run that is refused must not have changed the stack.
-test('a new launch template is refused with the roll that it would bring, other changes are not', () => {
+test('a launch template change is refused if the rollout that it causes would be; other changes are not', () => {
   const template = [{ type: 'aws_ssm_parameter' }, { type: 'aws_launch_template' }];
   expect(() => {
     refuseHiddenRoll(refusals, template, 'status');

@@ -12,7 +12,7 @@ const instance = {
 };
 const move = { node: 'consul-1', place: 'follower', because: '', change: 'return', canary: true } as const;
 
-test('a plan is refused before it begins when its new machines would have no way in and none out', async () => {
+test('a plan is refused if its new instances would have no network access', async () => {
   const clients = (MapPublicIpOnLaunch: boolean) =>
     awsClients({
       DescribeInstancesCommand: { Reservations: [{ Instances: [instance] }] },

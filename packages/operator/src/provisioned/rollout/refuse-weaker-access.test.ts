@@ -6,7 +6,7 @@ import { type ClusterSession, secretsOf } from '../session/cluster-session.js';
 import { account, testSession } from '../../testing/test-session.js';
 import { refuseWeakerAccess } from './refuse-weaker-access.js';
 
-/** A session of a release that knows nothing of tokens, and a cluster whose servers were told this of them. */
+/** A session of a release without ACL support, on a cluster whose stored ACL mode is `mode`. */
 function groundWith(mode: string | null): ClusterSession {
   const { session } = testSession(account({}));
   const Parameters = mode === null ? [] : [{ Name: '/moult/prod/consul/acl-mode', Value: mode }];
@@ -14,8 +14,8 @@ function groundWith(mode: string | null): ClusterSession {
   return session;
 }
 
-// Safety rule: with such an image a node lets everybody read and write everything.
-test.each(['allow', 'deny'])('no image takes a node over that would ask for no token (%s)', async (mode) => {
+// Safety rule: with such an image, a node would allow anonymous reads and writes.
+test.each(['allow', 'deny'])('an image without ACL support is refused (%s)', async (mode) => {
   const judged = checkUpgrade(groundWith(mode));
   await expect(judged).rejects.toMatchObject({
     exitCode: 4,
@@ -25,8 +25,8 @@ test.each(['allow', 'deny'])('no image takes a node over that would ask for no t
   });
 });
 
-// Safety rule: the first node with such an image would be out, and the roll would stop there.
-test.each(['use', 'require'])('no image takes a node over that would be refused (%s)', async (told) => {
+// Safety rule: the other servers would reject the first node with such an image, and the rollout would halt.
+test.each(['use', 'require'])('an image without TLS for RPC is refused (%s)', async (told) => {
   const session = groundWith(null);
   const Parameters = [{ Name: '/moult/prod/consul/rpc-tls', Value: told }];
   session.clients.ssm.send = () => Promise.resolve({ Parameters });
@@ -38,12 +38,12 @@ test.each(['use', 'require'])('no image takes a node over that would be refused 
   });
 });
 
-// Safety rule: `destroy` keeps the data, and with it what only those with a token could read.
-test('no image begins on data that is left of a cluster with tokens if it would ask for none', async () => {
+// Safety rule: `destroy` keeps the data, including what only token holders could read.
+test('an image without ACL support is refused on the kept data of a cluster with ACLs', async () => {
   await expect(create(groundWith('deny'))).rejects.toThrow('it would allow access without one');
 });
 
-test('a cluster that was created with tokens and TLS for RPC is refused for its tokens, which nothing takes back', async () => {
+test('a cluster with ACLs and TLS for RPC is refused for its ACLs, which cannot be disabled', async () => {
   const session = groundWith(null);
   const told = { 'acl-mode': 'deny', 'rpc-tls': 'require' };
   const Parameters = Object.entries(told).map(([name, Value]) => ({
@@ -54,8 +54,8 @@ test('a cluster that was created with tokens and TLS for RPC is refused for its 
   await expect(checkUpgrade(session)).rejects.toThrow('it would allow access without one');
 });
 
-// Safety rule: what is lost would be read as "nobody needs a token", and the older image would be let in.
-test('while it is unknown whether members ask for a token, no image takes a node over', async () => {
+// Safety rule: a lost secret would be read as "no authentication", and the older image would be accepted.
+test('every image is refused while it is unknown whether members require a token', async () => {
   const session = groundWith(null);
   const release = { ...session.release, service: consul };
   const folders = {
@@ -73,10 +73,10 @@ test('while it is unknown whether members ask for a token, no image takes a node
     );
 });
 
-test('where tokens do not count, or the image knows them, other things decide', async () => {
+test('the check passes if ACLs are off or the image supports them', async () => {
   const session = groundWith('deny');
   const release = { ...session.release, service: consul };
-  // Here the account has none.
+  // The upgrade gets past the check, and fails later on the missing volume.
   for (const other of [groundWith(null), groundWith('off'), { ...session, release }])
     await expect(checkUpgrade(other)).rejects.toThrow('volume vol-0a was not found');
 });

@@ -14,7 +14,7 @@ interface Command {
   readonly input: { readonly Name?: string; readonly Value?: string; readonly Overwrite?: boolean };
 }
 
-/** A cluster of Consul with this gossip key in SSM and these machines, whose servers say this of their own. */
+/** A Consul cluster with this gossip key in SSM and these instances, whose servers report `answer` as their key. */
 function standing(key: string | null, machines: readonly object[], answer: SharedSecretAnswer) {
   const DescribeInstancesCommand = { Reservations: [{ Instances: machines }] };
   const { session, said } = testSession(account({ DescribeInstancesCommand }));
@@ -46,8 +46,8 @@ function standing(key: string | null, machines: readonly object[], answer: Share
 const told = { kind: 'told', value: 'b2xk' } as const;
 const secretUnavailable = { kind: 'not-told', because: 'servers have 2 keys' } as const;
 
-// Safety rule: with a new key the next machine would be a stranger to those that run.
-test('a gossip key that is gone is stored again as the servers have it', async () => {
+// Safety rule: with a new key, the running servers would reject the next instance.
+test('a lost gossip key is restored from the servers', async () => {
   const { session, stored, said } = standing(null, instances, told);
   await restoreSharedSecret(session, description);
   expect([...stored]).toEqual([[name, 'b2xk']]);
@@ -55,7 +55,7 @@ test('a gossip key that is gone is stored again as the servers have it', async (
   expect(said.join()).not.toContain('b2xk');
 });
 
-test('where no server tells it, nothing is changed, and the command to store it is named', async () => {
+test('if no server reports the key, nothing is changed, and the command to store it is printed', async () => {
   const { session, stored } = standing(null, instances, secretUnavailable);
   await expect(restoreSharedSecret(session, description)).rejects.toMatchObject({
     exitCode: 4,
@@ -67,8 +67,8 @@ test('where no server tells it, nothing is changed, and the command to store it 
   expect([...stored]).toEqual([]);
 });
 
-// Safety rule: servers keep their key with their data, so one that was made for them later lets nobody in.
-test('a gossip key that servers do not use is replaced by theirs', async () => {
+// Safety rule: servers keep their key with their data, so they would reject a key that was generated later.
+test('a stored gossip key that servers do not use is replaced by theirs', async () => {
   const { session, stored, said } = standing('bmV3', instances, told);
   await restoreSharedSecret(session, description);
   expect([...stored]).toEqual([[name, 'b2xk']]);
@@ -76,9 +76,9 @@ test('a gossip key that servers do not use is replaced by theirs', async () => {
   expect(said.join()).not.toMatch(/b2xk|bmV3/);
 });
 
-test('one that was made for a cluster without machines is compared when its creation ends', async () => {
+test('a key that was generated for a cluster without instances is compared when the creation finishes', async () => {
   const { session, stored } = standing('bmV3', instances, told);
-  // The rest of a creation needs machines.
+  // Ends the creation here, because the remaining steps need instances.
   const say = (line: string) => {
     throw new Error(line);
   };
@@ -86,7 +86,7 @@ test('one that was made for a cluster without machines is compared when its crea
   expect([...stored]).toEqual([[name, 'b2xk']]);
 });
 
-test('a key stays that servers use or do not tell, and so does the lack of one where no machine runs', async () => {
+test('nothing is stored if servers use the key or do not report it, or if no instance runs', async () => {
   for (const [key, machines, answer] of [
     ['b2xk', instances, told],
     ['bmV3', instances, secretUnavailable],
@@ -100,14 +100,14 @@ test('a key stays that servers use or do not tell, and so does the lack of one w
 });
 
 // Safety rule: the new key is stored half a minute before servers use it.
-test('while secrets are renewed, no stored key is replaced', async () => {
+test('during a rotation, no stored key is replaced', async () => {
   const { session, stored } = standing('bmV3', instances, told);
   await writeSecretsNote(recordsOf(session), { edition: 0, stage: 'both-keys', writing: { to: 'new-key' } });
   await restoreSharedSecret(session, description);
   expect([...stored.values()]).toEqual(['bmV3']);
 });
 
-test('from another address than before, servers are not asked for a lost key before Terraform has opened SSH', async () => {
+test('from a new operator address, servers are queried for a lost key only after Terraform has opened SSH', async () => {
   const { session, asked } = standing(null, instances, secretUnavailable);
   const elsewhere = { ...session, config: { ...session.config, operatorCidr: '10.7.0.9/32' } };
   expect(await checkUpgrade(elsewhere)).toBeNull();

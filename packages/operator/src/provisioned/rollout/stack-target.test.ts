@@ -36,7 +36,7 @@ async function cautions(expiration: () => Date): Promise<readonly string[]> {
   return considered.kind === 'planned' ? considered.plan.cautions : [considered.kind];
 }
 
-test('a plan warns of credentials that end, and not of those that their source renews', async () => {
+test('a plan warns of expiring credentials, but not of those that their provider refreshes', async () => {
   const end = new Date(Date.now() + 30 * minute);
   expect(await cautions(() => end)).toEqual([expect.stringContaining('The AWS credentials expire in')]);
   let renewed = end.getTime();

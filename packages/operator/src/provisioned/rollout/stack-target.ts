@@ -50,7 +50,7 @@ interface TargetStack extends RunStack {
   readonly origin?: RunOrigin | undefined;
 }
 
-/** The target of a provisioned cluster. */
+/** The rollout target of a provisioned cluster. */
 export function stackTarget(session: ClusterSession, stack: TargetStack): Target {
   const { clients, config, release, typed } = session;
   const { description, image, strategy, cautions = [] } = stack;
@@ -95,7 +95,7 @@ export function stackTarget(session: ClusterSession, stack: TargetStack): Target
   };
 }
 
-/** The nodes of a provisioned cluster. */
+/** Executes, verifies and reports runs on the nodes of a provisioned cluster. */
 export function stackDeployment(session: ClusterSession, stack: RunStack): Deployment {
   const { clients, cloud, config, folder, release, typed } = session;
   const { description, before, changes = [] } = stack;

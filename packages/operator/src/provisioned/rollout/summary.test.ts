@@ -8,7 +8,7 @@ import { describeCluster } from './finish-creation.js';
 const minute = 60_000;
 const now = Date.now();
 
-/** The same machines, seen through SSH sessions that nobody opens. */
+/** A fake observed cluster that needs no SSH sessions. */
 function opened(): ObservedCluster {
   const observer: LookPorts = {
     clock: { now: () => now, sleep: () => Promise.resolve() },
@@ -39,7 +39,7 @@ function opened(): ObservedCluster {
   };
 }
 
-test('a status warns of what the next roll will meet: credentials that end, protected machines, things that get lost', async () => {
+test('status warns of expiring credentials, protected instances and settings that would be lost', async () => {
   const [first, ...others] = instances;
   const elastic = { PublicIp: '203.0.113.9', IpOwnerId: '123456789012' };
   const card = {

@@ -6,7 +6,7 @@ const values = new Map([['moult/created', 'by ada']]);
 
 const { signal: never } = new AbortController();
 
-/** A clock that only sleeping moves. */
+/** A clock that advances only when it sleeps. */
 function clock(): Clock {
   let at = 0;
   return {
@@ -18,7 +18,7 @@ function clock(): Clock {
   };
 }
 
-/** Fails so many times before it gives what it gives. */
+/** A call that fails `failures` times and then returns `value`. */
 function after<Value>(failures: number, value: Value): { asked: number; ask: () => Promise<Value> } {
   const counted = {
     asked: 0,
@@ -31,13 +31,13 @@ function after<Value>(failures: number, value: Value): { asked: number; ask: () 
   return counted;
 }
 
-test('a write that met a machine that was not open, or an election, is made again', async () => {
+test('a write is retried after an SSH failure or an election', async () => {
   const write = after(2, undefined);
   await writeUntilTaken({ write: write.ask }, values, { clock: clock(), stop: never });
   expect(write.asked).toBe(3);
 });
 
-test('a write that is never taken ends with what stood in the way, after a bounded time', async () => {
+test('a write that is never accepted fails with the last error, within a bounded time', async () => {
   const write = after(Infinity, undefined);
   const time = clock();
   await expect(writeUntilTaken({ write: write.ask }, values, { clock: time, stop: never })).rejects.toThrow(
@@ -46,27 +46,27 @@ test('a write that is never taken ends with what stood in the way, after a bound
   expect(time.now()).toBeLessThanOrEqual(45_000);
 });
 
-test('what the last member has not read yet is read again', async () => {
+test('a value that a member lacks is read again', async () => {
   const answers = [['moult/created on consul-3'], []];
   const missing = (): Promise<readonly string[]> => Promise.resolve(answers.shift() ?? []);
   expect(await readUntilThere({ missing }, values, { clock: clock(), stop: never })).toEqual([]);
   expect(answers).toEqual([]);
 });
 
-test('a member that cannot be asked is asked again', async () => {
+test('an unreachable member is queried again', async () => {
   const missing = after(1, []);
   expect(await readUntilThere({ missing: missing.ask }, values, { clock: clock(), stop: never })).toEqual([]);
   expect(missing.asked).toBe(2);
 });
 
-test('what is never read is named when the time is over', async () => {
+test('values that are still missing at the deadline are returned', async () => {
   const missing = (): Promise<readonly string[]> => Promise.resolve(['moult/created on consul-3']);
   expect(await readUntilThere({ missing }, values, { clock: clock(), stop: never })).toEqual([
     'moult/created on consul-3',
   ]);
 });
 
-test('whoever asks to stop waits for the attempt under way and for no further one', async () => {
+test('a stop request waits only for the current attempt', async () => {
   const write = after(Infinity, undefined);
   const person = new AbortController();
   const ask = (): Promise<undefined> => {

@@ -14,7 +14,7 @@ const network = {
 const byInternet = { DestinationCidrBlock: '0.0.0.0/0', GatewayId: 'igw-1' };
 const byTransit = { DestinationCidrBlock: '10.0.0.0/8', TransitGatewayId: 'tgw-1' };
 
-/** Looks for a way where all subnets have these routes, in a VPC of this account unless it says otherwise. */
+/** Checks the route to AWS with these routes in all subnets. By default, the VPC belongs to this account. */
 function look(
   Routes: readonly object[],
   {
@@ -33,7 +33,7 @@ function look(
 }
 
 // Safety rule: without it a new cluster halts at its first machine, which cannot read its secrets.
-test('subnets that lead to AWS only with a public address are refused without one, in one sentence', async () => {
+test('subnets that reach AWS only with a public address are refused without one', async () => {
   const refused = look([byInternet]);
   await expect(refused).rejects.toMatchObject({ exitCode: 4 });
   await expect(refused).rejects.toThrow(
@@ -42,13 +42,13 @@ test('subnets that lead to AWS only with a public address are refused without on
   expect(await look([byInternet], { publicAddresses: 'yes' })).toEqual([]);
 });
 
-test('a cluster that exists is not refused: somebody is told what was looked for', async () => {
+test('an existing cluster gets a warning instead of a refusal', async () => {
   expect(await look([byInternet], { has: description })).toEqual([
     'New machines in subnet-0a, subnet-0b, subnet-0c must reach AWS (ec2 and ssm), and no way was found: neither a default route nor interface endpoints with private DNS in vpc-1.',
   ]);
 });
 
-test('endpoints in another network may be what machines reach, and those of a shared VPC are not to be seen', async () => {
+test('a route through another network, or a shared VPC, causes only a warning', async () => {
   expect(await look([byInternet, byTransit])).toEqual([
     expect.stringMatching(/no way was found: .* They may get there through tgw-1\.$/),
   ]);

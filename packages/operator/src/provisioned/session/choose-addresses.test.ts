@@ -30,21 +30,21 @@ const kept = (hold: NodePlacements['hold']): NodePlacements => ({
   hold,
 });
 
-test('every node gets a free address at the end of its subnet, clear of what others use or reserve', () => {
+test('every node gets the last address of its subnet that is neither used nor reserved', () => {
   expect(chooseAddresses(wish)).toEqual({
     addresses: { 'consul-1': '10.0.1.246', 'consul-2': '10.0.2.14', 'consul-4': '10.0.1.245' },
     taken: [],
   });
 });
 
-test('a node comes back under its address, also when an interface of the cluster has it', () => {
+test("a node keeps its previous address, even if one of the cluster's interfaces holds it", () => {
   const own = use('10.0.1.40', { environment: 'prod', cluster: 'consul' });
   for (const uses of [[], [own]])
     expect(chooseAddresses({ ...wish, uses, kept: kept('data') }).addresses['consul-1']).toBe('10.0.1.40');
 });
 
-// Safety rule: members know each other by their addresses, and data under another one is a stranger.
-test('an address that data needs and somebody else has is told with its name, and not replaced', () => {
+// Safety rule: members identify each other by address, so they would reject a node's data under another one.
+test('a previous address that a foreign interface holds is reported, and not replaced', () => {
   const chosen = chooseAddresses({ ...wish, uses: [use('10.0.1.40')], kept: kept('data') });
   expect(chosen.taken).toEqual([
     { node: 'consul-1', address: '10.0.1.40', by: 'network interface eni-9 (of instance i-9)' },
@@ -52,12 +52,12 @@ test('an address that data needs and somebody else has is told with its name, an
   expect(chosen.addresses).not.toHaveProperty('consul-1');
 });
 
-test('without data another address does as well', () => {
+test('a node without data may get another address', () => {
   const chosen = chooseAddresses({ ...wish, uses: [use('10.0.1.40')], kept: kept('nothing') });
   expect(chosen).toMatchObject({ addresses: { 'consul-1': '10.0.1.247' }, taken: [] });
 });
 
-test('a subnet that is full gives its node none', () => {
+test('a node in a full subnet gets no address', () => {
   const uses = Array.from({ length: 16 }, (_, at) => use(`10.0.2.${String(at)}`));
   expect(chooseAddresses({ ...wish, uses }).addresses).not.toHaveProperty('consul-2');
 });

@@ -16,7 +16,7 @@ function emptyEc2(): EC2Client {
   });
 }
 
-test('outside a checkout the next step for a missing image is no target of Nx', async () => {
+test('outside a checkout, the hint for a missing image is not an Nx target', async () => {
   const release = { image: { name: 'consul', version: 'v2' } } as ClusterRelease;
   const typed = commandHints('infra-v2', 'create', 'bin');
 

@@ -39,7 +39,7 @@ test('without subnets a new cluster gets a VPC of its own', async () => {
   expect(await findNetwork(inAccount({}, {}), anew)).toBeUndefined();
 });
 
-test('three subnets are a network, in which nothing is public or reserved unless asked for', async () => {
+test('three subnets select an existing VPC, without public addresses or reservations by default', async () => {
   expect(await findNetwork(inAccount(), anew)).toEqual({
     vpcId: 'vpc-1',
     blocks: ['10.0.0.0/16'],
@@ -79,7 +79,7 @@ const kept: NodePlacements = {
   ),
 };
 
-test('data comes back to its subnets and addresses, also when nobody names them', async () => {
+test('kept data returns to its subnets and addresses, even if they are not configured', async () => {
   for (const config of [{}, { subnets: [...ids].reverse() }])
     expect(await findNetwork(inAccount({}, config), { ...anew, kept })).toMatchObject({
       subnets: { 'us-east-1a': ids[0] },
@@ -91,7 +91,7 @@ test('data comes back to its subnets and addresses, also when nobody names them'
   );
 });
 
-test('an address of data that somebody has is refused with its name, before anything is made', async () => {
+test('a needed address that is taken is refused by name, before anything is created', async () => {
   const taker = {
     NetworkInterfaceId: 'eni-9',
     SubnetId: ids[1],

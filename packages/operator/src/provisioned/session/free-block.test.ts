@@ -11,11 +11,11 @@ test.each([
   expect(overlap(one, other)).toBe(shared);
 });
 
-test('a block in use, whole or in part, is passed over', () => {
+test('a block that is fully or partly in use is skipped', () => {
   expect(freeBlock(['10.7.3.0/24', '10.8.0.0/16'], 7)).toBe('10.9.0.0/16');
 });
 
-test('the search goes round, and ends', () => {
+test('the search wraps around, and terminates', () => {
   expect(freeBlock(['10.255.0.0/16'], 255)).toBe('10.0.0.0/16');
   expect(freeBlock(['10.0.0.0/8'], 3)).toBeNull();
 });

@@ -10,12 +10,12 @@ const seen: TypeSeen = {
 const unknown: TypeSeen = { type: 'unknown', zones: 'unknown' };
 const available = ['a', 'b', 'c', 'd'];
 
-test('a new cluster goes to zones that have its instance type', () => {
+test('a new cluster uses zones that offer its instance type', () => {
   expect(zonesForType(small, seen, available)).toEqual(['b', 'c', 'd']);
   expect(zonesForType(small, unknown, available)).toEqual(['a', 'b', 'c']);
 });
 
-test('zones that were named and do not have it are refused, and so are too few', () => {
+test('named zones without the type are refused, and so are fewer than three zones', () => {
   const named = { ...small, zones: ['a', 'b', 'c'] };
   expect(() => zonesForType(named, seen, named.zones)).toThrow(
     'a has no instance type t3.small, which is in b, c, d, e',
@@ -30,11 +30,11 @@ test.each([
   [{ hypervisor: 'xen', architectures: ['x86_64'] }, 'is not built on Nitro'],
   [{ hypervisor: 'nitro', architectures: ['arm64'] }, 'is for arm64, and the image for x86_64'],
   [null, 'does not exist in this region'],
-])('a type that no node can have is refused before anything is made: %j', (type, because) => {
+])('an unsuitable type is refused before anything is created: %j', (type, because) => {
   expect(() => zonesForType(small, { ...seen, type }, available)).toThrow(because);
 });
 
-test('an operator who may not ask is warned once and not stopped', async () => {
+test('a denied lookup causes one warning, and no refusal', async () => {
   const said: string[] = [];
   const denied = Object.assign(new Error('no'), { name: 'UnauthorizedOperation' });
   const ec2Reads = { send: () => Promise.reject(denied) } as unknown as Clients['ec2Reads'];

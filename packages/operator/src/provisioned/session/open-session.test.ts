@@ -7,7 +7,7 @@ afterEach(() => vi.unstubAllEnvs());
 
 const keys = { accessKeyId: 'test', secretAccessKey: 'test' };
 
-/** What an operator is told of the first call. */
+/** The message for a failure of the first AWS call. */
 async function told(client: CloudAccess['client']): Promise<string> {
   const clients = newClients({ region: 'us-east-1', ...client });
   const error: unknown = await callerIdentity(clients.sts).catch((reason: unknown) => reason);
@@ -15,14 +15,14 @@ async function told(client: CloudAccess['client']): Promise<string> {
   return credentialsFailed(error, { kind: 'aws', client, env: {}, backend: [] }).message;
 }
 
-test('a proxy that cannot be used is told by the name of its variable, and credentials are not blamed', async () => {
+test('an unusable proxy is reported by its variable, and not as a credentials problem', async () => {
   vi.stubEnv('ALL_PROXY', 'socks5h://127.0.0.1:1080');
   const said = await told({ endpoint: 'https://cloud.test', credentials: keys });
   expect(said).toMatch(/^https:\/\/cloud\.test cannot be reached: ALL_PROXY names a socks5h proxy/);
   expect(said).not.toContain('credentials');
 });
 
-test('credentials that are refused are to be checked', () => {
+test('rejected credentials are reported as such', () => {
   const refused = Object.assign(new Error('The security token is invalid'), {
     $metadata: { httpStatusCode: 403 },
   });
@@ -34,7 +34,7 @@ test('credentials that are refused are to be checked', () => {
 });
 
 test.each(['SELF_SIGNED_CERT_IN_CHAIN', 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY'])(
-  'a certificate of the company’s own authority (%s) leads to AWS_CA_BUNDLE, also where the error is a cause',
+  'a certificate from a private CA (%s) leads to AWS_CA_BUNDLE, even if the error is nested',
   (code) => {
     const refused = Object.assign(new Error('self-signed certificate in certificate chain'), { code });
     for (const error of [refused, new TypeError('fetch failed', { cause: refused })]) {

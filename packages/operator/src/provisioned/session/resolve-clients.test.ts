@@ -11,17 +11,17 @@ const open: Pick<ClusterDescription, 'clients' | 'securityGroupId'> = {
 };
 const never = { securityGroupId: 'sg-members' };
 
-test('a flag that is left out changes nobody, and the ports are those of the release', () => {
+test('an omitted flag keeps the clients, and the ports are those of the release', () => {
   expect(clientsOf({ asked: undefined, has: null, ports })).toBeUndefined();
   expect(clientsOf({ asked: undefined, has: never, ports })).toBeUndefined();
   expect(clientsOf({ asked: undefined, has: open, ports })).toEqual({ ports, from: ['10.20.0.0/16'] });
 });
 
-test('group alone lets in the group of clients and nobody else', () => {
+test("group alone allows only the clients' security group", () => {
   expect(clientsOf({ asked: ['group'], has: open, ports })).toEqual({ ports, from: [] });
 });
 
-test('whoever may connect in any case is given no second rule', () => {
+test('a group that is always allowed gets no second rule', () => {
   const asked = ['group', 'sg-members', 'sg-clients', 'sg-theirs', 'sg-theirs'];
   expect(clientsOf({ asked, has: open, ports })).toEqual({ ports, from: ['sg-theirs'] });
 });
@@ -42,7 +42,7 @@ test('a release without ports for clients is refused, unless they are to be clos
   expect(clientRefusals({ asked: ['group'], has: null, ports }, 'infra-v0')).toEqual([]);
 });
 
-test('an operator is told the group, and what machines of others must allow inbound', () => {
+test("the output names the clients' group, and the inbound rules that other clients need", () => {
   const clients = { securityGroupId: 'sg-clients', ports, from: ['sg-theirs'] };
   expect(clientLines({ ...never, clients })).toEqual([
     'applications: give their machines the security group sg-clients',

@@ -13,7 +13,7 @@ const network = {
 const guest = { ...description, network };
 const own = description.nodes.map(({ subnetId }) => subnetId);
 
-test('a stack is told of a VPC of others what it has said of it', () => {
+test('a stack in an existing VPC gets the network from its own description', () => {
   expect(networkOf(description)).toBeUndefined();
   expect(networkOf(guest)).toMatchObject({
     vpcId: 'vpc-0a',
@@ -45,7 +45,7 @@ test.each<[string, Partial<Config>, typeof guest | typeof description | null, re
   );
 });
 
-test('a cluster keeps its names until they are taken away', () => {
+test('a cluster keeps its DNS names until they are removed', () => {
   const names = { zoneId: 'Z1', domain: 'kv', cluster: 'kv.example.com', nodes: {} };
   expect(namesOf({ hostedZone: 'Z1' }, null, 'consul.prod')).toEqual({ zoneId: 'Z1', domain: 'consul.prod' });
   expect(namesOf({}, { names }, 'consul.prod')).toEqual({ zoneId: 'Z1', domain: 'kv' });
@@ -53,7 +53,7 @@ test('a cluster keeps its names until they are taken away', () => {
   expect(nameRefusals({ ...config, domain: 'kv' }, null)).toEqual([expect.stringContaining('--hosted-zone')]);
 });
 
-test('what would be otherwise is a pair that differs', () => {
+test('a requested change is a pair of different values', () => {
   const pairs = networkPairs({ ...config, publicAddresses: 'yes', hostedZone: 'Z1' }, guest);
   expect(pairs.filter(([, from, to]) => from !== to)).toEqual([
     ['public addresses', 'no', 'yes'],

@@ -42,7 +42,7 @@ const seenBefore: ClusterDescription = {
   choices: { ...has.choices, operatorFrom: 'seen', imageFrom: 'name' } as NonNullable<typeof has.choices>,
 };
 
-test('flags that are forgotten change nothing of a cluster that exists', () => {
+test('omitted flags change nothing in an existing cluster', () => {
   expect(resolveSettings(config, standing)).toEqual({
     settled: {
       nodes: 5,
@@ -59,7 +59,7 @@ test('flags that are forgotten change nothing of a cluster that exists', () => {
   });
 });
 
-test('of a cluster that does not exist they are defaults', () => {
+test('omitted flags are defaults for a new cluster', () => {
   expect(resolveSettings(config, { ...standing, has: null }).settled).toEqual({
     nodes: 3,
     instanceType: 't3.small',
@@ -116,8 +116,8 @@ test.each<[string, Partial<Config>, string]>([
   ]);
 });
 
-// Safety rule: kept volumes would come back unprotected, and a sweep would find them.
-test('data that was kept comes back to last: an end is refused also where no cluster is', () => {
+// Safety rule: kept volumes would lose their protection, and a sweep would delete them.
+test('--expires is refused for kept data, even without a cluster', () => {
   const asked = { ...config, expires: '2027-01-01T00:00:00Z' };
   expect(resolveSettings(asked, { ...standing, has: null }).refusals).toEqual([
     'This environment is permanent, which --expires does not change.',
@@ -130,7 +130,7 @@ test('zones in another order are the same zones', () => {
   expect(resolveSettings({ ...config, zones: ['c', 'a', 'b'] }, standing).refusals).toEqual([]);
 });
 
-test('an image that was named stays with its release, and is let go by name', () => {
+test('an explicit image stays for its release, until by-name resets it', () => {
   const image = (asked: Partial<Config>, release = 'infra-v1'): string | null =>
     resolveSettings({ ...config, ...asked }, { ...standing, release }).settled.imageId;
   expect(image({})).toBe('ami-1');
@@ -139,7 +139,7 @@ test('an image that was named stays with its release, and is let go by name', ()
   expect(image({ imageId: 'ami-2' }, 'infra-v2')).toBe('ami-2');
 });
 
-test('an address that cannot be found out locks nobody out, and a block that was given is not looked for', () => {
+test('a failed address lookup keeps the previous block, and an explicit block is not looked up', () => {
   const { settled } = resolveSettings(config, { ...standing, has: seenBefore, seenFrom: null });
   expect(settled.operator).toEqual({ cidr: '192.0.2.0/24', from: 'seen' });
   expect(followsOperator(config, has)).toBe(false);
@@ -147,14 +147,14 @@ test('an address that cannot be found out locks nobody out, and a block that was
   expect(followsOperator({ ...config, operatorCidr: '192.0.2.0/24' }, seenBefore)).toBe(false);
 });
 
-test('nobody is shut out of a cluster that is open to the same block, or where nobody knows', () => {
+test('SSH does not count as blocked if the block is unchanged or unknown', () => {
   expect(isClosedTo('203.0.113.7/32', has)).toBe(true);
   expect(isClosedTo('192.0.2.0/24', has)).toBe(false);
   expect(isClosedTo(null, has)).toBe(false);
   expect(isClosedTo('203.0.113.7/32', null)).toBe(false);
 });
 
-test('a stack that was applied before its choices were told takes the defaults, as it did', () => {
+test('a stack without recorded choices gets the defaults', () => {
   const { choices, ...before } = has;
   expect(choices).toBeDefined();
   const { settled, changes } = resolveSettings(config, { ...standing, has: before });

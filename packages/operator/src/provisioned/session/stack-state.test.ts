@@ -52,7 +52,7 @@ function keep(resources: readonly object[], outputs: object = { cluster: { value
 
 const read = () => readStackState(store.client(), at);
 
-test('no state is no error, and one that holds everything describes the cluster', async () => {
+test('a missing state is not an error, and a complete one describes the cluster', async () => {
   expect(await read()).toBeNull();
   keep(all);
   const state = await read();
@@ -71,12 +71,12 @@ test.each(['vpc-1', 'lt-1', 'subnet-2', 'vol-3'])(
   },
 );
 
-test('a stack that was never applied to its end says nothing of a cluster', async () => {
+test('a stack that was never fully applied describes no cluster', async () => {
   keep(all.slice(0, 1), {});
   expect(await read()).toMatchObject({ description: null, lastKnown: null });
 });
 
-test('volumes whose making was interrupted are named, and nothing else that is tainted', async () => {
+test('only tainted volumes are listed, and no other tainted resources', async () => {
   keep([
     resource('aws_ebs_volume', 'data_1', 'vol-1', 'tainted'),
     resource('aws_ebs_volume', 'data_2', 'vol-2'),
@@ -85,7 +85,7 @@ test('volumes whose making was interrupted are named, and nothing else that is t
   expect((await read())?.taintedVolumes).toEqual(['aws_ebs_volume.data_1']);
 });
 
-test.each(['', 'no JSON', '{"version": 3}'])('what is damaged is named: %j', async (text) => {
+test.each(['', 'no JSON', '{"version": 3}'])('a damaged state is reported by name: %j', async (text) => {
   store.objects.set(at.key, text);
   await expect(read()).rejects.toThrow('s3://moult-state/terraform/prod/consul is not a state of Terraform');
 });

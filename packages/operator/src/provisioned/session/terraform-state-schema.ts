@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** Terraform's state in its format 4, as `terraform state pull` prints it and its S3 backend keeps it: the fields that are used. */
+/** The used fields of Terraform's state format 4, as `terraform state pull` prints it and the S3 backend stores it. */
 export interface TerraformState {
   readonly version: 4;
   readonly outputs: Readonly<Record<string, { readonly value?: unknown }>>;
@@ -20,7 +20,7 @@ export interface TerraformState {
   }[];
 }
 
-/** The one reader of that format. Attributes are all kept: they tell whether a resource was changed. */
+/** Parses Terraform's state. All attributes are kept, because they show whether a resource has changed. */
 export const terraformStateSchema: z.ZodType<TerraformState> = z.object({
   version: z.literal(4, 'is not a state of Terraform in the format 4'),
   outputs: z.record(z.string(), z.object({ value: z.unknown() })),

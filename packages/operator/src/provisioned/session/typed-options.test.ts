@@ -6,7 +6,7 @@ import { withNext } from '../../account/with-next.js';
 
 const because = '--because "…"';
 
-test('a command that is printed goes where the one that was typed went', () => {
+test('a printed command targets the same cluster as the current one', () => {
   const said = typedOptions({ args: [], environment: { ENV: 'prod', AWS_REGION: 'eu-west-1' }, options: {} });
   expect(commandHints('infra-v2', 'upgrade', 'nx', said).other('resume', because)).toBe(
     'ENV=prod npx nx run infra-v2:resume -- --because "…"',
@@ -19,7 +19,7 @@ test('a command that is printed goes where the one that was typed went', () => {
   );
 });
 
-test('a flag wins over the variable and is repeated as a flag; what a cluster is like is not', () => {
+test('a flag overrides the variable and is repeated as a flag; cluster properties are not repeated', () => {
   const options = { environment: 'test', region: 'eu-west-1', instanceType: 'm7i.large', yes: true };
   const said = typedOptions({ args: ['--environment', 'test'], environment: { ENV: 'prod' }, options });
   expect(commandHints('infra-v2', 'plan', 'nx', said).other('status')).toBe(
@@ -27,7 +27,7 @@ test('a flag wins over the variable and is repeated as a flag; what a cluster is
   );
 });
 
-test('the same command again is the one that was typed, as a shell reads it', () => {
+test('the repeated command is the original one, quoted for the shell', () => {
   const args = ['--settings', '{"bakeMs": 1}', '--because', "it's time"];
   const typed = commandHints('infra-v2', 'abort', 'nx', typedOptions({ args, environment: {}, options: {} }));
   expect(typed.again).toBe(
@@ -35,7 +35,7 @@ test('the same command again is the one that was typed, as a shell reads it', ()
   );
 });
 
-test('in an environment of its own a command goes there, and not where the user is', () => {
+test("a command for a throwaway environment targets it instead of the user's environment", () => {
   const said = typedOptions({ args: [], environment: { ENV: 'prod' }, options: { region: 'eu-west-1' } });
   const typed = commandHints('infra-v2', 'test-create', 'nx', said).within('test-1', {
     '--key-pair': 'test-1',
@@ -45,7 +45,7 @@ test('in an environment of its own a command goes there, and not where the user 
   );
 });
 
-test('who was interrupted is told the command that goes on, and 130', () => {
+test('an interruption exits with 130 and names the command that resumes', () => {
   const typed = commandHints('infra-v2', 'create', 'nx', { variables: { ENV: 'prod' }, flags: {}, args: [] });
   const error = withNext(new DOMException('interrupted', 'AbortError'), typed);
   expect(error).toBeInstanceOf(CommandFailed);
@@ -55,7 +55,7 @@ test('who was interrupted is told the command that goes on, and 130', () => {
 test.each([
   ['npx moult', 'ENV=prod npx moult infra-v1 create', 'npx moult image build consul/v1'],
   ['infra/run', 'ENV=prod infra/run v1 create', 'infra/run v2 image build consul/v1'],
-])('what was started by %s is told commands that begin so', (starter, create, build) => {
+])('hints use the launcher %s', (starter, create, build) => {
   const said = { variables: { ENV: 'prod' }, flags: {}, args: [], scope: '@moult/', starter };
   const typed = commandHints('infra-v2', 'upgrade', 'bin', said);
   expect(typed.by('infra-v1', 'create')).toBe(create);
@@ -63,7 +63,7 @@ test.each([
   expect(typed.build?.({ name: 'consul', version: 'v1' })).toBe(build);
 });
 
-test('an image is built by what can be typed there: the target of a checkout, or the package with its definition', () => {
+test('the build hint is an Nx target in a checkout, and otherwise the package with its definition', () => {
   const image = { name: 'consul', version: 'v2' };
   expect(commandHints('infra-v2', 'create', 'nx').build?.(image)).toBe('npx nx run consul-image-v2:build');
   const said = { variables: {}, flags: { '--region': 'eu-west-1' }, args: [], scope: '@moult/' };

@@ -8,7 +8,7 @@ const change = (action: PlannedChange['action'], address: string): PlannedChange
   type: address.split('.')[0] ?? '',
 });
 
-test('what is made is counted, and what is there and would not stay as it is is named', () => {
+test('creations are counted, and changes to existing resources are listed', () => {
   const changes = [
     change('create', 'aws_subnet.a'),
     change('create', 'aws_subnet.b'),
@@ -26,8 +26,8 @@ test('what is made is counted, and what is there and would not stay as it is is 
   ]);
 });
 
-// Safety rule: without it a rule that somebody took out of a firewall would come back unseen.
-test('where the stack stands, what would be made again is named', () => {
+// Safety rule: otherwise a firewall rule that was removed on purpose would be recreated unnoticed.
+test('for an existing stack, creations are listed too', () => {
   const rule = change('create', 'aws_vpc_security_group_ingress_rule.ssh');
   expect(changeLines([rule], 'stands')).toEqual([
     'terraform: 1 to add',
@@ -35,6 +35,6 @@ test('where the stack stands, what would be made again is named', () => {
   ]);
 });
 
-test('nothing to change is said too', () => {
+test('an empty plan is reported', () => {
   expect(changeLines([])).toEqual(['terraform: nothing to change']);
 });

@@ -18,7 +18,7 @@ export function changeLines(
   ];
 }
 
-/** `12 to add, 1 to change`. Pure. */
+/** Counts a plan's changes, as in `12 to add, 1 to change`. Pure. */
 export function countChanges(changes: readonly PlannedChange[]): string {
   const count = (actions: readonly PlannedChange['action'][]): number =>
     changes.filter(({ action }) => actions.includes(action)).length;

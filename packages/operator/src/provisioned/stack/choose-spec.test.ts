@@ -31,7 +31,7 @@ const ways = {
   ],
 };
 
-/** Whom SSH is open to after a command that AWS sees with 203.0.113.7, and whether it has to be opened first. */
+/** The CIDR block with SSH access after a command from 203.0.113.7, and whether Terraform must open SSH first. */
 async function opened(
   has: ClusterDescription,
   asked: Partial<Config> = {},
@@ -46,12 +46,12 @@ async function opened(
   return { to: (await chooseSpec(there, has)).spec.operatorCidr, isFirst: await isLockedOut(there, has) };
 }
 
-// Safety rule: the rule of a bastion, replaced by an address that never comes, would shut everybody out in the middle of a run.
-test('a forgotten --via leaves SSH to machines with only private addresses as it is', async () => {
+// Safety rule: replacing the bastion's rule by an address that cannot reach the instances would block all SSH in the middle of a run.
+test('an omitted --via keeps the SSH rule of instances with only private addresses', async () => {
   expect(await opened(guest)).toEqual({ to: bastion, isFirst: false });
 });
 
-test('SSH is opened to another bastion, and to who moved where machines have public addresses', async () => {
+test('SSH is opened to a new bastion, or to a new operator address if instances are public', async () => {
   const moved = { to: '203.0.113.7/32', isFirst: true };
   expect(await opened(guest, { via: 'ops@bastion.example.com' })).toEqual(moved);
   const isPublic = { ...network, publicAddresses: 'yes' } as const;

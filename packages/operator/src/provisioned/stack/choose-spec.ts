@@ -24,7 +24,7 @@ export interface ChosenSpec {
   readonly spec: ClusterSpec;
   readonly image: ChosenImage;
   readonly strategy: StrategyName;
-  /** Lines for an operator. */
+  /** The changed settings, as lines to print. */
   readonly changes: readonly string[];
   /** Warnings, a sentence each. */
   readonly cautions: readonly string[];

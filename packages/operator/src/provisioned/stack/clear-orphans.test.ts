@@ -16,7 +16,7 @@ const volume = { VolumeId: 'vol-1', Tags: tags({ 'moult:node': 'consul-1' }) };
 const foreign = { VpcId: 'vpc-2', Tags: tags({ 'moult:cluster': 'etcd' }) };
 const instance = { InstanceId: 'i-1', State: { Name: 'running' }, Tags: tags() };
 
-/** A session of prod's Consul in an account that shows these things, and what is changed there and said. */
+/** A session of prod's Consul in an account with these resources, and logs of its changes and messages. */
 function account(
   shown: Readonly<Record<string, object>>,
   roles: { readonly role: boolean; readonly profile: boolean } = { role: false, profile: false },
@@ -76,8 +76,8 @@ const state = (...known: (readonly [id: string, address: string])[]): StackState
   resources: [],
 });
 
-// Safety rule: what the state knew is in use, so nothing of it may be removed.
-test('while a machine runs whose network no state knows, the state was lost, and nothing is removed', async () => {
+// Safety rule: the resources of a lost state are in use, so none may be removed.
+test('if an instance runs in a network that is not in the state, the state was lost, and nothing is removed', async () => {
   const { session, changed } = account({
     DescribeVpcs: { Vpcs: [vpc] },
     DescribeInstances: { Reservations: [{ Instances: [instance] }] },
@@ -90,7 +90,7 @@ test('while a machine runs whose network no state knows, the state was lost, and
   expect(changed).toEqual([]);
 });
 
-test('what a killed run left is removed, a volume is taken over, and another cluster is left alone', async () => {
+test('leftovers of a killed run are removed, a volume is imported, and another cluster is untouched', async () => {
   const shown = { DescribeVpcs: { Vpcs: [vpc, foreign] }, DescribeVolumes: { Volumes: [volume] } };
   const { session, changed, said } = account(shown);
   expect(await clearOrphans(session, null)).toEqual({ volumes: { 'consul-1': 'vol-1' }, block: null });
@@ -101,7 +101,7 @@ test('what a killed run left is removed, a volume is taken over, and another clu
   ]);
 });
 
-test('a look for what is kept changes nothing', async () => {
+test('searching for kept data changes nothing', async () => {
   const { session, changed } = account({ DescribeVpcs: { Vpcs: [vpc] } });
   expect((await findReclaimable(session, null)).remove).toMatchObject([{ id: 'vpc-1' }]);
   expect(changed).toEqual([]);
@@ -115,20 +115,20 @@ test.each<[string, { role: boolean; profile: boolean }, StackState | null, reado
     state(['prod-consul', 'aws_iam_role.machine']),
     ['DeleteInstanceProfile'],
   ],
-])('a %s stands in nobody’s way', async (_, roles, seen, changes) => {
+])('a %s does not block a creation', async (_, roles, seen, changes) => {
   const { session, changed } = account({}, roles, 'us-east-1');
   await clearOrphans(session, seen);
   expect(changed).toEqual(changes);
 });
 
-// Safety rule: machines that run in the other region read their secrets through that role.
+// Safety rule: instances in the other region read their secrets through that role.
 test('the role of the same cluster in another region is left alone', async () => {
   const { session, changed, said } = account({}, { role: true, profile: true }, 'eu-central-1');
   await clearOrphans(session, null);
   expect([changed, said]).toEqual([[], []]);
 });
 
-test('a role that does not say where its cluster lives is left alone, and named', async () => {
+test('a role whose region is unknown is kept, and reported', async () => {
   const { session, changed, said } = account({}, { role: true, profile: true });
   await clearOrphans(session, null);
   expect(changed).toEqual([]);

@@ -10,7 +10,7 @@ import { cautionsOf } from '../rollout/finish-creation.js';
 const day = 86_400_000;
 const certificateMs = 3_650 * day;
 
-test("Consul's certificates that end soon are said, beside a renewal that is not finished", async () => {
+test("Consul's expiring certificates are reported along with an unfinished rotation", async () => {
   const { session: from } = testSession(account({}));
   const made = Date.parse('2026-01-01');
   const Value = await newKeptAuthority('test', {
@@ -37,13 +37,13 @@ test("Consul's certificates that end soon are said, beside a renewal that is not
 const now = Date.parse('2027-01-10T12:00:00Z');
 const grant = (name: string, ends: string | null) => ({ name, may: 'read', ends });
 
-test('certificates of members are mentioned from two months before their end on', () => {
+test("members' certificates are reported from 60 days before their expiry", () => {
   const said = (end: string | null): readonly string[] => membersLines(end, now, 'renew-certificates');
   expect([said(null), said('2027-03-12T12:00:00Z')]).toEqual([[], []]);
   expect(said('2027-03-11T12:00:00Z')[0]).toContain('end on 2027-03-11. To renew them: renew-certificates.');
 });
 
-test('access is mentioned from two weeks before its end on, with the command that issues it anew', () => {
+test('application credentials are reported from 14 days before their expiry, with the command that reissues them', () => {
   const grants = [
     grant('late', '2027-01-05T12:00:00Z'),
     grant('soon', '2027-01-19T13:00:00Z'),

@@ -7,7 +7,7 @@ import { provisioningOf } from '../release/cluster-release.js';
 import { ensureSecrets, restoreSecrets } from './ensure-secrets.js';
 import { writeSecretsNote } from './secrets-note.js';
 
-/** A session whose parameters are empty, or whose operator may not look at all of them, and what the service was asked for. */
+/** A session without parameters, optionally denied the operator-only ones, and a log of the calls to the service. */
 function groundWith({
   isDenied,
   machines = [],
@@ -35,8 +35,8 @@ function groundWith({
   return { session: { ...session, release }, parts };
 }
 
-// Safety rule: what is added to a secret meanwhile would be lost with the next stage, or would bring an old value back.
-test('nothing is added beside the secrets of nodes while a renewal changes them', async () => {
+// Safety rule: an addition during a rotation would be lost with the next stage, or would restore an old value.
+test('no operator-only secrets are added during a rotation', async () => {
   const { session, parts } = groundWith({ isDenied: false });
   await ensureSecrets(session, description);
   await writeSecretsNote(recordsOf(session), { edition: 1, stage: 'both-trusted', writing: null });
@@ -44,8 +44,8 @@ test('nothing is added beside the secrets of nodes while a renewal changes them'
   expect(parts).toMatchObject([{ access: 'tokens' }, undefined]);
 });
 
-// Safety rule: a token that servers use is never made anew behind them.
-test('the service is told whether machines exist that use what is there', async () => {
+// Safety rule: a token that running servers use is never regenerated.
+test('the service is told whether instances exist that use the stored secrets', async () => {
   for (const [machines, told] of [
     [instances, 'running'],
     [[], 'none'],
@@ -56,13 +56,13 @@ test('the service is told whether machines exist that use what is there', async 
   }
 });
 
-test('a new cluster that is to ask for a login is not made by who may not keep its password', async () => {
+test('a cluster with authentication is not created by a caller that may not store its password', async () => {
   const { session, parts } = groundWith({ isDenied: true });
   await expect(ensureSecrets(session, description)).rejects.toThrow('You may not write below');
   expect(parts).toEqual([]);
 });
 
-/** A cluster of etcd whose machines run, or do not, with these secrets. */
+/** An etcd cluster with these secrets and instances. */
 function standing(names: readonly string[], machines: readonly object[]) {
   const DescribeInstancesCommand = { Reservations: [{ Instances: machines }] };
   const { session } = testSession(account({ DescribeInstancesCommand }));
@@ -82,8 +82,8 @@ function standing(names: readonly string[], machines: readonly object[]) {
   return { session: { ...session, release: { ...session.release, service } }, asked };
 }
 
-// Safety rule: with secrets of another making the next machine would be a stranger to all others.
-test('secrets that are all gone are made for machines to come, and never behind those that run', async () => {
+// Safety rule: with regenerated secrets, the running members would reject the next instance.
+test('missing secrets are generated only if no instance runs', async () => {
   const gone = standing([], instances);
   await expect(ensureSecrets(gone.session, description)).rejects.toThrow(
     'All secrets below /moult/prod/etcd are gone, and machines run that use them.',
@@ -94,7 +94,7 @@ test('secrets that are all gone are made for machines to come, and never behind 
   expect(fresh.asked).toEqual(['secrets']);
 });
 
-test('before a look, only a cluster that has lost what the look needs gets it again', async () => {
+test('before an observation, secrets are restored only if one that it needs is missing', async () => {
   const whole = standing(['client-ca', 'operator', 'peer-ca'], instances);
   await restoreSecrets(whole.session, description);
   expect(whole.asked).toEqual([]);

@@ -22,7 +22,7 @@ function account(sizes: Readonly<Record<string, number>>): { readonly ec2Reads: 
   return { ec2Reads };
 }
 
-test('a volume that somebody has grown is taken as it is, and one that is to grow grows', async () => {
+test('a volume that was enlarged by hand keeps its size, and a smaller one grows', async () => {
   const volumes = { 'consul-1': 'vol-1', 'consul-2': 'vol-2', 'consul-3': 'vol-3' };
   const clients = account({ 'vol-1': 20, 'vol-2': 8 });
   expect(await grownVolumes(clients, volumes, 8)).toEqual({ 'consul-1': 20 });
@@ -32,14 +32,14 @@ test('a volume that somebody has grown is taken as it is, and one that is to gro
   ]);
 });
 
-// Safety rule: data comes back in the block that its volume names.
-test('a volume that is taken over says in which block its node lives now', async () => {
+// Safety rule: kept data is reused in the CIDR block of its volume's tag.
+test('an imported volume is tagged with the current CIDR block', async () => {
   sent.length = 0;
   await tagVolumesWithBlock(account({}), { adopt: { 'consul-1': 'vol-1' }, cidr: '10.7.0.0/16' }, []);
   expect(sent).toEqual([{ Resources: ['vol-1'], Tags: [{ Key: 'moult:block', Value: '10.7.0.0/16' }] }]);
 });
 
-// Safety rule: the same, where a creation was killed after it had made volumes, and the next one chose another block.
+// Safety rule: a killed creation may have tagged its volumes with another block than the next creation chooses.
 test('a volume of the state that names another block is corrected, and the others are left alone', async () => {
   const tagged: object[] = [];
   const volume = (VolumeId: string, Value: string) => ({ VolumeId, Tags: [{ Key: 'moult:block', Value }] });
@@ -54,8 +54,8 @@ test('a volume of the state that names another block is corrected, and the other
   expect(tagged).toEqual([{ Resources: ['vol-1'], Tags: [{ Key: 'moult:block', Value: '10.7.0.0/16' }] }]);
 });
 
-// Safety rule: the tags of a volume that exists are not Terraform's to change, and data comes back where they say.
-test('in a VPC of others a volume says where its node lives now, unless it does already', async () => {
+// Safety rule: Terraform does not update the tags of an existing volume, and they determine where kept data is reused.
+test("in an existing VPC, a volume is tagged with its node's placement unless the tags are current", async () => {
   sent.length = 0;
   const spec = {
     cluster: 'consul',

@@ -8,10 +8,10 @@ const records = { bucket: 'moult-state', prefix: 'moult/prod/consul/' };
 const state = { bucket: 'moult-state', key: 'terraform/prod/consul' };
 const began = Date.UTC(2026, 0, 2, 3, 4, 5);
 
-/** Processes of runs before this one. */
+/** Processes of earlier runs. */
 const dead: Owner = { ...thisProcess(), pid: 4_000_001 };
 const living: Owner = { ...thisProcess(), pid: 4_000_002 };
-/** Whatever this process starts is of another number and counts as dead once it is asked for. */
+/** Every process except `living` counts as dead. */
 const stateOf = ({ pid }: Owner) => (pid === living.pid ? 'alive' : 'dead');
 
 let store: MemoryObjects;
@@ -33,7 +33,7 @@ const begin = () =>
 
 const noted = () => readOwner(store.client(), records);
 
-/** Somebody takes the lock of the state. */
+/** Writes the state's lock file. */
 function lockTaken(id: string, at: number): void {
   store.objects.set(`${state.key}.tflock`, JSON.stringify({ ID: id, Created: new Date(at).toISOString() }));
 }
@@ -43,7 +43,7 @@ async function noteBefore(processes: readonly Owner[], lock: string | null): Pro
   await noteOwner(store.client(), records, { holder: 'grace', processes, lock: held });
 }
 
-test('who works is noted before Terraform starts, and nobody once the work is done', async () => {
+test('the owner is recorded before Terraform starts, and cleared when the work is done', async () => {
   const notes = await begin();
   expect((await noted())?.processes).toEqual([thisProcess()]);
   await notes.add(process.ppid, 'takes-none');
@@ -53,7 +53,7 @@ test('who works is noted before Terraform starts, and nobody once the work is do
   expect(await noted()).toEqual({ holder: 'ada', processes: [], lock: null });
 });
 
-test('the lock that Terraform takes is noted while it runs, and taken from it once it is dead', async () => {
+test("Terraform's lock is recorded while it runs, and is stale once it is dead", async () => {
   const notes = await begin();
   await notes.add(process.ppid, 'takes-lock');
   lockTaken('lock-1', began + 1_500);
@@ -65,7 +65,7 @@ test('the lock that Terraform takes is noted while it runs, and taken from it on
   expect(next.isStale('lock-2')).toBe(false);
 });
 
-test('a lock that was taken just before Terraform was killed is looked for once more, and one that was taken after is not its own', async () => {
+test('a lock from just before Terraform was killed is recorded, and one from afterwards is not', async () => {
   const notes = await begin();
   await notes.add(process.ppid, 'takes-lock');
   lockTaken('lock-1', began);
@@ -82,7 +82,7 @@ test('a lock that was taken just before Terraform was killed is looked for once 
   expect((await noted())?.lock).toBeNull();
 });
 
-// Safety rule: without it a run that dies before it has met the lock leaves one that only a person may take.
+// Safety rule: otherwise a run that dies before it encounters the lock leaves one that must be removed by hand.
 test.each(['is killed', 'fails'])('the proof of a dead lock outlives a run that %s in init', async (how) => {
   await noteBefore([dead], 'lock-1');
   const second = await begin();
@@ -95,19 +95,19 @@ test.each(['is killed', 'fails'])('the proof of a dead lock outlives a run that 
   expect(third.isStale('lock-1')).toBe(true);
 });
 
-// Safety rule: two terraforms on one state lose what one of them has made.
-test('a person who runs Terraform by hand after a runner of ours has died keeps the lock', async () => {
+// Safety rule: two Terraform processes on one state lose track of each other's resources.
+test('the lock of a manual Terraform run is kept, even after a runner has died', async () => {
   const killed = await begin();
   await killed.add(process.ppid, 'takes-lock');
   lockTaken('of the dead', began + 1_500);
   await vi.waitFor(async () => expect((await noted())?.lock?.id).toBe('of the dead'));
-  // Its terraform was interrupted by the kernel and gave the lock back; nobody was left to note it.
+  // The dead runner's Terraform was interrupted by the kernel and released its lock, but no process was left to record that.
   lockTaken('of a person', began + 60_000);
   const next = await begin();
   expect(next.isStale('of a person')).toBe(false);
 });
 
-test('a lock that is older than our Terraform, or seen beside one that takes none, is not ours', async () => {
+test('a lock that predates our Terraform, or appears during a call that takes none, is foreign', async () => {
   lockTaken('older', began - 1);
   const notes = await begin();
   await notes.add(process.ppid, 'takes-lock');
@@ -119,7 +119,7 @@ test('a lock that is older than our Terraform, or seen beside one that takes non
   expect((await noted())?.lock).toBeNull();
 });
 
-test('a Terraform that has ended by itself holds nothing: what was seen may be what it was refused for', async () => {
+test('a Terraform that exited by itself holds no lock: the observed one may have caused its failure', async () => {
   const notes = await begin();
   await notes.add(process.ppid, 'takes-lock');
   lockTaken('of a person', began + 10);
@@ -129,7 +129,7 @@ test('a Terraform that has ended by itself holds nothing: what was seen may be w
   await vi.waitFor(async () => expect((await noted())?.lock).toBeNull());
 });
 
-test('who lives from before stays noted until Terraform held the lock itself', async () => {
+test('earlier live processes stay recorded until Terraform has held the lock', async () => {
   await noteBefore([dead, living], null);
   const notes = await begin();
   await notes.end();
@@ -140,7 +140,7 @@ test('who lives from before stays noted until Terraform held the lock itself', a
   expect((await noted())?.processes).toEqual([]);
 });
 
-test('of two writes the later one stays', async () => {
+test('of two concurrent writes, the later one wins', async () => {
   const notes = await begin();
   const first = notes.add(process.ppid, 'takes-none');
   const second = notes.end();

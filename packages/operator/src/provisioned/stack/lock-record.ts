@@ -22,7 +22,7 @@ export interface LockRecordOptions {
 /** A lock whose holder was never observed must be removed by hand, so polling is frequent. Each poll is one small read. */
 const lookMs = 500;
 
-/** A terraform that was started; `killedAt` by the clock of `startedAt` (ms). */
+/** A started Terraform process. Both times are in milliseconds, by the same clock. */
 interface Running {
   readonly terraform: Owner;
   readonly startedAt: number;

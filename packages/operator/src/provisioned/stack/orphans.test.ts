@@ -19,12 +19,12 @@ const vpc = thing('vpc', 'vpc-1');
 const subnet = thing('subnet', 'subnet-1');
 const volume = thing('volume', 'vol-1', { node: 'consul-1' });
 
-test('what the state knows is no orphan, and what the engine made is none either', () => {
+test('resources in the state, and those of the engine, are not orphans', () => {
   const made = [thing('instance', 'i-1'), thing('snapshot', 'snap-1'), thing('volume', 'vol-root')];
   expect(judgeOrphans([vpc, ...made], new Set(['vpc-1']))).toEqual({ kind: 'none' });
 });
 
-test('what nobody uses is removed in order, and a volume of a node is taken over', () => {
+test("unused resources are removed in order, and a node's volume is imported", () => {
   expect(judgeOrphans([volume, subnet, vpc], new Set())).toEqual({
     kind: 'clean',
     adopt: { 'consul-1': 'vol-1' },
@@ -32,14 +32,14 @@ test('what nobody uses is removed in order, and a volume of a node is taken over
   });
 });
 
-test('while an instance lives nothing is removed: then it is the state that is lost', () => {
+test('nothing is removed while an instance exists, because the state was lost', () => {
   expect(judgeOrphans([thing('instance', 'i-1'), vpc], new Set())).toEqual({
     kind: 'lost-state',
     instances: ['i-1'],
   });
 });
 
-test('data comes back in the block it knows; data of two blocks is no cluster', () => {
+test('kept data determines the CIDR block; data from two blocks is refused', () => {
   const data = (id: string, node: string, block: string) =>
     thing('volume', id, { node, block, initialised: true });
   const [one, two] = [data('vol-1', 'consul-1', '10.7.0.0/16'), data('vol-2', 'consul-2', '10.7.0.0/16')];
@@ -49,7 +49,7 @@ test('data comes back in the block it knows; data of two blocks is no cluster', 
   expect(blockOfData([volume])).toBeNull();
 });
 
-test('of two volumes of a node the one with data is taken; between two with data nobody guesses', () => {
+test('of two volumes of a node, the one with data is chosen; two with data are refused', () => {
   const full = thing('volume', 'vol-2', { node: 'consul-1', initialised: true });
   expect(judgeOrphans([volume, full], new Set())).toMatchObject({ adopt: { 'consul-1': 'vol-2' } });
   expect(judgeOrphans([full, volume], new Set())).toMatchObject({ adopt: { 'consul-1': 'vol-2' } });
@@ -57,7 +57,7 @@ test('of two volumes of a node the one with data is taken; between two with data
   expect(() => judgeOrphans([full, other], new Set())).toThrow('vol-2 and vol-3 both hold data of consul-1');
 });
 
-test('what is taken over is named, and the block that its members know each other in', () => {
+test('imported volumes are reported with their CIDR block', () => {
   expect(reclaimedLines({ volumes: { 'consul-1': 'vol-1' }, block: '10.7.0.0/16' })).toEqual([
     'vol-1 of consul-1 exists and is taken over',
     'the data has the addresses of its members in 10.7.0.0/16: the cluster is created there again',

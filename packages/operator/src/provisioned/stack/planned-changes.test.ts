@@ -8,7 +8,7 @@ import { account, type Answers, testSession } from '../../testing/test-session.j
 import { type LastPlan, plannedChanges } from './planned-changes.js';
 import { workspaceOf } from './with-cluster-lease.js';
 
-/** What AWS answers; a test changes it as somebody would by hand. */
+/** The AWS responses. A test changes them to simulate drift. */
 let answers: Record<string, object>;
 let session: ClusterSession;
 let said: readonly string[];
@@ -43,7 +43,7 @@ esac
   vi.stubEnv('MOULT_TERRAFORM', program);
 });
 
-/** What Terraform was started for by now. */
+/** The Terraform commands that were run so far. */
 function started(): readonly string[] {
   const file = join(session.folder, 'started');
   return existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n') : [];
@@ -60,7 +60,7 @@ async function changed(last: LastPlan = 'counts'): Promise<readonly string[]> {
 
 const update = ['update aws_vpc.network'];
 
-test('where nothing has changed, Terraform is not started, and its last plan is given', async () => {
+test('if nothing has changed, Terraform is not started, and its last plan is returned', async () => {
   expect(await changed()).toEqual(update);
   const before = started();
   expect(before).toEqual(['init', 'plan', 'show']);
@@ -81,7 +81,7 @@ async function writtenState(): Promise<object> {
   return JSON.parse((await Body?.transformToString()) ?? '') as object;
 }
 
-// Safety rule: each part of `plannedChanges` that compares something has its line here.
+// Safety rule: each comparison in `plannedChanges` has a case here.
 test.each<readonly [string, () => Promise<void> | void]>([
   ['somebody has changed a resource', () => void (answers['DescribeVpcsCommand'] = { Vpcs: ['changed'] })],
   ['another release is planned', () => void (spec = { ...spec, release: 'infra-v2' })],
@@ -98,14 +98,14 @@ test.each<readonly [string, () => Promise<void> | void]>([
   expect(started().filter((work) => work === 'plan')).toHaveLength(2);
 });
 
-test('what was changed while Terraform planned is planned again', async () => {
+test("a change during Terraform's plan causes a new plan next time", async () => {
   session.clients.ec2Reads.send = () => Promise.resolve({ Vpcs: [started().includes('plan')] });
   await changed();
   await changed();
   expect(started().filter((work) => work === 'plan')).toHaveLength(2);
 });
 
-test('a proof that nothing is left to do does not rest on an earlier plan', async () => {
+test('the convergence check does not reuse an earlier plan', async () => {
   await changed();
   await changed('ignored');
   expect(started().filter((work) => work === 'plan')).toHaveLength(2);

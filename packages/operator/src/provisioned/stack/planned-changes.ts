@@ -119,7 +119,7 @@ async function readKept(folder: string): Promise<KeptPlan | null> {
   try {
     return schema.safeParse(JSON.parse(await readFile(keptAt(folder), 'utf8'))).data ?? null;
   } catch {
-    // Without one that can be read, Terraform plans.
+    // Without a readable cached plan, Terraform plans again.
     return null;
   }
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Progress } from './progress.js';
 
-test('an apply is heard of now and then, and a failure at once', () => {
+test('progress is printed at intervals, and a failure immediately', () => {
   const said: string[] = [];
   let now = 0;
   const progress = new Progress(

@@ -6,7 +6,7 @@ import { readOwner } from './terraform-owner.js';
 
 const released = join(import.meta.dirname, '../../../../../tools/testdata/released');
 
-test.each(readdirSync(released))('the note of who ran Terraform that %s wrote is read', async (commit) => {
+test.each(readdirSync(released))('the Terraform owner record that %s wrote is read', async (commit) => {
   const store = new MemoryObjects();
   const kept = JSON.parse(readFileSync(join(released, commit, 'state-bucket.json'), 'utf8')) as Readonly<
     Record<string, string>

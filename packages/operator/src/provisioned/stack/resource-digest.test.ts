@@ -25,7 +25,7 @@ const answers = {
 const digest = (more: Parameters<typeof awsClients>[0] = {}) =>
   resourceDigest(awsClients({ ...answers, ...more }), resources);
 
-test('it is the same in whatever order AWS answers, and whoever uses the role', async () => {
+test('the digest ignores the order of responses and the last use of a role', async () => {
   const first = await digest();
   expect(first).toMatch(/^[0-9a-f]{64}$/);
   const turned = { Tags: [...volume.Tags].reverse(), Size: 8, VolumeId: 'vol-1' };
@@ -35,18 +35,18 @@ test('it is the same in whatever order AWS answers, and whoever uses the role', 
   ).toBe(first);
 });
 
-// Safety rule: without it `plan` would not start Terraform, and not say what somebody has changed by hand.
+// Safety rule: otherwise `plan` would skip Terraform, and miss manual changes.
 test.each([
   ['a size', { DescribeVolumesCommand: { Volumes: [{ ...volume, Size: 9 }] } }],
   ['a tag', { DescribeVolumesCommand: { Volumes: [{ ...volume, Tags: volume.Tags.slice(1) }] } }],
   ['an inline policy', { GetRolePolicyCommand: { PolicyDocument: '{"Statement":[]}' } }],
   ['an attached policy', { ListAttachedRolePoliciesCommand: { AttachedPolicies: [{ PolicyName: 'x' }] } }],
-])('%s that was changed by hand makes it another', async (_, changed) => {
+])('%s that was changed by hand changes the digest', async (_, changed) => {
   expect(await digest(changed)).not.toBe(await digest());
   expect(await digest(changed)).not.toBeNull();
 });
 
-test('there is none where AWS has more to say, or a resource is of a type that is not read here', async () => {
+test('there is no digest if a response is truncated, or a resource type is unknown', async () => {
   expect(await digest({ ListAttachedRolePoliciesCommand: { IsTruncated: true } })).toBeNull();
   expect(await digest({ DescribeVolumesCommand: new Error('InvalidVolume.NotFound') })).toBeNull();
   const record = { type: 'aws_route53_record', attributes: { id: 'Z1_consul_A' } };

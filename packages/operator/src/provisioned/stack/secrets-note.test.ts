@@ -14,7 +14,7 @@ import { recordsOf } from '../session/cluster-session.js';
 
 const stage = { edition: 2, stage: 'both-trusted', writing: null };
 
-test('a cluster without a note was never renewed, and its machines are launched as ever', async () => {
+test('a cluster without a note was never rotated, and its user data is unchanged', async () => {
   const { session } = testSession(account({}));
   expect(await readSecretsNote(recordsOf(session))).toEqual(neverRenewed);
   expect(isSettled(neverRenewed)).toBe(true);
@@ -24,20 +24,20 @@ test('a cluster without a note was never renewed, and its machines are launched 
   for (const text of ['', '#!/bin/sh\n']) expect(userDataOf(text, neverRenewed)).toBe(text);
 });
 
-// Safety rule: by this line alone a node is replaced between two stages.
-test('every edition of the secrets has launch data of its own, in a line that no setting reads', () => {
+// Safety rule: only this line causes nodes to be replaced between two stages.
+test('every edition of the secrets has different user data, in a comment line', () => {
   expect(userDataOf('#!/bin/sh\n', { edition: 1 })).toBe('#!/bin/sh\n# moult secrets-edition=1\n');
   expect(userDataOf('#!/bin/sh', { edition: 2 })).toBe('#!/bin/sh\n# moult secrets-edition=2\n');
 });
 
-test('the stack of a cluster launches machines for the edition that is noted', async () => {
+test('the stack launches instances for the recorded edition', async () => {
   const { session } = testSession(account({}));
   expect((await chooseSpec(session, description)).spec.userData).toBe('');
   await writeSecretsNote(recordsOf(session), stage);
   expect((await chooseSpec(session, description)).spec.userData).toBe('# moult secrets-edition=2\n');
 });
 
-test('a renewal that is not finished is said with the command that goes on', async () => {
+test('an unfinished rotation is reported with the command that continues it', async () => {
   const { session } = testSession(account({}));
   const there = {
     ...session,
@@ -50,7 +50,7 @@ test('a renewal that is not finished is said with the command that goes on', asy
   ]);
 });
 
-test('nodes that are replaced to read what somebody has stored are said with their own command', async () => {
+test('an unfinished --reread is reported with its own command', async () => {
   const { session } = testSession(account({}));
   await writeSecretsNote(recordsOf(session), { ...stage, stage: 'reread' });
   expect(
@@ -58,7 +58,7 @@ test('nodes that are replaced to read what somebody has stored are said with the
   ).toEqual([expect.stringMatching(/renew-certificates --reread$/)]);
 });
 
-test('a damaged note is an error that names the object, and no cluster that was never renewed', async () => {
+test('a damaged note is an error that names the object, and does not count as missing', async () => {
   const { session } = testSession(account({}));
   await writeSecretsNote(recordsOf(session), { ...stage, edition: -1 });
   await expect(readSecretsNote(recordsOf(session))).rejects.toThrow(

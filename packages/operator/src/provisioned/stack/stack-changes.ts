@@ -22,7 +22,7 @@ export async function readStack(
   return stack;
 }
 
-/** What a state says of a stack; null where it describes none. Pure. */
+/** The stack in a Terraform state. Null if it describes none. Pure. */
 function stackIn(state: StackState | null): StackSeen | null {
   if (state?.lastKnown == null) return null;
   return { description: state.lastKnown, resources: state.digests };

@@ -24,7 +24,7 @@ function storeWith(objects: Readonly<Record<string, string>>): ReturnType<Memory
   return store.client();
 }
 
-test('a state that a run with TF_WORKSPACE has made is named, with what the cluster does not use of it', async () => {
+test('a state from a run with TF_WORKSPACE is reported with its unused resources', async () => {
   const s3 = storeWith({
     'terraform/prod/consul': state('vpc-1', 'vol-1'),
     'env:/staging/terraform/prod/consul': state('vpc-2', 'vol-2', 'vol-1', 'rtb-2'),
@@ -37,7 +37,7 @@ test('a state that a run with TF_WORKSPACE has made is named, with what the clus
 
 const unused = 'which Moult does not use: remove it';
 
-test('one whose things a new cluster takes over, and one that cannot be read, are named alone', async () => {
+test('a stray state is reported without resources if a new cluster imports them, or if it is unreadable', async () => {
   const s3 = storeWith({
     'env:/staging/terraform/prod/consul': state('vpc-2'),
     'env:/b/terraform/prod/consul': 'x',
@@ -48,7 +48,7 @@ test('one whose things a new cluster takes over, and one that cannot be read, ar
   ]);
 });
 
-test('those of other clusters, other environments and other projects are left alone', async () => {
+test('states of other clusters, environments and projects are ignored', async () => {
   const keys = ['terraform/prod/etcd', 'terraform/prod/consul-2', 'terraform/test/consul', 'terraform/prod'];
   const s3 = storeWith(Object.fromEntries(keys.map((key) => [`env:/staging/${key}`, state()])));
   expect(await strayStates(s3, at)).toEqual([]);

@@ -49,7 +49,7 @@ export async function strayLines(
   );
 }
 
-/** Pure. */
+/** The warning for one stray state, with its unused VPCs and volumes. Pure. */
 function strayLine(where: string, workspace: string, unused: readonly string[]): string {
   const things = unused.filter((id) => /^(vpc|vol)-/.test(id));
   const made = `a run with TF_WORKSPACE=${workspace} has made a second state, ${where}`;

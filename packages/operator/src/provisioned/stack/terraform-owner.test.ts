@@ -19,7 +19,7 @@ test.each<[OwnerState[], OwnerState]>([
   expect(stateOfOwner(owner, states(...list))).toBe(expected);
 });
 
-test('without a note nothing is proved', () => {
+test("without a record, the owner's state is unknown", () => {
   expect(stateOfOwner(null)).toBe('unknown');
   expect(stateOfOwner({ processes: [] })).toBe('unknown');
 });
@@ -28,8 +28,8 @@ test('a living process is alive', () => {
   expect(stateOfOwner({ processes: [one] })).toBe('alive');
 });
 
-// Safety rule: a colleague on another machine of the same name may be at work.
-test('a process of a machine that only has the same name is not judged, and its lock is left alone', () => {
+// Safety rule: a colleague may be running Terraform on another machine with the same host name.
+test('a process on another machine with the same name is unknown, and its lock is kept', () => {
   const namesake = { ...one, machine: 'feedfacefeedface', boot: 'another boot' };
   expect(stateOfOwner({ processes: [namesake] })).toBe('unknown');
   expect(isStaleLock({ id: 'lock-1', by: namesake }, 'lock-1')).toBe(false);
@@ -37,11 +37,11 @@ test('a process of a machine that only has the same name is not judged, and its 
 
 const lock = { id: 'lock-1', by: one };
 
-test('a lock is taken only from the dead who were seen to hold that very one', () => {
+test('a lock is stale only if a dead process was observed to hold that very lock', () => {
   expect(isStaleLock(lock, 'lock-1', () => 'dead')).toBe(true);
 });
 
-// Safety rule: a person may run terraform by hand on this host, after one of ours has died.
+// Safety rule: an operator may run Terraform by hand on this host after one of Moult's has died.
 test.each<[string, Parameters<typeof isStaleLock>]>([
   ['whose process lives', [lock, 'lock-1', () => 'alive']],
   ['of which nobody here knows', [lock, 'lock-1', () => 'unknown']],
@@ -51,7 +51,7 @@ test.each<[string, Parameters<typeof isStaleLock>]>([
   expect(isStaleLock(...parameters)).toBe(false);
 });
 
-test('a note is read as it was written; what is no note proves nothing', async () => {
+test('a record is read back as written, and an invalid one proves nothing', async () => {
   const store = new MemoryObjects();
   const [s3, at] = [store.client(), { bucket: 'moult-state', prefix: 'moult/prod/consul/' }];
   expect(await readOwner(s3, at)).toBeNull();

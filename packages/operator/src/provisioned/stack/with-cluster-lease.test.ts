@@ -38,18 +38,18 @@ function groundOf(holder: string): ClusterSession {
 const held = (): { readonly holder?: string; readonly state?: string } =>
   JSON.parse(store.objects.get(lease) ?? '{}') as { holder?: string; state?: string };
 
-/** Somebody else has taken the lease: this runner slept for longer than it lasts. */
+/** Simulates a takeover of the lease while this runner was suspended. */
 function takenBy(holder: string): void {
   store.objects.set(lease, JSON.stringify({ ...held(), holder, epoch: 7, until: Date.now() + 60_000 }));
 }
 
-test('work is done while the lease is held, and it is given back', async () => {
+test('work runs under the lease, which is then released', async () => {
   const seen = await withClusterLease(groundOf('ada'), () => Promise.resolve(held()));
   expect(seen).toMatchObject({ holder: 'ada', state: 'held' });
   expect(held().state).toBe('released');
 });
 
-test('of two who want it at once one works, and the other is told who does', async () => {
+test('of two concurrent commands, one runs and the other is told the holder', async () => {
   const working = withClusterLease(groundOf('ada'), async () => {
     await expect(withClusterLease(groundOf('grace'), () => Promise.resolve())).rejects.toThrow(
       'ada holds the lease',
@@ -59,13 +59,13 @@ test('of two who want it at once one works, and the other is told who does', asy
 });
 
 // Safety rule: taking `gated` out of with-cluster-lease.ts makes this test fail.
-test('the clients of who has lost the lease send nothing more', async () => {
+test('the clients of a runner that has lost the lease send no more requests', async () => {
   const session = groundOf('ada');
   const working = withClusterLease(session, async (leased) => {
     const { s3 } = leased.session.clients;
     await s3.send(new PutObjectCommand({ Bucket, Key: 'before', Body: 'x' }));
     takenBy('grace');
-    // Past the end of our own lease: only the store knows who has it now.
+    // The lease has expired by the local clock, so the runner must ask the store who holds it.
     const { now } = Date;
     Date.now = () => now() + 61_000;
     try {
@@ -77,12 +77,12 @@ test('the clients of who has lost the lease send nothing more', async () => {
   await expect(working).rejects.toMatchObject({ exitCode: 3, next: 'npx @moult/infra-v1 status' });
   expect([...store.objects.keys()]).toContain('before');
   expect([...store.objects.keys()]).not.toContain('after');
-  // Whoever looks without the lease still may.
+  // The clients outside the lease can still read.
   await session.clients.s3.send(new GetObjectCommand({ Bucket, Key: 'before' }));
 });
 
 // Safety rule: taking `sshPools: undefined` out of with-cluster-lease.ts makes this test fail.
-test('what is done under the lease has SSH sessions of its own, which nobody opens anew once it is lost', async () => {
+test('work under the lease has separate SSH sessions, which are not reopened once it is lost', async () => {
   await using sshPools = new SshPools();
   const session = { ...groundOf('ada'), sshPools };
   expect(
@@ -90,7 +90,7 @@ test('what is done under the lease has SSH sessions of its own, which nobody ope
   ).toBeUndefined();
 });
 
-test('Terraform is left at the first wish, and an apply only at the second', async () => {
+test("the first interrupt stops Terraform's plan, and only the second stops an apply", async () => {
   await withClusterLease(groundOf('ada'), ({ signals }) => {
     first.abort();
     expect([signals.leave.aborted, signals.stop.aborted]).toEqual([true, false]);

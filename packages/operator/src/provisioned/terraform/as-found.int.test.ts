@@ -72,7 +72,7 @@ function stack(changes: Partial<ClusterSpec> = {}): Terraform {
   });
 }
 
-test('what others have set on the things of a stack stays, and what does not is named with before and after', async () => {
+test("foreign settings on a stack's resources are kept, and reverted ones are listed with before and after", async () => {
   const terraform = stack();
   await terraform.init();
   await terraform.apply(await terraform.plan());
@@ -111,20 +111,20 @@ test('what others have set on the things of a stack stays, and what does not is 
     },
   ]);
 
-  // The tags that say whose a thing is are held all the same, and a volume still grows when it is asked to.
+  // Moult's ownership tags are still enforced, and a volume still grows on request.
   const grown = stack({ dataVolumeGiB: 2, volumeSizes: { 'consul-1': 3 } });
   await grown.init();
   const sizes = (await grown.explained(await grown.plan())).changes.filter(
     ({ type }) => type === 'aws_ebs_volume',
   );
-  // Terraform plans them in no order.
+  // Terraform lists the changes in any order.
   const told = sizes
     .flatMap(({ differences = [] }) => differences)
     .map(({ before, after }) => `${before} to ${after}`);
   expect(told.sort()).toEqual(['1 to 2', '1 to 2', '1 to 3']);
 });
 
-/** What was read since then, each as the action and one id or name that it asks for. An association is told with its route table. */
+/** The read requests since a time, each as its action and one ID or name. An association is listed under its route table. */
 function readSince(since: Date): ReadonlySet<string> {
   const calls = cloud.calls({ since }).filter(({ service }) => service === 'ec2' || service === 'iam');
   const named = calls.flatMap(({ action, parameters }) =>
@@ -135,8 +135,8 @@ function readSince(since: Date): ReadonlySet<string> {
   return new Set(named);
 }
 
-// Safety rule: `plan` starts Terraform only where this digest is another one, so it has to cover all that the provider reads.
-test('the digest of a stack covers every request of the provider, and what is changed by hand changes it', async () => {
+// Safety rule: `plan` starts Terraform only if this digest has changed, so it must cover everything that the provider reads.
+test('the digest of a stack covers every request of the provider, and detects manual changes', async () => {
   const terraform = stack();
   await terraform.init();
   await terraform.apply(await terraform.plan());
@@ -185,7 +185,7 @@ test('the digest of a stack covers every request of the provider, and what is ch
   for (const change of byHand) {
     const before = await digest();
     await change();
-    // What EC2 shows lags behind what it has done, to Terraform too.
+    // EC2's reads are eventually consistent, for Terraform too.
     await expect.poll(digest, { timeout: 20_000 }).not.toBe(before);
     expect(await digest()).not.toBeNull();
   }

@@ -13,16 +13,16 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-/** Says that it runs, and then hangs as a terraform does whose endpoint never answers. */
+/** A script that prints one line and then hangs, like a Terraform whose endpoint never responds. */
 const hangs = (trap: string): string =>
   `[ "$1" = version ] && exit 1; trap '${trap}' INT; echo began >&2; while :; do sleep 0.05; done`;
-/** As terraform does: ends the call in hand. */
+/** Exits on SIGINT, as Terraform does. */
 const heeds = hangs('exit 1');
 const heedsNothing = hangs('');
 
 const late = { init: 200, plan: 300, apply: 400, record: 500 };
 
-/** A terraform that is this script, whatever it is told to do. */
+/** A fake Terraform that runs this script for every command. */
 async function terraformThat(script: string, more: Partial<TerraformSettings> = {}): Promise<Terraform> {
   const binary = join(folder, `terraform-${String(Math.random()).slice(2)}`);
   await writeFile(binary, `#!/bin/sh\n${script}\n`);
@@ -52,15 +52,18 @@ const works: readonly (readonly [string, number, (terraform: Terraform) => Promi
   ['record', late.record, (terraform) => terraform.forget(['a.b'])],
 ];
 
-test.each(works)('a %s that hangs is interrupted after %i ms, and that is said', async (name, ms, call) => {
-  await expect(call(await terraformThat(heeds))).rejects.toMatchObject({
-    name: 'TerraformFailed',
-    message: expect.stringMatching(`^${name} .* ${String(ms / 1_000)} s .*interrupted.*released`) as string,
-    advice: `read ${join(folder, 'log')}`,
-  });
-});
+test.each(works)(
+  'a hanging %s is interrupted after %i ms, and the timeout is reported',
+  async (name, ms, call) => {
+    await expect(call(await terraformThat(heeds))).rejects.toMatchObject({
+      name: 'TerraformFailed',
+      message: expect.stringMatching(`^${name} .* ${String(ms / 1_000)} s .*interrupted.*released`) as string,
+      advice: `read ${join(folder, 'log')}`,
+    });
+  },
+);
 
-test('one that does not heed the interrupt either is killed, and whoever keeps the note of it is told', async () => {
+test('a process that ignores the interrupt is killed, and onEnd reports it', async () => {
   const told: string[] = [];
   const terraform = await terraformThat(heedsNothing, {
     graceMs: 500,
@@ -71,8 +74,8 @@ test('one that does not heed the interrupt either is killed, and whoever keeps t
   expect(told).toEqual(['killed']);
 });
 
-// Safety rule: a lock that is seen beside a call that takes none is somebody else's, and must not be noted as ours.
-test('of every call it is said whether it takes the lock of the state', async () => {
+// Safety rule: a lock that appears during a call that takes none is foreign, and must not be recorded as ours.
+test('every call reports whether it takes the state lock', async () => {
   const told: string[] = [];
   const terraform = await terraformThat(`echo '{}'`, {
     onProcess: (_, does) => told.push(does),
@@ -84,7 +87,7 @@ test('of every call it is said whether it takes the lock of the state', async ()
 });
 
 test.each(works.slice(3))(
-  '%s (%i ms) is stopped by whoever insists, and not at the first wish',
+  '%s (%i ms) is stopped by the second interrupt, and not by the first',
   async (_, __, call) => {
     const [first, second] = [new AbortController(), new AbortController()];
     const terraform = await terraformThat(heeds, {
@@ -101,7 +104,7 @@ test.each(works.slice(3))(
   },
 );
 
-test('nothing is started for who has been stopped already, or may not', async () => {
+test('nothing is started after a stop request, or if mayStart rejects', async () => {
   const script = `echo started >> ${join(folder, 'started')}`;
   const signals = { leave: AbortSignal.abort(), stop: AbortSignal.abort() };
   await expect((await terraformThat(script, { signals })).unlock('1')).rejects.toThrow('not started');
@@ -112,14 +115,14 @@ test('nothing is started for who has been stopped already, or may not', async ()
   await expect(readFile(join(folder, 'started'))).rejects.toThrow('ENOENT');
 });
 
-test('a command that speaks no JSON fails with what it says, and its time counts', async () => {
+test('a command without JSON output fails with its text, and its time is counted', async () => {
   const terraform = await terraformThat(`echo 'Error: no such state' >&2; exit 1`);
   await expect(terraform.forget(['a.b'])).rejects.toThrow('no such state');
   expect(terraform.workedMs).toBeGreaterThan(0);
 });
 
 // Safety rule: the state that Moult reads is that of the default workspace.
-test('a workspace, arguments and a folder that the user has set for other work do not reach terraform', async () => {
+test("the user's workspace, arguments and data folder do not reach Terraform", async () => {
   const theirs = {
     TF_WORKSPACE: 'staging',
     TF_CLI_ARGS_plan: '-destroy',
@@ -140,14 +143,14 @@ test('a workspace, arguments and a folder that the user has set for other work d
   }
 });
 
-test('a line of JSON that is no message is not taken for the reason of a failure', async () => {
+test('a JSON line that is not a diagnostic is not reported as the cause of a failure', async () => {
   const terraform = await terraformThat(`echo '{"@level":"info","type":"version"}'; exit 2`, {
     deadlines: {},
   });
   await expect(terraform.plan()).rejects.toThrow(/ended with 2/);
 });
 
-test('without a terraform, or with an old one, it is said which one is needed', async () => {
+test('a missing or outdated Terraform is reported with the required version', async () => {
   const advice = expect.stringMatching(/1\.10 .*MOULT_TERRAFORM/) as string;
   const none = await terraformThat('', { binary: 'terraform-that-is-not-here', deadlines: {} });
   await expect(none.init()).rejects.toMatchObject({

@@ -12,6 +12,6 @@ export const deadlines: Deadlines = {
   plan: 15 * 60_000,
   // The provider waits up to 20 minutes for the deletion of a subnet or a gateway, and deletes them in sequence.
   apply: 60 * 60_000,
-  // A few objects of S3; moving a state is two of them.
+  // Reads or writes a few S3 objects; migrating a state touches two.
   record: 5 * 60_000,
 };

@@ -12,7 +12,7 @@ const update = (change: object): string =>
     ],
   });
 
-test('what is changed in place is named with before and after, also inside of it', () => {
+test('in-place changes are listed with before and after, including nested attributes', () => {
   const text = update({
     before: { cidr_ipv4: '203.0.113.0/24', tags: { a: '1' }, disks: [{ size: 8 }], version: 3, note: '' },
     after: { cidr_ipv4: '203.0.113.7/32', tags: {}, disks: [{ size: 20 }], note: null },
@@ -60,7 +60,7 @@ test.each([
   expect(found.before.length + found.after.length).toBeLessThan(220);
 });
 
-test('of a long text the place where it differs is shown', () => {
+test('a long text is shown from where it differs', () => {
   const text = update({ before: { policy: policy(80) }, after: { policy: policy(443) } });
   const [found] = differencesIn(text).get('a.b') ?? [];
   expect(found?.before).toMatch(/^….*\{"port":80\},x+…$/);

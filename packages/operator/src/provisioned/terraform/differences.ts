@@ -2,7 +2,7 @@ import { z } from 'zod';
 
 /** One attribute that Terraform would change, as a person reads it. */
 export interface Difference {
-  /** `cidr_ipv4`, `tag_specifications[0].tags.moult:release`. */
+  /** The attribute's path, such as `cidr_ipv4` or `tag_specifications[0].tags.moult:release`. */
   readonly attribute: string;
   readonly before: string;
   readonly after: string;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Terraform } from './terraform.js';
 
-/** In the place of terraform: `init` leaves what the real one does, and `plan` wants it. */
+/** A fake Terraform: `init` writes the same files as the real one, and `plan` requires them. */
 const standIn = `#!/bin/sh
 echo "$1" >> started
 case "$1" in
@@ -33,7 +33,7 @@ function configure(terraform: object, resource: object = {}): void {
   writeFileSync(join(folder, 'cdk.tf.json'), JSON.stringify({ terraform, resource }));
 }
 
-/** Initialises and plans, as every command does, and gives what terraform was started for. */
+/** Runs init and plan as every command does, and returns the Terraform commands that were started. */
 async function planned(backend: readonly string[] = []): Promise<readonly string[]> {
   writeFileSync(join(folder, 'started'), '');
   const { signal } = new AbortController();
@@ -75,7 +75,7 @@ test('it is initialised anew with other settings of the backend', async () => {
   expect(await planned(['use_path_style=true'])).toEqual(['init', 'plan']);
 });
 
-test('where the provider was removed, Terraform says so, and gets it again', async () => {
+test('a removed provider is detected and installed again', async () => {
   await planned();
   rmSync(join(folder, '.terraform/providers'), { recursive: true });
   expect(await planned()).toEqual(['plan', 'init', 'plan']);

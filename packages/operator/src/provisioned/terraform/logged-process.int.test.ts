@@ -12,7 +12,7 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-/** Runs a shell, and interrupts it as soon as it says something. */
+/** Runs a shell script, and interrupts it as soon as it prints a line. */
 function interrupted(script: string, graceMs: number): Promise<LoggedEnd> {
   const stopping = new AbortController();
   return runLogged({
@@ -28,12 +28,12 @@ function interrupted(script: string, graceMs: number): Promise<LoggedEnd> {
   });
 }
 
-test('a process that ends when it is interrupted has saved what it did', async () => {
+test('a process that exits on the interrupt counts as cancelled', async () => {
   const script = 'trap "exit 1" INT; echo begun; while :; do sleep 0.05; done';
   expect(await interrupted(script, 20_000)).toEqual({ kind: 'cancelled' });
 });
 
-test('one that somebody else kills is not taken for one that failed', async () => {
+test('a process that is killed externally is not reported as failed', async () => {
   const stopping = new AbortController();
   const end = await runLogged({
     command: ['/bin/sh', '-c', 'kill -9 $$'],
@@ -48,13 +48,13 @@ test('one that somebody else kills is not taken for one that failed', async () =
   expect(end).toEqual({ kind: 'killed' });
 });
 
-test('one that does not end within its grace is killed, and said to be', async () => {
+test('a process that outlasts its grace period is killed, and reported as killed', async () => {
   const script = 'trap "" INT; echo begun; while :; do sleep 0.05; done';
   expect(await interrupted(script, 500)).toEqual({ kind: 'killed' });
 });
 
-// Safety rule: terraform drops everything at a second interrupt, and its state with it.
-test('one that was interrupted hears of no deadline any more', async () => {
+// Safety rule: on a second interrupt, Terraform aborts without saving its state.
+test('an interrupted process gets no second signal at its deadline', async () => {
   const stopping = new AbortController();
   const lines: string[] = [];
   const end = await runLogged({

@@ -13,7 +13,7 @@ export interface LoggedProcess {
   readonly log: string;
   readonly onStart: (pid: number) => void;
   readonly onLine: (line: string) => void;
-  /** Interrupts it. */
+  /** Sends SIGINT to the process when aborted. */
   readonly signal: AbortSignal;
   /** Timeout (ms), after which the process is interrupted. */
   readonly deadlineMs: number;
@@ -21,7 +21,7 @@ export interface LoggedProcess {
   readonly graceMs?: number;
 }
 
-/** How it ended. */
+/** How a logged process exited. */
 export type LoggedEnd =
   | { readonly kind: 'ended' }
   | { readonly kind: 'cancelled' }
@@ -46,14 +46,14 @@ const setpriv = '/usr/bin/setpriv';
  * forwarded, because Terraform aborts on a second one.
  */
 export async function runLogged(what: LoggedProcess): Promise<LoggedEnd> {
-  // Late, because commands that start no program need not load it.
+  // Imported lazily, because many commands start no program.
   const { execa } = await import('execa');
   await mkdir(dirname(what.log), { recursive: true, mode: 0o700 });
   await using log = await open(what.log, 'a+', 0o600);
   const [binary, ...args]: readonly [string, ...string[]] = bound(what.command);
   const { size: start } = await log.stat();
   const deadline = AbortSignal.timeout(what.deadlineMs);
-  // Any descriptor will do, but the types of execa end at 9.
+  // Any file descriptor works, but execa's types only allow those up to 9.
   const output = log.fd as 3;
   const running = execa(binary, args, {
     cwd: what.folder,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Terraform } from './terraform.js';
 
-test('a terraform that is started with a profile of aws login is told which program has its credentials', async () => {
+test('with a profile from aws login, Terraform gets a credential_process', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'terraform-login-'));
   onTestFinished(() => {
     vi.unstubAllEnvs();
@@ -12,7 +12,7 @@ test('a terraform that is started with a profile of aws login is told which prog
   });
   const session = 'login_session = arn:aws:iam::123456789012:user/ada';
   writeFileSync(join(folder, 'config'), `[profile console]\n${session}\n`);
-  // Stands for terraform, and tells what the AWS provider would read.
+  // A fake Terraform that prints the credentials file that the AWS provider would read.
   const binary = join(folder, 'terraform');
   writeFileSync(binary, '#!/bin/sh\ncat "$AWS_SHARED_CREDENTIALS_FILE"\n', { mode: 0o755 });
   vi.stubEnv('AWS_CONFIG_FILE', join(folder, 'config'));

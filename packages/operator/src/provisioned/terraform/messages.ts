@@ -3,7 +3,7 @@ import type { Difference } from './differences.js';
 
 /** A planned change to one resource. */
 export interface PlannedChange {
-  /** `aws_ebs_volume.data_consul-1_8A3F`. */
+  /** The resource's address, such as `aws_ebs_volume.data_consul-1_8A3F`. */
   readonly address: string;
   readonly type: string;
   readonly action:

@@ -12,7 +12,7 @@ const detail = [
 
 const locked = { severity: 'error', summary: 'Error acquiring the state lock', detail } as const;
 
-test('who is refused for a lock is told whose it is, since when, and how it is taken from one that is dead', () => {
+test("the refusal names the lock's holder, its age, and the command that removes a stale lock", () => {
   const holder = lockHolderIn(new TerraformFailed([locked], 'log'));
   expect(holder).toMatchObject({ who: 'ada@ops-1' });
   if (holder === undefined) return;
@@ -22,13 +22,13 @@ test('who is refused for a lock is told whose it is, since when, and how it is t
   );
 });
 
-test('any other failure is about no lock', () => {
+test('any other failure has no lock holder', () => {
   const other = { severity: 'error', summary: 'creating EC2 Subnet', detail: 'InvalidSubnet' } as const;
   expect(lockHolderIn(new TerraformFailed([other], 'log'))).toBeUndefined();
   expect(lockHolderIn(new Error('Error acquiring the state lock'))).toBeUndefined();
 });
 
-test('the command that takes a lock can be pasted where a folder has a space in its name', () => {
+test('the force-unlock command is quoted if the folder name has a space', () => {
   const holder = { id: '0a1b', who: 'ada@ops-1', since: '2026-01-02 03:04:05.678 +0000 UTC' };
   expect(lockedSentence(holder, { folder: '/home/ada/my work', now: new Date(0) })).toContain(
     "terraform '-chdir=/home/ada/my work' force-unlock 0a1b.",

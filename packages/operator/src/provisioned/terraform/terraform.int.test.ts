@@ -104,7 +104,7 @@ test('the stack of a cluster is created, described, found unchanged, guarded and
   expect(await stateObjects()).not.toContain('terraform/test-tf/consul.tflock');
 });
 
-test('credentials of another account than the one that is meant make nothing', async () => {
+test('credentials of the wrong account create nothing', async () => {
   const { binary, env } = findTerraform(process.env);
   const elsewhere = new Terraform({
     binary,
@@ -123,7 +123,7 @@ test('credentials of another account than the one that is meant make nothing', a
   });
 });
 
-test('a state bucket that does not exist is a sentence with a next step, and everything else stands in the log', async () => {
+test('a missing state bucket is reported in one sentence with a next step, and the details are in the log', async () => {
   const { binary, env } = findTerraform(process.env);
   const broken = new Terraform({
     binary,

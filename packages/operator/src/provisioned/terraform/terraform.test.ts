@@ -35,8 +35,8 @@ describe('the guard', () => {
     }
   });
 
-  // Safety rule: in a VPC of the cluster's own, nothing else keeps the addresses of nodes without a machine.
-  test('lets reservations be given up only in a VPC of others, and only where that was asked for', () => {
+  // Safety rule: in a dedicated VPC, only the reservations hold the addresses of nodes without an instance.
+  test('allows removing reservations only in an existing VPC, and only on request', () => {
     const network = {
       vpcId: 'vpc-1',
       blocks: ['10.0.0.0/16'],
@@ -83,7 +83,7 @@ describe('the machine-readable output', () => {
     expect(readMessage(line({ cluster: { value: 1 } }))).toEqual({ kind: 'outputs', changed: [] });
   });
 
-  test('“remove” of a resource from the state is a forgetting', () => {
+  test('removing a resource from the state is parsed as forget', () => {
     const line =
       '{"type":"planned_change","change":{"resource":{"addr":"a.b","resource_type":"a"},"action":"remove"}}';
     expect(readMessage(line)).toMatchObject({ change: { action: 'forget' } });
@@ -125,11 +125,11 @@ describe('a failure of Terraform', () => {
     expect(lockedBy(holder, new Date(now))).toBe(says);
   });
 
-  test('a time of a form that nobody knows stands as it is', () => {
+  test('a time in an unknown format is printed unchanged', () => {
     expect(lockedBy({ who: 'ada', since: 'yesterday' }, new Date(0))).toBe('ada since yesterday');
   });
 
-  test('the resource at fault stands first, the next step is one line', () => {
+  test('the failed resource comes first, and the next step is one line', () => {
     const error = {
       severity: 'error',
       summary: 'creating VPC:\n  VpcLimitExceeded',

@@ -20,7 +20,7 @@ import {
 } from './messages.js';
 import type { TerraformSettings } from './settings.js';
 
-/** Terraform refused or failed; the message is a sentence, `advice` the one thing to do. */
+/** A failure of Terraform. The message is one sentence, and `advice` is the next step. */
 export class TerraformFailed extends Error {
   override readonly name = 'TerraformFailed';
   readonly advice: string;
@@ -56,7 +56,7 @@ export class Terraform {
   readonly #settings: TerraformSettings;
   #calls = 0;
   #workedMs = 0;
-  /** Set while `init` was skipped on the strength of the note, and no command has confirmed it yet. */
+  /** Set if `init` was skipped because its inputs were unchanged, until a command shows that it was not needed. */
   #initialiseAgain: (() => Promise<void>) | undefined;
 
   constructor(settings: TerraformSettings) {
@@ -104,7 +104,7 @@ export class Terraform {
     }
   }
 
-  /** Initialises, and moves the state from where it was to where the configuration says. */
+  /** Initialises the folder, and migrates the state to the configured backend. */
   async migrate(): Promise<void> {
     await bindAccount(this.#settings.folder, this.#settings.account ?? null);
     // Terraform does not support JSON output here.

@@ -10,7 +10,7 @@ export const phraseSources = {
   irreversible: ['cannot be rolled back', 'packages/operator/src/defined/change-notes.ts'],
   haltEvidence: ['seen:', 'packages/operator/src/render/describe-run-end.ts'],
   nothingToDo: ['nothing to do:', 'packages/operator/src/rollout/upgrade.ts'],
-  nothingToDestroy: ['there is nothing of', 'packages/operator/src/provisioned/commands/destroy.ts'],
+  nothingToDestroy: ['nothing to destroy:', 'packages/operator/src/provisioned/commands/destroy.ts'],
   noTerraformChanges: ['nothing to change', 'packages/operator/src/provisioned/stack/change-lines.ts'],
   terraformAdds: ['to add', 'packages/operator/src/provisioned/stack/change-lines.ts'],
   terraformProgress: ['resources done', 'packages/operator/src/provisioned/stack/progress.ts'],
@@ -23,7 +23,7 @@ export const phraseSources = {
     'packages/operator/src/provisioned/terraform/terraform.ts',
   ],
   staleLockRemoved: [
-    'a run that has ended: the lock is removed',
+    'whose process has exited: removing the stale lock',
     'packages/operator/src/provisioned/stack/stack.ts',
   ],
   valueVerified: [
@@ -31,12 +31,12 @@ export const phraseSources = {
     'packages/operator/src/provisioned/rollout/finish-creation.ts',
   ],
   valuesKept: [
-    'values are there, on every member',
+    'values were verified on every member',
     'packages/operator/src/provisioned/commands/test-upgrade.ts',
   ],
   settingChanged: ['from now on', 'packages/operator/src/provisioned/session/resolve-settings.ts'],
   orderUnknown: [
-    'the order is known once Terraform has opened SSH to this machine',
+    'the order of nodes is known once Terraform has opened SSH to this machine',
     'packages/operator/src/provisioned/rollout/preview-stack.ts',
   ],
   noSshLogin: ['accepts no SSH login', 'packages/aws/src/guest/ssh-pool.ts'],
@@ -45,26 +45,26 @@ export const phraseSources = {
   stopRequested: ['press Ctrl-C again to stop now', 'packages/operator/src/program/interrupts.ts'],
   stoppingNow: ['stopping now:', 'packages/operator/src/program/interrupts.ts'],
   resuming: ['resuming', 'packages/operator/src/rollout/run-rollout.ts'],
-  writesMeanwhile: ['writes meanwhile:', 'packages/operator/src/rollout/writes-line.ts'],
-  instanceTerminated: ['has ended', 'packages/operator/src/provisioned/commands/terminate-instances.ts'],
+  writesMeanwhile: ['writes during the run:', 'packages/operator/src/rollout/writes-line.ts'],
+  instanceTerminated: ['is terminated', 'packages/operator/src/provisioned/commands/terminate-instances.ts'],
   removalCommand: ['to remove it:', 'packages/operator/src/provisioned/commands/test-create.ts'],
   noLeftovers: ['no resources of', 'packages/operator/src/provisioned/commands/throwaway.ts'],
   settingLost: ['is replaced,', 'packages/rolling-upgrade/src/plan/warnings.ts'],
   oldRootVolume: ['Its old root volume', 'packages/rolling-upgrade/src/decide/what-is-safe.ts'],
   loginRequired: [
-    'members now require a login',
+    'members now require authentication',
     'packages/operator/src/provisioned/rollout/finish-creation.ts',
   ],
   secretRestored: [
-    'is stored again as the members have it',
+    'was restored from the members',
     'packages/operator/src/provisioned/rollout/restore-shared-secret.ts',
   ],
   renewalUnfinished: [
-    'The renewal of certificates and keys is not finished',
+    'The rotation of certificates and keys is not finished',
     'packages/operator/src/provisioned/stack/secrets-note.ts',
   ],
   renewalDone: [
-    'every node has read the stored secrets',
+    'every node has loaded the stored secrets',
     'packages/operator/src/provisioned/commands/renew-certificates.ts',
   ],
   bothGossipKeys: [

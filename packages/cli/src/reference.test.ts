@@ -2,6 +2,7 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import {
   adoptedCommandTable,
+  definedCommandTable,
   exitCodeTable,
   moultCommandTable,
   releaseCommandTable,
@@ -13,6 +14,7 @@ const tables: readonly (readonly [page: string, name: string, made: () => string
   ['configuration', 'settings', configurationTable],
   ['engine-settings', 'settings', settingsTable],
   ['engine-settings', 'deadlines', deadlinesTable],
+  ['commands', 'defined', definedCommandTable],
   ['commands', 'release', releaseCommandTable],
   ['commands', 'moult', moultCommandTable],
   ['commands', 'adopted', adoptedCommandTable],
@@ -38,7 +40,7 @@ test.each(tables)('docs/reference/%s.md has the generated table of %s', async (p
     await writeFile(path, `${before}${begin}\n\n${await made()}\n\n${end}${after}`);
     return;
   }
-  const again = 'write it anew: UPDATE_REFERENCE=1 npx nx test cli --skip-nx-cache, then npm run format';
+  const again = 'regenerate it: UPDATE_REFERENCE=1 npx nx test cli --skip-nx-cache, then npm run format';
   expect(plain(table), again).toBe(plain(await made()));
 });
 

@@ -15,7 +15,7 @@ const typed = commandHints('infra-v2', 'upgrade', 'nx');
 
 test.each<[RunEnd, string]>([
   [{ kind: 'interrupted', at: 'safe-point' }, 'stopped at a safe point: no node is out.'],
-  [{ kind: 'interrupted', at: 'now' }, 'stopped at once; the journal is complete.'],
+  [{ kind: 'interrupted', at: 'now' }, 'stopped immediately; the journal is complete.'],
   [{ kind: 'finished', outcome: 'aborted', left: [] }, 'aborted: every node is in service.'],
 ])('the end of a run %j says what state the cluster is in', (end, sentence) => {
   expect(describeRunEnd(end, typed, 'rollback').lines[0]).toBe(sentence);
@@ -25,12 +25,12 @@ test.each([
   [
     { kind: 'created', releases: ['infra-v1'], description: {} },
     'other-release',
-    'prod exists and was made by infra-v1.',
+    'prod exists and was created by infra-v1.',
   ],
   [
     { kind: 'stack-lost', instances: ['i-1'], record: null },
     'stack-lost',
-    "i-1 of prod run, and Terraform's state does not know their stack: bring back an earlier version of s3://state.",
+    "i-1 of prod are running, but their stack is not in Terraform's state: restore an earlier version of s3://state.",
   ],
 ])('create is refused in the situation %j', (situation, reason, because) => {
   const context = {
@@ -51,7 +51,7 @@ test('a confirmation without a terminal is refused with the flag that gives it',
     confirmer({ yes: false, next: 'destroy --yes' }, terminal)('Destroy prod?'),
   ).rejects.toMatchObject({
     reasons: ['confirmation-required'],
-    message: 'Destroy prod? There is no terminal to answer on: add --yes.',
+    message: 'Destroy prod? Confirmation requires a terminal: add --yes.',
   });
 });
 

@@ -25,18 +25,18 @@ export interface AdoptOptions {
 
 /** The options that select machines and log in to them. `service check` has them too. */
 export const machineOptions: readonly Option[] = [
-  new Option('--instances <ids>', 'ids of the instances of all members, separated by commas'),
-  new Option('--names <names>', 'or the values of their tag Name'),
-  new Option('--tag <key=value>', 'or a tag that all of them have, and no other instance'),
-  new Option('--user <name>', 'login user; default: the usual ones are tried'),
-  new Option('--reached-at <address>', 'which address of the instances this machine connects to')
+  new Option('--instances <ids>', 'instance IDs of all members, separated by commas'),
+  new Option('--names <names>', 'select the instances by their Name tags, separated by commas'),
+  new Option('--tag <key=value>', 'select all instances that have this tag'),
+  new Option('--user <name>', 'SSH user; default: try the users of common distributions'),
+  new Option('--reached-at <address>', 'connect to the private or the public IP addresses')
     .choices(['private', 'public'])
     .default('public'),
 ];
 
 const options: readonly Option[] = [
   ...machineOptions,
-  new Option('--service <service>', 'service of the cluster; default: the one that runs there'),
+  new Option('--service <service>', 'service of the cluster; default: detected on the instances'),
   new Option(
     '--terraform <how>',
     'none: Terraform does not manage the instances; ignores-ami: they have ignore_changes = [ami, root_block_device]',
@@ -54,7 +54,7 @@ const options: readonly Option[] = [
     '--yes-missing-files',
     'confirm that the new image has all files that members need; carry only those of --carry',
   ),
-  new Option('--move-data', 'first move data from root volumes to volumes of its own, one node at a time'),
+  new Option('--move-data', 'first move data from root volumes to new data volumes, one node at a time'),
   new Option('--yes', 'accept the listed files and write the record without confirmation'),
   new Option('--json', 'print the findings as JSON'),
   eventsOption,
@@ -68,9 +68,7 @@ export function adoptCommand(
 ): void {
   const command = program
     .command('adopt <name>')
-    .description(
-      'check a cluster that Moult did not create, and record it for upgrades; changes nothing of it',
-    );
+    .description('check an existing cluster and record it for upgrades, without changing it');
   for (const option of options) command.addOption(option);
   command.addHelpText('after', exampleText('moult', 'adopt', 'orders --tag Role=orders'));
   withConfigFlags(command, adoptedSettings).action(async (name: string, typed: AdoptOptions) => {

@@ -33,18 +33,15 @@ export const adoptedSettings: readonly (keyof Config)[] = [
 ];
 
 const json = new Option('--json', 'print the result as JSON');
-const noWrites = new Option('--no-writes', 'do not write a test key while nodes are out');
-const reason = new Option(
-  '--because <reason>',
-  'the reason, which is kept in the journal',
-).makeOptionMandatory();
+const noWrites = new Option('--no-writes', 'do not write a test key while nodes are replaced');
+const reason = new Option('--because <reason>', 'reason to record in the journal').makeOptionMandatory();
 const image = new Option(
   '--image <image>',
-  'id of the image, its name (* for any text; the newest match) or an SSM parameter',
+  'AMI ID, AMI name (* is a wildcard; the newest match is used) or SSM parameter',
 );
 const version = new Option(
   '--service-version <version>',
-  'version of the service in the image; default: the one that runs',
+  'version of the service in the image; default: the running version',
 );
 
 /** `finalize`, for adopted and defined clusters. */
@@ -54,7 +51,7 @@ export const finalizeCommand: {
   readonly options: readonly Option[];
 } = {
   name: 'finalize',
-  says: 'complete an upgrade where the service requires it; rules out a rollback',
+  says: 'finalize an upgrade if the service requires it; rollback is then impossible',
   options: [new Option('--yes', 'do not ask for confirmation'), ...resultAndEvents],
 };
 
@@ -67,7 +64,7 @@ const commands: readonly {
 }[] = [
   {
     name: 'check-image',
-    says: "try an image on a separate machine, with a copy of a node's data and without access to members",
+    says: "test an image on an isolated instance with a copy of a node's data",
     options: [
       image,
       new Option('--snapshot <id>', 'use this snapshot of a data volume instead of taking one'),
@@ -81,12 +78,12 @@ const commands: readonly {
   },
   {
     name: 'upgrade',
-    says: "replace the nodes' root volumes by those of an image, one at a time, or resume an upgrade",
+    says: "replace each node's root volume with a new image, or resume an upgrade",
     options: [image, version, noWrites, ...resultAndEvents],
   },
   {
     name: 'rollback',
-    says: 'return the nodes to their root volumes from before the last upgrade',
+    says: 'restore the root volumes from before the last upgrade',
     options: [noWrites, ...resultAndEvents],
   },
   finalizeCommand,
@@ -95,12 +92,12 @@ const commands: readonly {
   { name: 'pause', says: 'pause the run at its next safe point', options: [reason, resultOption] },
   {
     name: 'resume',
-    says: 'resume a run that was paused or has halted',
+    says: 'resume a paused or halted run',
     options: [reason, noWrites, ...resultAndEvents],
   },
   {
     name: 'abort',
-    says: "end the run where it is, and restore the service's settings",
+    says: "abort the run without rolling back, and restore the service's settings",
     options: [reason, noWrites, ...resultAndEvents],
   },
   {
@@ -108,13 +105,13 @@ const commands: readonly {
     says: 'print the journal of the last run',
     options: [
       new Option('--run <name>', 'print the journal of an earlier run'),
-      new Option('--follow', 'print new entries until the run has ended'),
+      new Option('--follow', 'print new entries until the run ends'),
       new Option('--json', 'print each entry as a line of JSON'),
     ],
   },
   {
     name: 'policy',
-    says: 'print the IAM policy with the least rights for upgrades',
+    says: 'print the least-privilege IAM policy for upgrades',
     options: [
       new Option(
         '--check-image',
@@ -126,9 +123,9 @@ const commands: readonly {
   },
   {
     name: 'release',
-    says: 'forget the cluster; changes nothing of it',
+    says: 'delete the adoption record; the cluster keeps running',
     options: [
-      new Option('--delete-snapshots', 'delete the snapshots that upgrades have made, too'),
+      new Option('--delete-snapshots', 'also delete the snapshots that upgrades created'),
       resultOption,
     ],
   },
@@ -181,7 +178,7 @@ export function imageCheckCommand(
 ): void {
   const command = program
     .command('check <image>')
-    .description('the same as moult cluster check-image')
+    .description('alias of moult cluster check-image')
     .requiredOption('--cluster <name>', 'name of the adopted cluster');
   for (const option of resultAndEvents) command.addOption(option);
   withConfigFlags(command, adoptedSettings).action(

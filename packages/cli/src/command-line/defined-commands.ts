@@ -38,10 +38,7 @@ interface DefinedCommand extends Omit<ReleaseCommand, 'name'> {
   readonly name: DefinedCommandName;
 }
 
-const rehearsal = new Option(
-  '--rehearsal <file>',
-  'the record of a rehearsal from another machine or CI job',
-);
+const rehearsal = new Option('--rehearsal <file>', 'rehearsal record from another machine or CI job');
 const noWrites = new Option('--no-writes', 'do not write a test key while nodes are replaced');
 
 const commands: readonly DefinedCommand[] = [
@@ -57,13 +54,13 @@ const commands: readonly DefinedCommand[] = [
   {
     name: 'apply',
     says: 'create or upgrade the cluster, or resume an unfinished run',
-    operands: { are: '[plan]', says: 'a file from plan --out; it is applied without a question' },
+    operands: { are: '[plan]', says: 'a file from plan --out; it is applied without confirmation' },
     options: [
       new Option('--yes', 'do not ask for confirmation'),
       rehearsal,
       new Option(
         '--skip-rehearsal <reason>',
-        'upgrade without a rehearsal; the reason is kept in the journal',
+        'upgrade without a rehearsal; the reason is recorded in the journal',
       ),
       noWrites,
       ...resultAndEvents,
@@ -71,9 +68,9 @@ const commands: readonly DefinedCommand[] = [
   },
   {
     name: 'rollback',
-    says: 'return to the definition and the image from before the last apply',
+    says: 'roll back to the definition and image from before the last apply',
     options: [
-      new Option('--yes', 'do not ask for confirmation where writes would be lost'),
+      new Option('--yes', 'do not ask for confirmation, even if writes would be lost'),
       noWrites,
       ...resultAndEvents,
     ],
@@ -81,7 +78,7 @@ const commands: readonly DefinedCommand[] = [
   finalizeCommand,
   {
     name: 'repair',
-    says: 'replace failed nodes with the definition that the environment runs',
+    says: 'replace failed nodes, using the last applied definition',
     options: [noWrites, ...resultAndEvents],
   },
   ...shared.flatMap((name) =>

@@ -1,13 +1,13 @@
 import { type Command, Option } from 'commander';
 
 /** `--json` for a command that has no JSON document of its own: `runProgram` prints the result document. */
-export const resultOption: Option = new Option('--json', 'print the result document as JSON');
+export const resultOption: Option = new Option('--json', 'print the result as JSON');
 
 /** `--json` for a command whose output is always JSON, so that a script can pass the option to any command. */
 export const alwaysJsonOption: Option = new Option('--json', 'no effect: the output is always JSON');
 
 /** `--events` for a long command: `runProgram` prints the events. */
-export const eventsOption: Option = new Option('--events', 'print events and the result as lines of JSON');
+export const eventsOption: Option = new Option('--events', 'stream events and the result as JSON Lines');
 
 /** The options of a long command that has no JSON document of its own. */
 export const resultAndEvents: readonly Option[] = [resultOption, eventsOption];

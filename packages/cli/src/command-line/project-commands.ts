@@ -37,12 +37,12 @@ export function projectCommands(
     .description(
       'build and boot-test the images, pin them in moult.lock.json, and copy them to where they are needed; or build one from --base and --script',
     )
-    .argument('[environment]', 'default: every environment')
+    .argument('[environment]', 'environment to build for; default: all')
     .option('--refresh', 'rebuild an unchanged definition for security updates')
     .addOption(
       new Option('--locked', 'only copy pinned images; fail if an image is not pinned').conflicts('refresh'),
     )
-    .option('--cluster <name>', 'default: every cluster')
+    .option('--cluster <name>', 'cluster to build for; default: all')
     .addOption(
       new Option('--base <image>', 'base image for --script: an AMI id or an SSM parameter').conflicts([
         'locked',
@@ -53,8 +53,8 @@ export function projectCommands(
     .option('--name <name>', 'with --script: name of the image; default: custom')
     .option('--user <name>', "with --script: login user of the base image; default: its distribution's")
     .option('--root-size <GiB>', "with --script: size of the root volume; default: the base image's")
-    .option('--subnet <id>', 'subnet for the build instances; default: one of the default VPC')
-    .option('--admit <cidr>', 'address that may open SSH to the build instances; default: this machine')
+    .option('--subnet <id>', 'subnet for the build instances; default: a subnet of the default VPC')
+    .option('--admit <cidr>', 'address block with SSH access to the build instances; default: this machine')
     .addOption(resultOption)
     .addOption(eventsOption);
   withConfigFlags(build, ['cloud', 'region'])

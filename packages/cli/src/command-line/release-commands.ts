@@ -18,10 +18,7 @@ const jsonOption = (what: string): Option => new Option('--json', what);
 /** Disables the write probe, which writes one small key to measure availability while nodes are replaced. */
 const noWrites = new Option('--no-writes', 'do not write a test key while nodes are replaced');
 
-const reason = new Option(
-  '--because <reason>',
-  'the reason, which is kept in the journal',
-).makeOptionMandatory();
+const reason = new Option('--because <reason>', 'reason to record in the journal').makeOptionMandatory();
 
 const keepOnFailure = new Option('--keep-on-failure', 'keep the environment if something fails');
 
@@ -30,7 +27,7 @@ const rolls: readonly ReleaseCommand[] = [
   {
     name: 'create',
     says: 'create the cluster, or finish creating it',
-    options: [jsonOption('print the cluster and the duration of each part as JSON'), eventsOption],
+    options: [jsonOption('print the cluster and the duration of each phase as JSON'), eventsOption],
   },
   {
     name: 'plan',
@@ -44,21 +41,18 @@ const rolls: readonly ReleaseCommand[] = [
   },
   {
     name: 'rollback',
-    says: 'return the cluster to the image that it had before the last upgrade',
+    says: 'roll back to the image from before the last upgrade',
     options: [
-      new Option(
-        '--previous-release',
-        'go to the previous release, whichever image the last upgrade started from',
-      ),
-      new Option('--yes', 'do not ask for confirmation where writes would be lost'),
+      new Option('--previous-release', 'roll back to the previous release instead'),
+      new Option('--yes', 'do not ask for confirmation, even if writes would be lost'),
       noWrites,
       ...resultAndEvents,
     ],
   },
   {
     name: 'replace',
-    says: 'give the named nodes a new machine; rebuild one that has lost its data from the others',
-    operands: { are: '<nodes...>', says: 'nodes, as status names them' },
+    says: 'replace the instances of the named nodes, and rebuild lost data',
+    operands: { are: '<nodes...>', says: 'node names, as shown by status' },
     options: [
       new Option('--rebuild', 'discard the data of these nodes, and copy it from the other members'),
       new Option('--yes', 'do not ask for confirmation before a rebuild'),
@@ -68,17 +62,17 @@ const rolls: readonly ReleaseCommand[] = [
   },
   {
     name: 'renew-certificates',
-    says: "renew the cluster's certificates and keys while it runs, or resume a renewal",
+    says: "rotate the cluster's certificates and keys, or resume a rotation",
     options: [
-      new Option('--undo', 'return to the certificates and keys from before an unfinished renewal'),
-      new Option('--reread', 'renew nothing; replace every node, so that it reads what is stored'),
-      new Option('--rpc-tls', 'renew nothing; have members use TLS for RPC, in two rounds'),
-      new Option('--authority', 'replace the certificate authority, if the service rotates it separately'),
+      new Option('--undo', 'roll back an unfinished rotation'),
+      new Option('--reread', 'only replace every node, so that it loads the stored secrets'),
+      new Option('--rpc-tls', 'only enable TLS for RPC; replaces every node twice'),
       new Option(
-        '--applications-ready',
-        'continue a renewal that waits for applications: all of them have the new ca.pem',
+        '--authority',
+        'rotate the certificate authority (CA), if the service rotates it separately',
       ),
-      new Option('--passwords', 'renew only the passwords of the users that Moult created in the service'),
+      new Option('--applications-ready', 'confirm that all applications have the new ca.pem, and continue'),
+      new Option('--passwords', 'rotate only the passwords of the users that Moult created'),
       noWrites,
       ...resultAndEvents,
     ],
@@ -87,22 +81,22 @@ const rolls: readonly ReleaseCommand[] = [
 
 const access: ReleaseCommand = {
   name: 'access',
-  says: 'issue access to an application, list what was issued, end it, or have members ask for a login',
+  says: 'manage application credentials (issue NAME, list, end NAME), or enable authentication (enable)',
   operands: { are: '<what...>', says: 'issue NAME, list, end NAME or enable' },
   options: [
-    new Option('--prefix <prefix>', 'beginning of the keys that the application may use; default: NAME/'),
-    new Option('--days <number>', 'days until the access ends, 365 at most; default: 90'),
-    new Option('--out <folder>', 'new folder for the files; default: ENVIRONMENT-SERVICE-NAME'),
+    new Option('--prefix <prefix>', 'key prefix that the application may use; default: NAME/'),
+    new Option('--days <number>', 'days until the credentials expire, at most 365; default: 90'),
+    new Option('--out <folder>', 'folder to create for the credentials; default: ENVIRONMENT-SERVICE-NAME'),
     new Option('--yes', 'do not ask for confirmation'),
-    jsonOption('print the result as JSON, keys included, and write no files'),
+    jsonOption('print the result as JSON, including secrets, and write no files'),
   ],
 };
 
 const backups: readonly ReleaseCommand[] = [
   {
     name: 'backup',
-    says: 'store an encrypted backup in the state bucket, list the backups, or delete one',
-    operands: { are: '[what...]', says: 'nothing, list or delete ID' },
+    says: 'store an encrypted backup in the state bucket, or manage backups (list, delete ID)',
+    operands: { are: '[what...]', says: 'list or delete ID; omit to create a backup' },
     options: [
       new Option('--keep-days <number>', 'days until the backup expires; default: 30'),
       new Option('--yes', 'do not ask for confirmation'),
@@ -112,11 +106,11 @@ const backups: readonly ReleaseCommand[] = [
   },
   {
     name: 'restore',
-    says: "replace all of the cluster's data by a backup, or resume a restore",
+    says: "replace all of the cluster's data with a backup, or resume a restore",
     operands: { are: '[backup]', says: 'ID of the backup; default: the newest' },
     options: [
-      new Option('--from <environment>', 'the environment that has the backup; default: this one'),
-      new Option('--abandon', 'end an unfinished restore where it is'),
+      new Option('--from <environment>', 'environment that the backup was taken in; default: this one'),
+      new Option('--abandon', 'abandon an unfinished restore without undoing it'),
       new Option('--yes', 'do not ask for confirmation'),
       ...resultAndEvents,
     ],
@@ -126,8 +120,8 @@ const backups: readonly ReleaseCommand[] = [
 /** The `connect` command: a tunnel to the members for clients on the operator's machine. */
 export const connectCommand: ReleaseCommand & { readonly name: 'connect' } = {
   name: 'connect',
-  says: "open a tunnel to the members and run a command in it, or print the variables that the service's own command line reads",
-  options: [new Option('--ui', "open the service's page in a browser")],
+  says: "open a tunnel to the members, and run a command or print the client's environment variables",
+  options: [new Option('--ui', "open the service's web UI in a browser")],
   operands: { are: '[command...]', says: 'command to run while the tunnel is open, after --' },
 };
 
@@ -141,12 +135,12 @@ const runs: readonly ReleaseCommand[] = [
   { name: 'pause', says: 'pause the run at its next safe point', options: [reason, resultOption] },
   {
     name: 'resume',
-    says: 'resume a run that was paused or has halted',
+    says: 'resume a paused or halted run',
     options: [reason, noWrites, ...resultAndEvents],
   },
   {
     name: 'abort',
-    says: "end the run where it is, and restore the service's settings",
+    says: "abort the run without rolling back, and restore the service's settings",
     options: [reason, noWrites, ...resultAndEvents],
   },
   {
@@ -154,7 +148,7 @@ const runs: readonly ReleaseCommand[] = [
     says: 'print the journal of the last run',
     options: [
       new Option('--run <name>', 'print the journal of an earlier run'),
-      new Option('--follow', 'print new entries until the run has ended'),
+      new Option('--follow', 'print new entries until the run ends'),
       jsonOption('print each entry as a line of JSON'),
     ],
   },
@@ -164,10 +158,10 @@ const runs: readonly ReleaseCommand[] = [
 const ends: readonly ReleaseCommand[] = [
   {
     name: 'destroy',
-    says: 'remove the cluster; its data volumes are kept',
+    says: 'destroy the cluster, but keep its data volumes',
     options: [
       new Option('--yes', 'do not ask for confirmation'),
-      new Option('--delete-data', 'delete the data volumes, snapshots and secrets, too'),
+      new Option('--delete-data', 'also delete the data volumes, snapshots and secrets'),
       ...resultAndEvents,
     ],
   },
@@ -184,7 +178,7 @@ const ends: readonly ReleaseCommand[] = [
   {
     name: 'sweep',
     says: 'remove expired throwaway environments and volume snapshots',
-    options: [new Option('--dry-run', 'only list them'), jsonOption('print the result as JSON')],
+    options: [new Option('--dry-run', 'list what would be removed'), jsonOption('print the result as JSON')],
   },
 ];
 
@@ -192,7 +186,7 @@ const ends: readonly ReleaseCommand[] = [
 export const releaseCommands: readonly ReleaseCommand[] = [
   {
     name: 'preflight',
-    says: 'check whether the account has everything that a cluster needs; changes nothing',
+    says: 'check that the account meets the prerequisites; read-only',
     options: [jsonOption('print the result as JSON')],
   },
   ...rolls,
@@ -201,16 +195,16 @@ export const releaseCommands: readonly ReleaseCommand[] = [
   connectCommand,
   {
     name: 'outputs',
-    says: 'show what applications and other stacks need: addresses, ports, security group, authority',
+    says: 'show the addresses, ports, security group and CA certificate',
     options: [jsonOption('print the result as JSON')],
   },
   ...runs,
   ...ends,
   {
     name: 'policy',
-    says: 'print the IAM policy with the least rights for operators of this cluster',
+    says: 'print the least-privilege IAM policy for operators of this cluster',
     options: [
-      new Option('--account <id>', 'id of the AWS account; default: that of the credentials'),
+      new Option('--account <id>', 'AWS account ID; default: the account of the current credentials'),
       new Option('--part <number>', 'print one part of a policy that is too large for IAM'),
       alwaysJsonOption,
     ],

@@ -12,8 +12,8 @@ export function reportCommands(
   const work = () => import('@moult/operator/report');
   program
     .command('open <report>')
-    .description('write a report as a page beside it, and open the page in a browser')
-    .option('--no-browser', 'only write the page, and print its path')
+    .description('convert a report to HTML, and open it in a browser')
+    .option('--no-browser', 'only write the HTML file, and print its path')
     .addOption(resultOption)
     .action(async (path: string, typed: { browser: boolean }) => {
       const { openReport } = await work();
@@ -24,7 +24,7 @@ export function reportCommands(
     .description(
       'compare two reports, such as those of a rehearsal and an upgrade; exit code 2 if they differ',
     )
-    .option('--html <file>', 'also write the comparison as a page')
+    .option('--html <file>', 'also write the comparison as HTML')
     .addOption(resultOption)
     .action(async (a: string, b: string, typed: { html?: string }) => {
       const { compareReports } = await work();

@@ -8,11 +8,11 @@ test('instances are named by ids, by names or by a tag', () => {
 });
 
 test.each([
-  [{}, /one of --instances, --names and --tag/],
+  [{}, /one of --instances, --names or --tag/],
   [{ instances: 'i-1', tag: 'a=b' }, /one of --instances/],
   [{ instances: 'kv-1' }, /kv-1 is not an instance id/],
   [{ tag: 'Role' }, /Role is not a tag like Role=database/],
-  [{ names: ' , ' }, /No instance is named/],
+  [{ names: ' , ' }, /list of instances is empty/],
 ])('%o is refused with the cause', (options, says) => {
   expect(() => instanceSelection(options)).toThrow(says);
 });

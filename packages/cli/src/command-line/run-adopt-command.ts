@@ -100,7 +100,7 @@ export function instanceSelection({
     throw CommandFailed.of(
       'invalid-input',
       1,
-      'Name the instances with one of --instances, --names and --tag.',
+      'Select the instances with exactly one of --instances, --names or --tag.',
     );
   if (tag !== undefined) {
     const [, key, value] = /^\s*([^=]+?)\s*=(.*)$/.exec(tag) ?? [];
@@ -109,7 +109,7 @@ export function instanceSelection({
     return { by: 'tag', key, value: value.trim() };
   }
   const named = list(first);
-  if (named.length === 0) throw CommandFailed.of('invalid-input', 1, 'No instance is named.');
+  if (named.length === 0) throw CommandFailed.of('invalid-input', 1, 'The list of instances is empty.');
   if (instances === undefined) return { by: 'name', names: named };
   const wrong = named.find((id) => !/^i-[0-9a-z-]+$/.test(id));
   if (wrong === undefined) return { by: 'id', ids: named };
@@ -169,6 +169,6 @@ function confirmKeys(
       'These host keys are unknown. Compare them with ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub on each machine:',
     );
     for (const line of lines) say(`    ${line}`);
-    return ask('Are they right?');
+    return ask('Do the fingerprints match?');
   };
 }

@@ -97,7 +97,7 @@ const readerOf = ({ json }: Options): ((data: unknown) => void) =>
 /** The implementation of each command. */
 export const adoptedWorks: Readonly<Record<ClusterCommandName, Does>> = {
   'check-image': async (account, cluster, { image, snapshot }) => {
-    if (image === undefined) throw CommandFailed.of('invalid-input', 1, 'Which image? Give --image.');
+    if (image === undefined) throw CommandFailed.of('invalid-input', 1, 'The option --image is required.');
     return checkImage(account, cluster, await imageFor(account, cluster, image), snapshot);
   },
   plan: managed((cluster, options) => planCluster(cluster, readerOf(options))),

@@ -176,7 +176,7 @@ function runAdopted(cluster: DefinedCluster, { name, operands }: Verb): Promise<
   }
   // Safety rule: `destroy` is not among them, because the cluster's resources belong to its owner.
   if (!Object.hasOwn(adoptedWorks, name)) {
-    const because = `${cluster.definition.name} is adopted, so ${name} does not apply: its resources and secrets belong to their owner. moult cluster release ${cluster.adopted ?? ''} makes Moult forget it.`;
+    const because = `${cluster.definition.name} is adopted, so ${name} does not apply: its resources and secrets belong to their owner. moult cluster release ${cluster.adopted ?? ''} deletes the adoption record.`;
     throw CommandFailed.of('not-supported', 4, because);
   }
   const work = adoptedWorks[name as keyof typeof adoptedWorks];

@@ -90,6 +90,6 @@ function fileOf({ name, files }: Wanted): DescriptionFile {
   throw CommandFailed.of(
     'invalid-input',
     1,
-    `There is no description of ${name}, only of ${known}. Your own is a file NAME.moult.yaml in the working folder.`,
+    `There is no description of ${name}. Available: ${known}. To add one, create NAME.moult.yaml in the working folder.`,
   );
 }

@@ -43,9 +43,9 @@ export function serviceCommands(
   const check = service
     .command('check <service>')
     .description(
-      "validate a description; with instances, also run its read-only calls and show each member's answers",
+      "validate a description; with instances, also run its read-only calls and show each member's responses",
     )
-    .option('--full', 'do not shorten long answers')
+    .option('--full', 'do not truncate long responses')
     .addOption(resultOption)
     .addHelpText('after', exampleText('moult service', 'check', 'NAME --tag Role=orders'));
   for (const option of machineOptions) check.addOption(option);
@@ -58,7 +58,7 @@ export function serviceCommands(
   });
   service
     .command('print <service>')
-    .description('print a description that ships with Moult, as the start of your own')
+    .description('print a built-in description, as a template for your own')
     .addHelpText('after', exampleText('moult service', 'print', 'NAME > NAME.moult.yaml'))
     .action(async (name: string) =>
       ended(await (await work()).printDescription({ name, files: shippedDescriptions() })),

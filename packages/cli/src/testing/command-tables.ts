@@ -1,77 +1,112 @@
 import { terminal } from '@moult/image-builder';
-import { Command, type Option } from 'commander';
-import { addImageCommands } from '../command-line/image-commands.js';
-import { reportCommands } from '../command-line/report-commands.js';
 import { sources } from '@moult/operator';
+import type { ExitCode } from '@moult/service';
+import { Command } from 'commander';
 import { adoptCommand } from '../command-line/adopt-command.js';
 import { clusterCommands } from '../command-line/cluster-commands.js';
-import type { ExitCode } from '@moult/service';
+import { definedCommands } from '../command-line/defined-commands.js';
+import { addImageCommands } from '../command-line/image-commands.js';
+import { projectCommands } from '../command-line/project-commands.js';
 import { releaseCommands } from '../command-line/release-commands.js';
+import { reportCommands } from '../command-line/report-commands.js';
+import { serviceCommands } from '../command-line/service-commands.js';
 import { markdownTable } from './markdown-table.js';
 
-/** The table of a release's commands and their specific options. */
+const invocation = { args: [], environment: {}, services: [] };
+
+/** The page explains these options once, and the settings have a page of their own. */
+const commonOptions: ReadonlySet<string | undefined> = new Set([
+  '--json',
+  '--events',
+  '--no-writes',
+  '--yes',
+  '--because',
+  ...Object.values(sources).map(({ flag }) => flag),
+]);
+
+/** The table of the commands for the clusters of `moult.config.ts`. */
+export function definedCommandTable(): string {
+  return tableOf(definedProgram().commands);
+}
+
+/** The table of a release's commands. Those that a defined cluster has too are only named. */
 export function releaseCommandTable(): string {
-  return markdownTable(
-    ['command', 'what it does', 'options'],
-    releaseCommands.map(({ name, says, options, operands }) => [
-      `\`${name}${operands === undefined ? '' : ` ${operands.are}`}\``,
-      says,
-      optionsText(options),
-    ]),
-  );
+  const program = new Command('');
+  for (const { name, says, options, operands } of releaseCommands) {
+    const command = program.command(name).description(says);
+    if (operands !== undefined) command.argument(operands.are);
+    for (const option of options) command.addOption(option);
+  }
+  return tableWithoutShared(program.commands);
 }
 
-/** The commands of `moult`, which belong to no release. */
+/** The table of the commands that need no cluster. */
 export function moultCommandTable(): string {
-  const image = new Command('image');
+  const program = new Command('');
   const { signal } = new AbortController();
-  addImageCommands(image, { ...terminal(process.stdout, process.stderr), environment: {}, signal });
-  const report = new Command('report');
-  reportCommands(report, () => undefined);
-  return tableOf([...rowsOf(image), ...rowsOf(report)]);
+  const context = { ...terminal(process.stdout, process.stderr), environment: {}, signal };
+  addImageCommands(program.command('image'), context);
+  reportCommands(program.command('report'), () => undefined);
+  serviceCommands(program, invocation, () => undefined);
+  return tableOf(program.commands.flatMap(({ commands }) => commands));
 }
 
-/** The table of the commands for adopted clusters and their specific options. */
+/** The table of the commands for adopted clusters. Those that a defined cluster has too are only named. */
 export function adoptedCommandTable(): string {
-  const invocation = { args: [], environment: {}, services: [] };
-  const top = new Command('');
-  adoptCommand(top, invocation, () => undefined);
+  const program = new Command('');
+  adoptCommand(program, invocation, () => undefined);
   const cluster = new Command('cluster');
   clusterCommands(cluster, invocation, () => undefined);
-  return tableOf([...rowsOf(top), ...rowsOf(cluster)]);
+  return tableWithoutShared([...program.commands, ...cluster.commands]);
 }
 
-function tableOf(rows: readonly (readonly string[])[]): string {
-  return markdownTable(['command', 'what it does', 'options'], rows);
+function definedProgram(): Command {
+  const program = new Command('');
+  projectCommands(program, invocation, () => undefined);
+  definedCommands(program, invocation, () => undefined);
+  return program;
 }
 
-function rowsOf(group: Command): readonly (readonly string[])[] {
-  const everywhere = Object.values(sources).map(({ flag }) => flag);
-  return group.commands.map((command) => {
-    const given = command.registeredArguments.map((one) => {
+function tableWithoutShared(commands: readonly Command[]): string {
+  const summaryOf = (one: Command): string => [one.name(), one.description(), optionsText(one)].join();
+  const defined = new Set(definedProgram().commands.map(summaryOf));
+  const shared = commands.filter((one) => defined.has(summaryOf(one)));
+  const table = tableOf(commands.filter((one) => !shared.includes(one)));
+  return `${table}\n\nAs for your own cluster: ${shared.map((one) => `\`${nameOf(one)}\``).join(', ')}.`;
+}
+
+function tableOf(commands: readonly Command[]): string {
+  const rows = commands.map((command) => {
+    const operands = command.registeredArguments.map((one) => {
       const name = `${one.name()}${one.variadic ? '...' : ''}`;
       return one.required ? ` <${name}>` : ` [${name}]`;
     });
-    const typed = `\`${`${group.name()} ${command.name()}${given.join('')}`.trim()}\``;
-    const own = command.options.filter(({ long }) => !everywhere.includes(long ?? ''));
-    return [typed, command.description(), optionsText(own)];
+    return [`\`${nameOf(command)}${operands.join('')}\``, `${command.description()}${optionsText(command)}`];
   });
+  return markdownTable(['command', 'description and options'], rows);
+}
+
+function nameOf(command: Command): string {
+  return `${command.parent?.name() ?? ''} ${command.name()}`.trim();
+}
+
+function optionsText({ options }: Command): string {
+  return options
+    .filter(({ long }) => !commonOptions.has(long))
+    .map(({ flags, description }) => `<br>\`${flags}\`: ${description}`)
+    .join('');
 }
 
 const exitCodes: Readonly<Record<ExitCode, string>> = {
-  0: 'done, or nothing to do',
-  1: 'wrong input, missing access, a question answered with no, or a bug: nothing was begun, or the message says what was',
+  0: 'success, or nothing to do',
+  1: 'invalid input, missing permissions, a declined confirmation or a bug; nothing was changed unless the message says so',
   2: 'changes are pending (`plan`), or two reports differ (`report diff`)',
-  3: 'somebody has to act: the run halted, was paused or aborted, or another run is at work; the last lines name the command',
+  3: 'operator action required: the run halted, was paused or aborted, or another run is in progress; see the `next:` line',
   4: 'refused as unsafe; nothing was changed',
-  130: 'stopped by Ctrl-C or a signal; the same command resumes',
+  130: 'interrupted by Ctrl-C or a signal; run the same command to resume',
 };
 
 /** The table of exit codes. */
 export function exitCodeTable(): string {
   return markdownTable(['exit code', 'meaning'], Object.entries(exitCodes));
-}
-
-function optionsText(options: readonly Option[]): string {
-  return options.map(({ flags, description }) => `\`${flags}\`: ${description}`).join('<br>');
 }

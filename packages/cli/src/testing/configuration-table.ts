@@ -7,17 +7,17 @@ const keys = Object.keys(sources) as (keyof Config)[];
 /** Descriptions of the defaults that are not literal values. */
 const found: Partial<Readonly<Record<keyof Config, string>>> = {
   cluster: "the service's name",
-  zones: 'the first three that have the instance type',
+  zones: 'the first three that offer the instance type',
   cidr: 'a free /16 of 10.0.0.0/8',
   identityFile: "the key pair's key, where SSH finds it",
-  subnets: 'a VPC of its own',
+  subnets: 'a new VPC',
   publicAddresses: '`no`',
   reserveAddresses: '`no`',
   hostedZone: 'none',
   domain: '`CLUSTER.ENVIRONMENT`',
-  clients: 'nobody',
-  via: 'as `ssh` goes',
-  operatorCidr: "this machine's public address, or the private one of what `--via` names",
+  clients: 'none',
+  via: 'the route in `~/.ssh/config`',
+  operatorCidr: "this machine's public address, or the private address of the `--via` host",
   stateBucket: `\`${defaultStateBucket('ACCOUNT', 'REGION')}\``,
   imageId: 'the newest tested image of the release',
   permissionsBoundary: 'none',
@@ -47,7 +47,7 @@ const least = { environment: 'prod', region: 'eu-central-1', keyPair: 'operator'
 function defaultOf(key: keyof Config): string {
   const nothing = mergeConfig({ flags: {}, environment: {}, file: { name, values: {} } });
   const missing = nothing.kind === 'wrong' ? nothing.problems : [];
-  if (missing.some((problem) => problem.startsWith(`${key} is not set`))) return 'must be given';
+  if (missing.some((problem) => problem.startsWith(`${key} is not set`))) return 'required';
   const merged = mergeConfig({ flags: {}, environment: {}, file: { name, values: least } });
   if (merged.kind === 'wrong') throw new Error(merged.problems.join(' '));
   const value = { ...defaults, ...merged.config }[key];

@@ -29,7 +29,7 @@ const meanings: Readonly<Record<Exclude<keyof Settings, 'deadlinesMs'>, string>>
 /** Descriptions of the steps of `swap` and `replace`, in the order of `swap`. */
 const steps: Readonly<Record<Exclude<StepName, DataStep | RootStep>, string>> = {
   'set-guard': 'stops Consul from removing absent servers',
-  launch: 'starts the new instance',
+  launch: 'launches the new instance',
   'test-replacement': "runs the image's self-test",
   'save-snapshot': "saves and checks the service's snapshot",
   'hand-over': 'transfers leadership',

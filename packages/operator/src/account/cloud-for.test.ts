@@ -21,14 +21,14 @@ test('the only local cloud of the region is selected, with its keys', async () =
 
 test('if no local cloud is running, the error names the command that starts one', async () => {
   await expect(cloudFor(local, {}, running(cloud(1, 'eu-west-1')))).rejects.toMatchObject({
-    message: 'No local cloud runs in us-east-1.',
+    message: 'No local cloud is running in us-east-1.',
     next: 'npx @moult/local-cloud up',
   });
 });
 
 test('several local clouds are refused as ambiguous', async () => {
   await expect(cloudFor(local, {}, running(cloud(1), cloud(2)))).rejects.toThrow(
-    '2 local clouds run in us-east-1: set AWS_ENDPOINT_URL',
+    '2 local clouds are running in us-east-1. To select one, set AWS_ENDPOINT_URL',
   );
 });
 

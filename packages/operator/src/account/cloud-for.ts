@@ -21,13 +21,13 @@ export async function cloudFor(
     throw CommandFailed.of(
       'no-local-cloud',
       1,
-      `No local cloud runs in ${region}.`,
+      `No local cloud is running in ${region}.`,
       `${packageCommand('local-cloud', environment)} up`,
     );
   throw CommandFailed.of(
     'several-local-clouds',
     1,
-    `${String(clouds.length)} local clouds run in ${region}: set AWS_ENDPOINT_URL and the keys of the one that is meant, as \`${packageCommand('local-cloud', environment)} up\` printed them.`,
+    `${String(clouds.length)} local clouds are running in ${region}. To select one, set AWS_ENDPOINT_URL and its access keys, as \`${packageCommand('local-cloud', environment)} up\` printed them.`,
   );
 }
 

@@ -29,7 +29,7 @@ async function known(credentials: typeof keys, typed: readonly string[] | null) 
 test('the expiry of pasted session credentials is prompted for, and applies to the whole run', async () => {
   const { access, said } = await known(pasted, ['soon', '45m']);
   expect(access.client.credentials).toEqual({ ...pasted, expiration: new Date(2030, 0, 1, 12, 45) });
-  expect(said).toEqual(['soon is not a time like 14:30 and no duration like 45m']);
+  expect(said).toEqual(['soon is neither a time like 14:30 nor a duration like 45m']);
 });
 
 test.each([[null], [['']]])('an unknown expiry causes a warning: %j', async (typed) => {

@@ -10,7 +10,7 @@ export interface ExpiryPrompt {
 }
 
 const notKnown =
-  'the AWS credentials are temporary, and their end is unknown: a run that outlives them stops half-way';
+  'the AWS credentials are temporary, and their expiry is unknown: a run stops midway if they expire';
 
 /** Maximum number of prompts after invalid input. */
 const questions = 3;
@@ -28,16 +28,16 @@ export async function withKnownExpiry(
   const credentials = await clients.sts.config.credentials().catch(() => null);
   closeClients(clients);
   if (credentials?.sessionToken === undefined || credentials.expiration !== undefined) return cloud;
-  const warning = `${notKnown}; set AWS_CREDENTIAL_EXPIRATION, or renew them shortly before`;
+  const warning = `${notKnown}; set AWS_CREDENTIAL_EXPIRATION, or refresh them before the run`;
   for (let asked = 0; question !== null && asked < questions; asked += 1) {
     const text = (
-      await question(`${notKnown}. When do they end (14:30, 45m, 8h; nothing if unknown)?`)
+      await question(`${notKnown}. When do they expire (14:30, 45m, 8h; empty if unknown)?`)
     ).trim();
     if (text === '') break;
     const expiration = parseExpiry(text, now());
     if (expiration !== null)
       return { ...cloud, client: { ...cloud.client, credentials: { ...credentials, expiration } } };
-    say(`${text} is not a time like 14:30 and no duration like 45m`);
+    say(`${text} is neither a time like 14:30 nor a duration like 45m`);
   }
   say(`warning: ${warning}`);
   return cloud;

@@ -78,7 +78,7 @@ async function removeThree({ still }: HeldLease): Promise<void> {
 test("a process that slept past the lease's expiry removes nothing after a takeover", async () => {
   await expect(withLease(lease({ renew: byGrace }), who, removeThree)).rejects.toMatchObject({
     exitCode: 3,
-    message: 'grace took over; this command changes nothing more.',
+    message: 'grace took over; this command makes no further changes.',
     next: who.look,
   });
   expect(removed).toEqual(['instance']);
@@ -94,7 +94,8 @@ test('an expired lease that was not taken over is renewed, and the work continue
 test('an unreachable store stops the work only after the lease has expired', async () => {
   const silent: Lease = { ...lease({}), renew: () => Promise.reject(new Error('no answer')) };
   await expect(withLease(silent, who, removeThree)).rejects.toMatchObject({
-    message: 'the lease ended here, and another run may have taken over; this command changes nothing more.',
+    message:
+      'the lease has expired, and another run may have taken over; this command makes no further changes.',
   });
   expect(removed).toEqual(['instance']);
 });

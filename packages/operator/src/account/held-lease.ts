@@ -127,9 +127,9 @@ class Holding {
 
   #lose(by: string): void {
     const whom =
-      by === 'nobody' ? 'the lease ended here, and another run may have taken over' : `${by} took over`;
+      by === 'nobody' ? 'the lease has expired, and another run may have taken over' : `${by} took over`;
     this.#lost.abort(
-      CommandFailed.of('overtaken', 3, `${whom}; this command changes nothing more.`, this.#who.look),
+      CommandFailed.of('overtaken', 3, `${whom}; this command makes no further changes.`, this.#who.look),
     );
   }
 }

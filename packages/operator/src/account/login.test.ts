@@ -104,7 +104,7 @@ test('the error for a key with a passphrase suggests ssh-add', async () => {
 test('without an agent, the files and agents of ~/.ssh/config are searched', async () => {
   const clients = clientsWith(operator.publicKey);
   const env = { HOME: home, SSH_AUTH_SOCK: '' };
-  await expect(loginFor({ keyPair }, clients, env)).rejects.toThrow('There is no key to log in with');
+  await expect(loginFor({ keyPair }, clients, env)).rejects.toThrow('No SSH key was found');
   await using agent = await agentOf(other.publicKey);
   await put(
     '.ssh/config',
@@ -128,7 +128,7 @@ test('the error for a wrong key file names the flag and the variable', async () 
   await expect(
     loginFor({ keyPair, identityFile }, clientsWith(operator.publicKey), { HOME: home }),
   ).rejects.toThrow(
-    /wrong does not hold .*; name the right file with --identity-file or MOULT_IDENTITY_FILE\.$/,
+    /wrong does not hold .*; specify the right file with --identity-file or MOULT_IDENTITY_FILE\.$/,
   );
 });
 

@@ -98,7 +98,7 @@ async function given(
     throw CommandFailed.of(
       'ssh-key-mismatch',
       1,
-      `${path} ${doesNotHold(keyPair)}; name the right file with ${typedIn('identityFile')}.`,
+      `${path} ${doesNotHold(keyPair)}; specify the right file with ${typedIn('identityFile')}.`,
     );
   }
   if (key.kind === 'private') {
@@ -128,8 +128,8 @@ async function searched({ keyPair, wanted, own }: Wanted, home: string): Promise
     socket === undefined ? 'no-ssh-key' : 'ssh-key-mismatch',
     1,
     socket === undefined
-      ? 'There is no key to log in with: no SSH agent runs (SSH_AUTH_SOCK); start one and ssh-add the key, or give --identity-file.'
-      : `the SSH agent ${doesNotHold(keyPair)}; ssh-add it, or give --identity-file.`,
+      ? 'No SSH key was found, and no SSH agent is running (SSH_AUTH_SOCK). Start one and ssh-add the key, or use --identity-file.'
+      : `the SSH agent ${doesNotHold(keyPair)}; ssh-add it, or use --identity-file.`,
   );
 }
 

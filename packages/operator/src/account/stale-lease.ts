@@ -30,9 +30,7 @@ export async function waitForStaleLease(
 ): Promise<boolean> {
   if (!hasDiedHere(taken.by, processHost(), processLives)) return false;
   const ms = Math.max(1_000, taken.until - Date.now());
-  say(
-    `${taken.by} has ended without releasing its lease, which expires in ${String(Math.ceil(ms / 1000))} s`,
-  );
+  say(`${taken.by} exited without releasing its lease, which expires in ${String(Math.ceil(ms / 1000))} s`);
   await sleep(ms, undefined, { signal });
   return true;
 }

@@ -99,7 +99,7 @@ test('without confirmation nothing is written', async () => {
 // Safety rule: two records would have two leases, and two runners could each take out a node.
 test('a name that is taken, and instances of another adopted cluster, are refused', async () => {
   const { store } = await adopted();
-  await expect(adopted({}, store)).rejects.toThrow('There is an adopted cluster kv already.');
+  await expect(adopted({}, store)).rejects.toThrow('An adopted cluster named kv already exists.');
   const { code, lines } = await adopted({ name: 'kv2' }, store);
   expect(code).toBe(4);
   expect(lines).toContain('✗ i-a, i-b, i-c belong to the adopted cluster kv.');

@@ -77,7 +77,7 @@ export async function adopt(
   const terraform = await terraformOf(account, request);
   if (terraform !== 'none' && request.state === null && request.dataMoved !== true)
     say(
-      'not checked: whether the data volumes are resources of their own; --terraform-state FILE checks it, with what terraform state pull prints',
+      'not checked: whether the data volumes are separate Terraform resources; to check, pass the output of terraform state pull as --terraform-state FILE',
     );
   const cluster = adoptedSchema.parse({ version: 1, name, ...survey.found, terraform });
   if (!(await request.confirm(question(cluster)))) {
@@ -90,7 +90,7 @@ export async function adopt(
   say(
     request.dataMoved === true
       ? `${name} is adopted: its record is in the state bucket`
-      : `${name} is adopted: its record is in the state bucket, and nothing of it was changed`,
+      : `${name} is adopted: its record is in the state bucket, and the cluster was not changed`,
   );
   for (const line of [
     ...newVolumeLines(survey, cluster, request.stateBefore ?? null),
@@ -137,7 +137,7 @@ export async function checkBeforeMove(
     throw CommandFailed.of(
       'terraform-state-required',
       1,
-      'Terraform manages the instances, and would replace those that have an ebs_block_device and get another volume. Say --terraform-state FILE, with what terraform state pull prints.',
+      'Terraform manages the instances, and would replace those that have an ebs_block_device and get another volume. Pass the output of terraform state pull as --terraform-state FILE.',
       account.typed.again,
     );
   return {
@@ -153,13 +153,13 @@ async function freeName({ clients, stateBucket, typed }: Account, text: string):
     throw CommandFailed.of(
       'invalid-input',
       1,
-      `${text}: ${parsed.error.issues[0]?.message ?? 'is no name'}.`,
+      `${text}: ${parsed.error.issues[0]?.message ?? 'is not a valid name'}.`,
     );
   if ((await readAdopted(clients.s3, stateBucket, parsed.data)) === null) return parsed.data;
   throw CommandFailed.of(
     'already-adopted',
     4,
-    `There is an adopted cluster ${parsed.data} already.`,
+    `An adopted cluster named ${parsed.data} already exists.`,
     typed.other('status'),
   );
 }
@@ -222,19 +222,19 @@ async function terraformOf(
   if (terraform !== null && !(terraform === 'none' && state !== null)) return terraform;
   if (ask === null) {
     const says =
-      'Does Terraform manage the instances? Say --terraform none, or --terraform ignores-ami once they have ignore_changes = [ami, root_block_device].';
+      'Does Terraform manage the instances? Use --terraform none, or --terraform ignores-ami once they have ignore_changes = [ami, root_block_device].';
     throw CommandFailed.of('terraform-use-unknown', 1, says, typed.again);
   }
   if (state === null && !(await ask('Does Terraform manage these instances?'))) return 'none';
   const resources = [...(state?.instances.values() ?? [])].join(', ');
   say(
-    'Terraform may replace an instance whose image or root volume is another than it says. Write, and apply:',
+    'Terraform may replace an instance whose image or root volume differs from its configuration. Add this, and apply it:',
   );
   for (const line of ignoreLines) say(`    ${line}`);
   say(
-    'Data volumes must be resources of their own (aws_ebs_volume, aws_volume_attachment), no ebs_block_device.',
+    'Data volumes must be separate resources (aws_ebs_volume, aws_volume_attachment), not ebs_block_device.',
   );
-  if (await ask(`Is that so${resources === '' ? '' : ` for ${resources}`}?`)) return 'ignores-ami';
+  if (await ask(`Is this in place${resources === '' ? '' : ` for ${resources}`}?`)) return 'ignores-ami';
   throw CommandFailed.of(
     'terraform-would-replace',
     4,
@@ -256,7 +256,10 @@ function newVolumeLines(
       .map(({ volume, device }) => importBlocks({ id, volume, device })),
   );
   if (made.length === 0) return [];
-  return [`Terraform does not know the new volumes. Write these, and apply; ${howToImport}`, ...made.flat()];
+  return [
+    `Terraform does not know the new volumes. Add these blocks, and apply them; ${howToImport}`,
+    ...made.flat(),
+  ];
 }
 
 /** Pins the host keys first, because the cluster can be upgraded as soon as the record exists. */

@@ -170,8 +170,8 @@ function refuseUnreachable({ typed, via }: Account, { service, guests }: Observa
   }
   const advice =
     via === undefined
-      ? 'No machine is reachable by SSH. If they are behind a bastion, name it with --via USER@HOST.'
-      : `No machine is reachable by SSH through ${via}. Name another route with --via, or use --via none.`;
+      ? 'No machine is reachable by SSH. If they are behind a bastion, specify it with --via USER@HOST.'
+      : `No machine is reachable by SSH through ${via}. Specify another route with --via, or use --via none.`;
   throw CommandFailed.of('ssh-failed', 4, [...lines, advice], typed.other('status'));
 }
 
@@ -183,12 +183,10 @@ function runningVersion({ service }: Observation): string {
   const [only] = versions;
   if (only !== undefined && versions.size === 1) return only;
   const said =
-    only === undefined
-      ? 'No member says which version it runs'
-      : `The members run ${[...versions].join(' and ')}`;
+    only === undefined ? 'No member reports its version' : `The members run ${[...versions].join(' and ')}`;
   throw CommandFailed.of(
     'service-version-required',
     1,
-    `${said}: give the version of the image with --service-version.`,
+    `${said}: specify the version in the image with --service-version.`,
   );
 }

@@ -77,7 +77,7 @@ test('the certificates on the API ports of an adopted cluster are checked for ex
     connectionOf(reach),
   );
   expect(said).toContain(
-    `Certificates end on 2027-01-22, in 11 days: of etcd-1 (port ${String(port)}). Members and clients refuse them`,
+    `Certificates expire on 2027-01-22, in 11 days: etcd-1 (port ${String(port)}). Members and clients reject expired certificates`,
   );
   expect(more).toEqual([]);
 });
@@ -90,9 +90,9 @@ test('certificates are reported from 60 days before their expiry, grouped by day
     now,
   );
   expect(lines).toEqual([
-    expect.stringContaining('Certificates ended on 2027-01-09: of b (port 2380).'),
+    expect.stringContaining('Certificates expired on 2027-01-09: b (port 2380).'),
     expect.stringContaining(
-      'Certificates end on 2027-03-11, in 60 days: of a (port 2379 and 2380), b (port 2379).',
+      'Certificates expire on 2027-03-11, in 60 days: a (port 2379 and 2380), b (port 2379).',
     ),
   ]);
 });

@@ -85,8 +85,8 @@ export function endingLines(shown: readonly Shown[], now: number): readonly stri
     const who = [...ports].map(([node, own]) => `${node} (port ${own.join(' and ')})`).join(', ');
     const how =
       ends <= now
-        ? `ended on ${date}`
-        : `end on ${date}, in ${String(Math.floor((ends - now) / dayMs))} days`;
-    return `Certificates ${how}: of ${who}. Members and clients refuse them from then on. Replace them as you have made them`;
+        ? `expired on ${date}`
+        : `expire on ${date}, in ${String(Math.floor((ends - now) / dayMs))} days`;
+    return `Certificates ${how}: ${who}. Members and clients reject expired certificates. Rotate them with the tool that issued them`;
   });
 }

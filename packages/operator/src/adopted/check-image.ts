@@ -87,7 +87,7 @@ async function bootWithData(
     return pollTrial(account, cluster, (sessions) => tryImage(sessions, cluster.unit, node, leaveCommand));
   });
   if (answer.kind === 'done') {
-    account.say(`✓ ${cluster.unit} comes up on the data that it finds`);
+    account.say(`✓ ${cluster.unit} starts on the existing data`);
     return 0;
   }
   // A refused login is the image's fault; no answer at all may be the network's.

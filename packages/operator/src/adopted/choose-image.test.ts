@@ -36,7 +36,7 @@ test('a rollback is refused if the nodes ran different images', () => {
 test.each([
   ['nobody upgraded', nothingYet, /No upgrade is on record/],
   ['nobody knows what ran', after('upgrade', { image: null }), /No upgrade is on record/],
-  ['the last run went back', after('rollback', { image: 'ami-2', version: '3.5.16' }), /went back already/],
+  ['the last run went back', after('rollback', { image: 'ami-2', version: '3.5.16' }), /already a rollback/],
 ])('there is no rollback target if %s', (_, progress, said) => {
   expect(() => previousTarget(progress)).toThrow(said);
 });

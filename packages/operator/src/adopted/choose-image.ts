@@ -49,18 +49,18 @@ export function previousTarget({ plan }: Progress): Required<RolloutTarget> {
     throw CommandFailed.of(
       'nothing-to-roll-back',
       4,
-      'No upgrade is on record here that could be taken back.',
+      'No upgrade is on record, so there is nothing to roll back.',
     );
   // After a rollback, the previous image is the rejected one.
   if (plan.intent === 'rollback')
-    throw CommandFailed.of('nothing-to-roll-back', 4, 'The last run went back already.');
+    throw CommandFailed.of('nothing-to-roll-back', 4, 'The last run was already a rollback.');
   const { image, version: serviceVersion } = first;
   const images = [...new Set(before.map((one) => one.image))];
   if (images.length > 1) {
     throw CommandFailed.of(
       'previous-images-differ',
       4,
-      `Before the last upgrade the nodes ran different images: ${images.join(', ')}. Name the one that all are to have with upgrade --image.`,
+      `Before the last upgrade the nodes ran different images: ${images.join(', ')}. Choose one for all nodes with upgrade --image.`,
     );
   }
   return { image: { id: image, name: image, version: 'before', status: 'released' }, serviceVersion };
@@ -76,6 +76,6 @@ export function refuseWithoutOldRoot({ moves, image }: Pick<Plan, 'image' | 'mov
   throw CommandFailed.of(
     'previous-root-missing',
     4,
-    `Cannot roll back ${nodes.join(', ')}: the previous root volume has no snapshot. Fix that first, or give all nodes the image anew: upgrade --image ${image.id}.`,
+    `Cannot roll back ${nodes.join(', ')}: the previous root volume has no snapshot. Fix that first, or reinstall the image on all nodes: upgrade --image ${image.id}.`,
   );
 }

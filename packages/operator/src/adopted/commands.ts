@@ -19,7 +19,8 @@ export async function adoptedCluster(account: Account, name: string): Promise<Ad
   const found = await readAdopted(clients.s3, stateBucket, name);
   if (found !== null) return found;
   const names = await listAdopted(clients.s3, stateBucket);
-  const known = names.length === 0 ? 'none is adopted here' : `there are ${names.join(', ')}`;
+  const known =
+    names.length === 0 ? 'this account and region have none' : `the adopted clusters are ${names.join(', ')}`;
   throw CommandFailed.of('not-adopted', 1, `There is no adopted cluster ${name}: ${known}.`);
 }
 
@@ -49,7 +50,9 @@ export async function releaseAdopted(
   else if (await isThere(own))
     account.say(`the service's own snapshots stay in ${own}, with all its data: remove them`);
   await forgetAdopted(account.clients.s3, account.stateBucket, cluster.name);
-  account.say(`${cluster.name} is no longer known here; nothing of it was changed`);
+  account.say(
+    `${cluster.name} is no longer adopted: its record was deleted, and the cluster was not changed`,
+  );
   return 0;
 }
 

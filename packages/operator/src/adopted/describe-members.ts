@@ -21,7 +21,7 @@ export async function describeMembers(session: AdoptedSession, { subjects }: Pro
 }
 
 function describeMember(node: string, answer: MemberSeen['answer']): string {
-  if (answer.kind === 'silent') return `silent: ${answer.because}`;
+  if (answer.kind === 'silent') return `unreachable: ${answer.because}`;
   return `${answer.version}, ${answer.leader === node ? 'leader' : answer.healthy ? 'healthy' : 'not healthy'}`;
 }
 

@@ -150,7 +150,7 @@ async function namedTarget(
     throw CommandFailed.of(
       'invalid-input',
       1,
-      'Which image? Give --image with an id, a name or an SSM parameter.',
+      'The option --image is required: an AMI ID, an AMI name or an SSM parameter.',
     );
   return {
     image: await imageFor(account, cluster, image),
@@ -189,7 +189,12 @@ async function prepare(
   checked: Parameters<ManagedCluster['prepare']>[0],
 ): Promise<Target> {
   if (checked === null)
-    throw CommandFailed.of('under-way', 4, 'Another run has begun meanwhile.', account.typed.other('status'));
+    throw CommandFailed.of(
+      'under-way',
+      4,
+      'Another run has started in the meantime.',
+      account.typed.other('status'),
+    );
   const { target, planned } = checked;
   if (planned.kind === 'nothing-to-do') {
     // A killed command may have left Auto Scaling suspended.

@@ -18,7 +18,7 @@ export async function moveNode(
   node: MemberNode,
 ): Promise<void> {
   const volume = await giveOwnVolume(clients, node, interrupts.first);
-  say(`${node.name}: its data is copied to ${volume}; its member is out meanwhile`);
+  say(`${node.name}: copying its data to ${volume}; the member is stopped during the copy`);
   for (;;) {
     await at.still();
     const outcome = await moveData(at, { ...node, volume });

@@ -80,6 +80,6 @@ export async function moveRootData(
       ),
     );
   await withGroupsSuspended(account, cluster, { work: move, isOver: () => true });
-  account.say('the data is on volumes of its own, and every member is the one that it was');
+  account.say('the data is now on separate volumes, and every member kept its identity');
   return 0;
 }

@@ -117,7 +117,10 @@ export async function openAdopted(account: Account, cluster: AdoptedCluster): Pr
 }
 
 const never = (): Promise<Outcome> =>
-  Promise.resolve({ kind: 'refused', because: 'The instances of an adopted cluster stay as they are.' });
+  Promise.resolve({
+    kind: 'refused',
+    because: 'Instances of an adopted cluster are never launched, stopped or terminated.',
+  });
 
 /** Instances of an adopted cluster are never launched, stopped or terminated. */
 const machines: Machines = { launch: never, stop: never, terminate: never };

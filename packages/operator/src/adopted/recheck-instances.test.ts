@@ -44,7 +44,7 @@ test('user data that changed after adoption is checked again', () => {
 test('an Auto Scaling group that an instance joined after adoption is a blocker', () => {
   const tags = [{ Key: 'aws:autoscaling:groupName', Value: 'kv-a' }];
   const [first = ''] = said({ tags });
-  expect(first).toContain('the Auto Scaling group kv-a has the instance');
+  expect(first).toContain('the instance joined the Auto Scaling group kv-a');
   expect(said({ tags }, { ...cluster, nodes: [{ ...cluster.nodes[0], group: 'kv-a' }] })).toEqual([]);
 });
 

@@ -46,8 +46,8 @@ function judgeNode(
           {
             kind: 'refused',
             reason: 'unrecorded-scaling-group',
-            says: `the Auto Scaling group ${group} has the instance, and had not when ${cluster} was adopted: it would replace a node that reboots.`,
-            next: `Let Moult know it: moult cluster release ${cluster}, then adopt it again.`,
+            says: `the instance joined the Auto Scaling group ${group} after ${cluster} was adopted: the group would replace a node that reboots.`,
+            next: `Update the adoption record: moult cluster release ${cluster}, then adopt it again.`,
           },
         ];
   return [...harms, ...other].map((finding) => ({ ...finding, node: node.name }));

@@ -23,7 +23,7 @@ export async function refuseStranded(
   throw CommandFailed.of(
     'member-stopped',
     4,
-    `The member of ${stopped.join(', ')} is stopped, and its root volume is not replaced yet: there is nothing to go back to before that is done. Resume the upgrade, or mount its data and start it by hand first.`,
+    `The member of ${stopped.join(', ')} is stopped, and its root volume is not replaced yet: until then, there is no snapshot to roll back to. Resume the upgrade, or mount its data and start it by hand first.`,
     hints.other('resume', reasonPlaceholder),
   );
 }

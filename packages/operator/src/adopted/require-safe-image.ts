@@ -93,7 +93,7 @@ export function trialUnreachable(because: string): CommandFailed {
   return CommandFailed.of(
     'trial-unreachable',
     1,
-    `The trial machine was not reached, so the image was not judged: ${because}.`,
+    `The trial machine was not reached, so the image was not checked: ${because}.`,
   );
 }
 

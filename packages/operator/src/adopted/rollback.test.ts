@@ -92,7 +92,7 @@ test('after an abort, rollback refuses to downgrade a member that wrote and then
 test('status says that a killed runner is gone, and names the next command', async () => {
   const { status } = await runningUpgrade(killed);
   expect(await status()).toEqual([
-    expect.stringContaining('the runner is gone'),
+    expect.stringContaining('the process of this run has exited'),
     expect.stringMatching(/^next: .*resume/),
   ]);
 });

@@ -54,7 +54,7 @@ export async function suspendGroups(account: Account, cluster: AdoptedCluster): 
     await writeNote(account, cluster, all);
   await client.hold(active);
   for (const { name, processes } of active)
-    account.say(`Auto Scaling group ${name}: ${processes.join(', ')} suspended until the run has ended`);
+    account.say(`Auto Scaling group ${name}: ${processes.join(', ')} suspended until the run ends`);
 }
 
 /** Suspends the groups again before a member is stopped, because `terraform apply` resumes every process that its configuration does not list. */
@@ -94,7 +94,7 @@ export async function withGroupsSuspended<End>(
   } finally {
     const names = groupsOf(cluster).join(', ');
     if (!resumes && names !== '')
-      account.say(`Auto Scaling stays suspended for ${names} until a run has ended with no node out`);
+      account.say(`Auto Scaling stays suspended for ${names} until a run ends with all nodes in service`);
   }
 }
 
@@ -179,7 +179,7 @@ export async function heldLine(account: Account, cluster: AdoptedCluster): Promi
   if (groupsOf(cluster).length === 0) return [];
   const names = (await readNote(account, cluster)).map(({ name }) => name);
   if (names.length === 0) return [];
-  return [`Auto Scaling is suspended for ${names.join(', ')}, until a run has ended with no node out`];
+  return [`Auto Scaling is suspended for ${names.join(', ')}, until a run ends with all nodes in service`];
 }
 
 /** Merges newly suspended processes with the recorded ones, without duplicates. Pure. */

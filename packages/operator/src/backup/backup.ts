@@ -33,7 +33,7 @@ export async function backup(session: ClusterSession, request: BackupRequest): P
   if (verb === 'list' && operands.length === 1) return list(session, answer);
   if (verb === 'delete' && operands.length === 2) return remove(session, id, request);
   if (verb !== undefined)
-    throw CommandFailed.of('invalid-input', 1, 'backup takes no operand, or list, or delete ID.');
+    throw CommandFailed.of('invalid-input', 1, 'Use backup, backup list or backup delete ID.');
   if (!/^[1-9]\d{0,3}$/.test(keepDays))
     throw CommandFailed.of('invalid-input', 1, '--keep-days must be a whole number from 1 to 9999.');
   await openSsh(session);

@@ -85,7 +85,7 @@ export async function restore(session: ClusterSession, request: RestoreRequest):
 export async function abandonRestore(session: ClusterSession): Promise<ExitCode> {
   await withClusterLease(session, async (leased) => {
     const entry = await unfinishedRestore(leased.session);
-    if (entry === null) throw CommandFailed.of('no-run', 1, 'No restore is unfinished.');
+    if (entry === null) throw CommandFailed.of('no-run', 1, 'There is no unfinished restore.');
     await record(leased.session, entry, 'abandoned');
     await new SourceVolumes(leased.session.clients.ec2, clusterId(session)).removeAll();
   });

@@ -68,6 +68,6 @@ export async function completedSnapshot(
     },
     { what: `${snapshot} to complete`, everyMs: 3_000, deadlineMs: completionMs, signal: signals.leave },
   );
-  if (found.state !== 'completed') throw new Error(`${snapshot} has ended in the state "${found.state}".`);
+  if (found.state !== 'completed') throw new Error(`${snapshot} failed with the state "${found.state}".`);
   return found;
 }

@@ -78,7 +78,9 @@ export async function buildImages({ invocation, environment, say, open }: BuildR
   const files = [...run.changed].map((folder) => relative(invocation.folder, join(folder, lockFileName)));
   if (files.length > 0) say(`next: git add ${files.map(shellWord).join(' ')}`);
   for (const one of toCopy) {
-    say(`${placeOf(one)} needs a run with credentials of the account ${one.access.account ?? ''}.`);
+    say(
+      `${placeOf(one)} needs another moult build, with credentials of the account ${one.access.account ?? ''}.`,
+    );
     say(`next: ${one.hints.other('build')}`);
   }
 }

@@ -86,5 +86,5 @@ function watched(
   const provedAt = progress.subjects[node]?.steps.prove?.at ?? now;
   return now - provedAt < watchMs
     ? { kind: 'wait', says: `OK so far; watching for ${spanText(watchMs)}` }
-    : { kind: 'continue', says: `OK ${spanText(now - provedAt)} after the bake` };
+    : { kind: 'continue', says: `OK ${spanText(now - provedAt)} after the bake time` };
 }

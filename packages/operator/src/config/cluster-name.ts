@@ -8,7 +8,7 @@ export const clusterNameSchema: z.ZodType<string, string> = z
   .string()
   .regex(
     /^[a-z]([a-z0-9-]{0,18}[a-z0-9])?$/,
-    'must be 1 to 20 lower-case letters, digits and dashes, with a letter first and no dash last',
+    'must be 1 to 20 lower-case letters, digits and dashes, starting with a letter and not ending with a dash',
   )
   // Safety rule: `NAME-access` and `NAME-outputs` are SSM folders of the cluster NAME, and its operator policy matches them as prefixes.
   .refine((name) => !/-(access|outputs)/.test(name), {

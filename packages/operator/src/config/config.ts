@@ -95,8 +95,10 @@ const hostedZone = z
 const clients = words.pipe(
   z
     .array(z.string())
-    .min(1, "must name who may connect, or be group for the clients' security group alone")
-    .refine((all) => !all.includes('none') || all.length === 1, { error: 'none must stand alone' })
+    .min(1, "must list the allowed clients, or be group for only the clients' security group")
+    .refine((all) => !all.includes('none') || all.length === 1, {
+      error: 'none cannot be combined with other values',
+    })
     .superRefine((all, context) => {
       for (const one of all.filter((word) => word !== 'group' && word !== 'none'))
         for (const { message } of clientSourceSchema.safeParse(one).error?.issues ?? [])
@@ -140,7 +142,7 @@ const nodes = number.pipe(nodeCountSchema);
 export function quorumSizeProblem(count: number): string | null {
   if (count === 3 || count === 5) return null;
   return count % 2 === 0
-    ? 'must be 3 or 5: an even number tolerates no more losses than the odd one below it'
+    ? 'must be 3 or 5: an even number tolerates no more failures than the next lower odd number'
     : 'must be 3 or 5';
 }
 
@@ -162,7 +164,10 @@ const time = z
 export const configSchema: z.ZodType<Config> = z.strictObject({
   environment: z
     .string()
-    .regex(/^[a-z][a-z0-9-]{0,23}$/, 'must be 1 to 24 lower-case letters, digits and dashes, a letter first'),
+    .regex(
+      /^[a-z][a-z0-9-]{0,23}$/,
+      'must be 1 to 24 lower-case letters, digits and dashes, starting with a letter',
+    ),
   cluster: clusterNameSchema.exactOptional(),
   cloud: z.enum(['aws', 'local'], 'must be aws or local').default('aws'),
   region: regionSchema,

@@ -87,7 +87,9 @@ export async function rehearseAdopted(
   { account, record }: Adopted,
   copy?: string,
 ): Promise<ExitCode> {
-  account.say('an adopted cluster cannot be rehearsed locally, so its image is checked beside the cluster');
+  account.say(
+    'an adopted cluster cannot be rehearsed locally, so its image is checked on an isolated instance',
+  );
   const adopted = identityOf({ account, record });
   // Safety rule: an earlier pass does not outlive a check that fails, in whatever way.
   await removeRehearsalRecord(home, { from: null, to: definition, adopted }, copy);

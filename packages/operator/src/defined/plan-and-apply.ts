@@ -70,7 +70,7 @@ export async function applyChange(change: Change, options: ApplyOptions): Promis
     throw CommandFailed.of(
       'invalid-input',
       1,
-      '--skip-rehearsal needs a reason, which is kept in the journal.',
+      '--skip-rehearsal needs a reason, which is recorded in the journal.',
     );
   const planned = options.saved === undefined ? basis : await readSavedPlan(options.saved);
   const approved = digestOf(planned);

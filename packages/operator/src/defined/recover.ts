@@ -24,7 +24,7 @@ export async function rollBackDefined(
   const record = await requireRecord(opened);
   const { current, previous } = record;
   if (previous === null) {
-    const because = `${clusterLabel(opened.config)} has no earlier definition to return to.`;
+    const because = `${clusterLabel(opened.config)} has no earlier definition to roll back to.`;
     throw CommandFailed.of('nothing-to-roll-back', 1, because);
   }
   const session = deployedSession(await withRunningKeyPair(cluster, opened), opened, {

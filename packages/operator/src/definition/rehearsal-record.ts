@@ -110,12 +110,12 @@ export function recordObjections(
   const otherStart =
     change.from === null
       ? 'The image was not checked on the data of this adopted cluster.'
-      : 'The rehearsal started from another definition than the one that this environment runs.';
+      : 'The rehearsal started from a different definition than this environment runs.';
   return [
     ...(startKey(changeOf(record)) === startKey(change) ? [] : [otherStart]),
     ...(rehearsalKey(record.to.definition) === rehearsalKey(change.to)
       ? []
-      : ['The rehearsal went to another definition than this one.']),
+      : ['The rehearsal upgraded to a different definition.']),
     ...sides.flatMap(({ definition: { service }, serviceVersion }) =>
       serviceVersion === service.version
         ? []

@@ -35,7 +35,7 @@ export function confirmer(
       throw CommandFailed.of(
         'confirmation-required',
         1,
-        `${question} There is no terminal to answer on: add --yes.`,
+        `${question} Confirmation requires a terminal: add --yes.`,
         next,
       );
     }

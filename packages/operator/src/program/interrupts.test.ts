@@ -23,8 +23,8 @@ test('the first interrupt stops at a named safe point, the second immediately, a
   interrupts.heard();
   expect(said).toEqual([
     'stopping when Terraform has applied its plan; press Ctrl-C again to stop now.',
-    'stopping now: what is under way ends. To resume, run the same command again.',
-    'stopping already: what is under way ends, and nothing else begins.',
+    'stopping now: only calls in progress finish. To resume, run the same command again.',
+    'already stopping: calls in progress finish, and no new ones start.',
   ]);
 });
 

@@ -42,10 +42,10 @@ export function interruptible(
   const point = (): string => points.at(-1) ?? 'at the next safe point';
   const wished = (): void => {
     if (second.signal.aborted) {
-      say('stopping already: what is under way ends, and nothing else begins.');
+      say('already stopping: calls in progress finish, and no new ones start.');
     } else if (first.signal.aborted) {
-      say('stopping now: what is under way ends. To resume, run the same command again.');
-      second.abort(new DOMException('stopped at once', 'AbortError'));
+      say('stopping now: only calls in progress finish. To resume, run the same command again.');
+      second.abort(new DOMException('stopped immediately', 'AbortError'));
     } else {
       say(`stopping ${point()}; press Ctrl-C again to stop now.`);
       first.abort(new DOMException('stopped at a safe point', 'AbortError'));

@@ -13,5 +13,5 @@ export async function readSaved(path: string, maxMiB: number): Promise<string> {
     const bytes = found.isFile() ? await readFile(path) : await piped();
     if (bytes.length <= maxBytes) return savedText(bytes);
   }
-  throw new Error(`${path} is longer than ${maxMiB} MiB, so it is another file`);
+  throw new Error(`${path} is longer than ${maxMiB} MiB; check the path`);
 }

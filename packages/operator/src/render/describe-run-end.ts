@@ -63,7 +63,7 @@ function describeInWords(end: RunEnd, typed: CommandHints, wayOut: string): RunE
         lines: [
           end.at === 'safe-point'
             ? 'stopped at a safe point: no node is out.'
-            : 'stopped at once; the journal is complete.',
+            : 'stopped immediately; the journal is complete.',
           'to resume, run the same command again',
           `next: ${typed.again}`,
         ],
@@ -104,7 +104,7 @@ function describeInWords(end: RunEnd, typed: CommandHints, wayOut: string): RunE
 
 /** A released lease has no holder, but another runner may have started and finished in the meantime. */
 function overtaker(by: string): string {
-  return by === 'nobody' ? 'the lease ended here, and another run may have taken over' : `${by} took over`;
+  return by === 'nobody' ? 'the lease has expired, and another run may have taken over' : `${by} took over`;
 }
 
 function aborted(left: readonly string[], typed: CommandHints, wayOut: string): RunEnding {

@@ -58,14 +58,14 @@ const replicaGates: readonly string[] = [
 function gateLines({ forms, moves, settings, service }: Plan): readonly string[] {
   if (forms === 'yes' || moves.length === 0) return [];
   const { passes, pollMs, bakeMs, canaryBakeMs, maxLag, deadlinesMs } = settings;
-  const digest = isUnproved(service, 'digest') ? '' : ', one digest';
+  const digest = isUnproved(service, 'digest') ? '' : ', identical data digests';
   const marker = isUnproved(service, 'sentinel') ? '' : '; the test key from before the upgrade is readable';
   const quorumGates = [
-    'before a node goes down: no other node is out; the others hold the quorum without it; no setting is unsafe; the guard is on; the saved snapshot was inspected; it does not lead, or goes last',
-    `before it counts as back: all are healthy voters, on every list; it runs the planned version; at most ${String(maxLag)} entries behind; one leader${digest}${marker}`,
+    'before a node goes down: no other node is out; the others hold the quorum without it; no setting is unsafe; automatic removal of members is off; the saved snapshot was verified; it is not the leader, or goes last',
+    `before it counts as back: every member lists all as healthy voters; it runs the planned version; at most ${String(maxLag)} entries behind; one leader${digest}${marker}`,
   ];
   return [
     ...(hasLeader(service) ? quorumGates : replicaGates),
-    `for so long: ${String(passes)} looks in a row, about ${spanText(pollMs)} apart, over ${spanText(bakeMs)}, at the canary over ${spanText(canaryBakeMs)}; not proved within ${spanText(deadlinesMs.prove)}, the run halts`,
+    `bake time: ${spanText(bakeMs)} (canary: ${spanText(canaryBakeMs)}), with ${String(passes)} consecutive health checks about ${spanText(pollMs)} apart; the run halts if a node is not healthy within ${spanText(deadlinesMs.prove)}`,
   ];
 }

@@ -155,7 +155,7 @@ describe('the end of a run', () => {
       typed.other('rollback'),
     ).lines;
     expect(line).toBe(
-      'the lease ended here, and another run may have taken over; this command has changed nothing since.',
+      'the lease has expired, and another run may have taken over; this command has changed nothing since.',
     );
   });
 });

@@ -78,11 +78,11 @@ export function linesFor(
         const isSaid = typeof says === 'string';
         return { lines: isSaid ? [line(stamp, subject, effect.kind, says.trim())] : [], shown: now };
       }
-      const said = { again: 'not yet', unknown: 'no answer, asking again', refused: 'refused' }[outcome.kind];
+      const said = { again: 'not yet', unknown: 'no response, retrying', refused: 'refused' }[outcome.kind];
       return { lines: [line(stamp, subject, effect.kind, `${said}: ${outcome.because}`)], shown: now };
     }
     case 'blind':
-      return { lines: [line(stamp, '', 'cannot look', event.because)], shown: now };
+      return { lines: [line(stamp, '', 'unreachable', event.because)], shown: now };
   }
 }
 

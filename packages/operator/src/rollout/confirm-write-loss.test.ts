@@ -8,9 +8,9 @@ const back = { cautions: ['Writes are lost.'], conversion: { way: 'back', from: 
 // Safety rule: if Terraform must open SSH first, the plan is not known at the earlier confirmation prompt.
 test('a run that discards writes never begins without confirmation', async () => {
   const wanted = { planned: { plan: back } } as unknown as Parameters<typeof startRun>[1];
-  await expect(startRun({} as ManagedCluster, wanted)).rejects.toThrow('This was not confirmed');
+  await expect(startRun({} as ManagedCluster, wanted)).rejects.toThrow('The confirmation was declined');
   const refuses = { ...wanted, confirm: () => Promise.resolve(false) };
-  await expect(startRun({} as ManagedCluster, refuses)).rejects.toThrow('This was not confirmed');
+  await expect(startRun({} as ManagedCluster, refuses)).rejects.toThrow('The confirmation was declined');
 });
 
 test('confirmation is requested once, and only if writes are lost', async () => {
@@ -22,5 +22,5 @@ test('confirmation is requested once, and only if writes are lost', async () => 
   await confirmWriteLoss(back, confirm);
   await confirmWriteLoss(back, confirm);
   await confirmWriteLoss({ cautions: ['A disk is nearly full.'] }, confirm);
-  expect(questions).toEqual(['Writes are lost. Go back?']);
+  expect(questions).toEqual(['Writes are lost. Roll back?']);
 });

@@ -12,8 +12,8 @@ export async function confirmWriteLoss(
   { conversion, cautions: [loss = ''] }: Pick<Plan, 'cautions' | 'conversion'>,
   confirm: Confirm | undefined,
 ): Promise<void> {
-  if (conversion?.way !== 'back' || (await confirm?.(`${loss} Go back?`)) === true) return;
-  throw CommandFailed.of('declined', 1, 'This was not confirmed: no node was changed.');
+  if (conversion?.way !== 'back' || (await confirm?.(`${loss} Roll back?`)) === true) return;
+  throw CommandFailed.of('declined', 1, 'The confirmation was declined: no node was changed.');
 }
 
 /** Caches answers, so that each question is asked only once. */

@@ -69,7 +69,7 @@ export function runToResume({ pointer, progress }: Pick<RunSeen, 'pointer' | 'pr
 } {
   const { plan } = progress;
   const run = pointer.record?.run;
-  if (plan === null || run === undefined) throw new Error('there is no run to go on with');
+  if (plan === null || run === undefined) throw new Error('there is no run to resume');
   return { run, plan };
 }
 

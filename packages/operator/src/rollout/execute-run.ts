@@ -44,7 +44,7 @@ export function executeRun(
   const { plan } = what;
   return deployment.execute(what.run, plan, ({ ports, writer, initialize }) => {
     // A cluster that is being formed has no quorum to protect, and accepts no writes.
-    const safePoint = plan.forms === 'yes' ? 'after the call under way' : 'when no node is out';
+    const safePoint = plan.forms === 'yes' ? 'after the current call' : 'when no node is out';
     const work = (): Promise<RunEnd> =>
       runner.interrupts.until(safePoint, () => runEngine(runner, ports, what));
     if (plan.forms === 'yes' && initialize !== undefined)

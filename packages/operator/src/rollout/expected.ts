@@ -25,7 +25,7 @@ export function expectedMs({
 
 /** Formats the expected duration for the operator. */
 export function expectedLine(plan: Pick<Plan, 'moves' | 'settings' | 'strategy' | 'forms'>): string {
-  if (plan.forms === 'yes') return 'all nodes start side by side: expect about a minute';
+  if (plan.forms === 'yes') return 'all nodes start in parallel: expect about a minute';
   const minutes = Math.ceil(expectedMs(plan) / 60_000);
-  return `expected: about ${String(minutes)} min, one node out at a time; ${plan.strategy} keeps each out for ${plan.strategy === 'swap' ? 'seconds' : 'about a boot'}`;
+  return `expected: about ${String(minutes)} min, one node out at a time; ${plan.strategy} keeps each out for ${plan.strategy === 'swap' ? 'seconds' : 'about one boot time'}`;
 }

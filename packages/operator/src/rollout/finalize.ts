@@ -213,7 +213,12 @@ async function carryOut(
 }
 
 function changedMeanwhile(reason: Reason, code: ExitCode, { runner }: Finalizing): CommandFailed {
-  return CommandFailed.of(reason, code, 'The cluster has changed meanwhile.', runner.hints.other('status'));
+  return CommandFailed.of(
+    reason,
+    code,
+    'The cluster has changed in the meantime.',
+    runner.hints.other('status'),
+  );
 }
 
 /** `refused`: the first request was refused, so nothing was changed. */

@@ -29,7 +29,8 @@ export async function journal(
   const { bucket, prefix } = records.place;
   const runs = await listRuns(records.s3, { bucket, prefix: `${prefix}journal/` });
   if (run === undefined || !runs.includes(run)) {
-    const known = runs.length === 0 ? 'no run was made yet' : `there are ${runs.join(', ')}`;
+    const known =
+      runs.length === 0 ? 'the cluster has had no runs yet' : `the recorded runs are ${runs.join(', ')}`;
     throw CommandFailed.of(
       'no-run',
       1,

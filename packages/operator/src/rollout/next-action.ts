@@ -106,7 +106,7 @@ function create(situation: Known, context: CommandContext): Actions['create'] | 
   }
   const others = situation.releases.filter((one) => one !== context.release);
   if (others.length === 0) return { kind: 'make', intent: 'heal' };
-  const because = `${context.environment} exists and was made by ${others.join(' and ')}.`;
+  const because = `${context.environment} exists and was created by ${others.join(' and ')}.`;
   return refused('other-release', because, context.typed.other('upgrade'));
 }
 
@@ -156,7 +156,7 @@ function renewCertificates(
     more.length === 0 ? context.typed.by(only, 'renew-certificates') : context.typed.other('upgrade');
   return refused(
     'other-release',
-    `The machines of ${context.environment} are of ${releases.join(' and ')}.`,
+    `The instances of ${context.environment} run ${releases.join(' and ')}.`,
     next,
   );
 }
@@ -182,7 +182,7 @@ function rollback(situation: Known, context: CommandContext): Actions['rollback'
 export function firstRelease(release: string): RefusedAction {
   return refused(
     'first-release',
-    `${release} is the first release: there is nothing before it.`,
+    `${release} is the first release: there is nothing to roll back to.`,
     undefined,
     1,
   );

@@ -29,7 +29,7 @@ export function lost(
   if (instances.length > 0) {
     return refused(
       'stack-lost',
-      `${instances.join(', ')} of ${environment} run, and Terraform's state does not know their stack: bring back an earlier version of ${state}.`,
+      `${instances.join(', ')} of ${environment} are running, but their stack is not in Terraform's state: restore an earlier version of ${state}.`,
     );
   }
   const described = record === null ? 'A run' : describeRun(record);

@@ -12,7 +12,7 @@ const where = {
 
 test('status reports the release of the instances, even if the run pointer and the stack are ahead', () => {
   expect(situationLines({ kind: 'created', applied: 'infra-v2', releases: ['infra-v1'] }, where)).toEqual([
-    'Terraform was applied for infra-v2; the machines are of infra-v1',
+    'Terraform was applied for infra-v2; the instances run infra-v1',
   ]);
   expect(situationLines({ kind: 'created', applied: 'infra-v2', releases: ['infra-v2'] }, where)).toEqual([]);
 });
@@ -28,7 +28,7 @@ test('a stack without instances, a lost stack and no cluster are distinguished',
     'there is no cluster in prod',
     'Terraform was interrupted in prod, and no instance is running',
     'the stack of prod exists, but no instance is running',
-    "Terraform's state does not know the stack of prod, where i-1 run",
+    "Terraform's state lacks the stack of prod, where i-1 run",
   ]);
 });
 

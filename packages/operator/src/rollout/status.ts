@@ -71,9 +71,7 @@ export function situationLines(
     case 'stack-unfinished':
       return [`Terraform was interrupted in ${environment}, and no instance is running`];
     case 'stack-lost':
-      return [
-        `Terraform's state does not know the stack of ${environment}${whereRunning(situation.instances)}`,
-      ];
+      return [`Terraform's state lacks the stack of ${environment}${whereRunning(situation.instances)}`];
     case 'no-machines':
       return [`the stack of ${environment} exists, but no instance is running`];
     case 'created':
@@ -101,7 +99,7 @@ function appliedLines({
   applied,
 }: Extract<Situation, { readonly kind: 'created' }>): readonly string[] {
   if (releases.every((release) => release === applied)) return [];
-  return [`Terraform was applied for ${applied}; the machines are of ${releases.join(' and ')}`];
+  return [`Terraform was applied for ${applied}; the instances run ${releases.join(' and ')}`];
 }
 
 function goneRunnerLines(
@@ -110,7 +108,7 @@ function goneRunnerLines(
 ): readonly string[] {
   if (runnerGone !== true) return [];
   return [
-    'the runner is gone: the run makes no progress until a command continues it',
+    'the process of this run has exited: the run makes no progress until a command continues it',
     `next: ${hints.other(kind === 'under-way' ? 'resume' : 'abort', reasonPlaceholder)}`,
   ];
 }

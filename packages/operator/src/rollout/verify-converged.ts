@@ -25,7 +25,7 @@ export async function verifyConverged(
     say(
       pending === null
         ? 'done: nothing is left to do.'
-        : 'done: a second plan of Terraform is empty, and a second plan of the roll is too.',
+        : 'done: a second plan finds nothing to change, in Terraform or on the nodes.',
     );
     return again.seen;
   }
@@ -34,7 +34,7 @@ export async function verifyConverged(
   throw CommandFailed.of(
     'not-converged',
     3,
-    `The roll is done, but the cluster has not converged: ${left.join('; ')}.`,
+    `The rollout is done, but the cluster has not converged: ${left.join('; ')}.`,
     hints.other('plan'),
   );
 }
@@ -42,6 +42,6 @@ export async function verifyConverged(
 /** Exit code 4 would say that nothing was changed. */
 function asNotConverged(error: unknown): never {
   if (!(error instanceof CommandFailed) || error.exitCode !== 4) throw error;
-  const sentences = ['The roll is done, but the final check failed.', ...error.sentences];
+  const sentences = ['The rollout is done, but the final check failed.', ...error.sentences];
   throw CommandFailed.of(['not-converged', ...error.reasons], 3, sentences, error.next);
 }

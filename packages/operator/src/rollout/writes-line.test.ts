@@ -31,7 +31,9 @@ test('a cluster that never accepted a write is reported', () => {
 });
 
 test('the summary has the longest time without a write', () => {
-  expect(takenLine(writes(40, 10, 3_400))).toBe('writes meanwhile: 40 accepted, 1 failed, longest gap 3.4 s');
+  expect(takenLine(writes(40, 10, 3_400))).toBe(
+    'writes during the run: 40 accepted, 1 failed, longest gap 3.4 s',
+  );
   expect(takenLine({ kind: 'not-tried' })).toBeNull();
 });
 

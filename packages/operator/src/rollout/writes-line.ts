@@ -27,5 +27,5 @@ export function lineOnChange(
 export function takenLine(writes: Writes): string | null {
   if (writes.kind === 'not-tried' || writes.acknowledged + writes.failed === 0) return null;
   const { acknowledged, failed, longestGapMs } = writes;
-  return `writes meanwhile: ${String(acknowledged)} accepted, ${String(failed)} failed, longest gap ${secondsText(longestGapMs)}`;
+  return `writes during the run: ${String(acknowledged)} accepted, ${String(failed)} failed, longest gap ${secondsText(longestGapMs)}`;
 }

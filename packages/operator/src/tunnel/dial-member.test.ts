@@ -51,7 +51,7 @@ test('a single address connects to a reachable member, and stays with it', async
 
 test('where no member answers each reason is named once', async () => {
   await expect(dialAnyMember([refusing('refused'), refusing('gone'), refusing('refused')])()).rejects.toThrow(
-    /^no member takes a connection: refused; gone$/,
+    /^no member accepts a connection: refused; gone$/,
   );
 });
 

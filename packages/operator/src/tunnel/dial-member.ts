@@ -38,7 +38,7 @@ export function dialAnyMember(ways: readonly Dial[]): Dial {
         reasons.push(errorMessage(error));
       }
     }
-    throw new Error(`no member takes a connection: ${[...new Set(reasons)].join('; ')}`);
+    throw new Error(`no member accepts a connection: ${[...new Set(reasons)].join('; ')}`);
   };
 }
 

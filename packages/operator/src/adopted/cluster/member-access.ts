@@ -76,7 +76,7 @@ async function tlsOf(variables: Required<ClientTls>, environment: Environment): 
   }
   if ((tls.cert === undefined) === (tls.key === undefined)) return tls;
   const { cert, key } = variables;
-  throw CommandFailed.of('invalid-input', 1, `${cert} and ${key} go together: one of them is missing.`);
+  throw CommandFailed.of('invalid-input', 1, `${cert} and ${key} must be set together.`);
 }
 
 async function loginOf(variables: LoginVariables, account: Sources): Promise<MemberAccess['login']> {

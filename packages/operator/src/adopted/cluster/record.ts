@@ -44,7 +44,10 @@ export const unitName: z.ZodType<string> = z
 /** Validates the name of an adopted cluster. */
 export const clusterName: z.ZodType<string> = z
   .string()
-  .regex(/^[a-z][a-z0-9-]{0,23}$/, 'must be 1 to 24 lower-case letters, digits and dashes, a letter first');
+  .regex(
+    /^[a-z][a-z0-9-]{0,23}$/,
+    'must be 1 to 24 lower-case letters, digits and dashes, starting with a letter',
+  );
 
 /** Validates a record. */
 export const adoptedSchema: z.ZodType<AdoptedCluster> = z.strictObject({
@@ -127,7 +130,7 @@ export async function writeAdopted(s3: S3Client, bucket: string, cluster: Adopte
     await s3.send(new PutObjectCommand(write));
   } catch (error) {
     if (!(error instanceof Error && error.name === 'PreconditionFailed')) throw error;
-    throw CommandFailed.of('already-adopted', 4, `There is an adopted cluster ${cluster.name} already.`);
+    throw CommandFailed.of('already-adopted', 4, `An adopted cluster named ${cluster.name} already exists.`);
   }
 }
 

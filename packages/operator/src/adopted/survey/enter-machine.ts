@@ -56,7 +56,7 @@ const unreachableAdvice = {
 const advice = {
   'host-key':
     'Compare its key with what ssh-keyscan shows from inside, then ssh-keygen -R ADDRESS, and log in once with ssh.',
-  authentication: 'Name the user with --user, and a key with --identity-file.',
+  authentication: 'Specify the user with --user, and a key with --identity-file.',
 } as const;
 
 /** An instance that was launched without a key pair often has no SSH login at all. */

@@ -19,7 +19,7 @@ test('a missing or ambiguous instance is reported by name', () => {
     'there is no instance i-3 in this region, or it is terminated.',
   ]);
   expect(says({ by: 'name', names: ['kv-1', 'kv-9'] })).toEqual([
-    'i-1, i-2 have the same name kv-1: give their ids with --instances.',
+    'i-1, i-2 have the same name kv-1: select them by ID with --instances.',
     'no instance has the tag Name=kv-9.',
   ]);
   expect(judgeInstances(meant, [])).toMatchObject([{ kind: 'refused' }]);
@@ -27,10 +27,10 @@ test('a missing or ambiguous instance is reported by name', () => {
 
 // Safety rules: in each case the node would be lost, or its root volume could not be replaced.
 test.each([
-  ['a root on the host', { rootIsLocal: true }, /no EBS volume/],
-  ['no root', { root: undefined }, /no EBS volume/],
+  ['a root on the host', { rootIsLocal: true }, /not an EBS volume/],
+  ['no root', { root: undefined }, /not an EBS volume/],
   ['an instance that is stopped', { state: 'stopped' }, /is stopped/],
-  ['a cluster that Moult made', { tags: [{ Key: 'moult:cluster', Value: 'consul' }] }, /Moult made it/],
+  ['a cluster that Moult made', { tags: [{ Key: 'moult:cluster', Value: 'consul' }] }, /Moult created it/],
 ] as const)('%s is refused', (_, of, says) => {
   expect(refusals(of)).toEqual([expect.stringMatching(says)]);
 });

@@ -36,7 +36,7 @@ function missing(meant: InstanceSelection, found: readonly InstanceSurvey[]): re
         return [
           refused(
             'instance-ambiguous',
-            `${ids} have the same name ${name}: give their ids with --instances.`,
+            `${ids} have the same name ${name}: select them by ID with --instances.`,
           ),
         ];
       });
@@ -56,7 +56,7 @@ function architectures(found: readonly InstanceSurvey[]): readonly Finding[] {
         {
           kind: 'refused',
           reason: 'nodes-differ',
-          says: `the instances are of ${all.join(' and ')}: no image fits them all.`,
+          says: `the instances have the architectures ${all.join(' and ')}: no image fits them all.`,
         },
       ];
 }
@@ -82,7 +82,7 @@ function judgeInstance(instance: InstanceSurvey): readonly Finding[] {
       ? []
       : [refused('instance-not-running', `the instance is ${state}.`, 'Start it, and wait for its member.')]),
     ...(rootIsLocal || root === undefined
-      ? [refused('root-not-replaceable', 'its root is no EBS volume, and cannot be replaced.')]
+      ? [refused('root-not-replaceable', 'its root device is not an EBS volume, and cannot be replaced.')]
       : []),
     // EC2 User Guide, "Replace a root volume". Its exception, Mac instances, runs no systemd.
     ...(instanceType.includes('.metal')
@@ -96,14 +96,20 @@ function judgeInstance(instance: InstanceSurvey): readonly Finding[] {
     ...owners(instance).map((one) => ({ ...one, node })),
     ...(tagOf(tags, tagKeys.cluster) === undefined
       ? []
-      : [refused('created-by-moult', 'Moult made it.', 'Use the commands of its release: upgrade, status.')]),
+      : [
+          refused(
+            'created-by-moult',
+            'Moult created it.',
+            'Use the commands of its release: upgrade, status.',
+          ),
+        ]),
     ...(keyPair === null
       ? [
           {
             kind: 'warning',
             node,
             says: 'the instance was launched without a key pair.',
-            next: 'The new image, or user data, must let the same key in.',
+            next: 'The new image, or user data, must authorize the same SSH key.',
           } as const,
         ]
       : []),
@@ -139,7 +145,7 @@ function owners({ tags }: InstanceSurvey): readonly Finding[] {
       : [
           {
             kind: 'warning',
-            says: `the CloudFormation stack ${stack} made the instance.`,
+            says: `the CloudFormation stack ${stack} created the instance.`,
             next: 'Leave its ImageId in the template as it is: a change would replace the instance.',
           } as const,
         ]),
@@ -148,7 +154,7 @@ function owners({ tags }: InstanceSurvey): readonly Finding[] {
       : [
           {
             kind: 'warning',
-            says: `${fleet} made the instance.`,
+            says: `${fleet} launched the instance.`,
             next: 'A fleet of the type "maintain" replaces instances that fail their checks: make sure that it does not.',
           } as const,
         ]),

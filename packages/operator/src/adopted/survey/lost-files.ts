@@ -61,9 +61,9 @@ export function judgeLostFiles(nodes: readonly NodeFiles[], options: FileOptions
     lost(node, [...node.own, ...node.needed]).every(
       (file) => options.files === 'programs' && node.carriable?.[file] === 'program',
     );
-  const advice = 'Put them into the new image, or let user data make them.';
+  const advice = 'Put them into the new image, or create them in user data.';
   const flags =
-    'If the image has them, say so: --yes-missing-programs for programs and units, or --yes-missing-files, which also carries no file by itself.';
+    'If the image has them, confirm it with --yes-missing-programs (programs and units) or --yes-missing-files (all files; only those of --carry are then carried over).';
   const isRefused = !nodes.every(isConfirmed);
   const member: Finding = {
     ...(isRefused ? { kind: 'refused', reason: 'files-missing' } : { kind: 'warning' }),

@@ -27,10 +27,10 @@ test.each([
   ],
   ['a root volume under another name', { volumes: ['vol-root'] }, /on the root volume/],
   ['a write-ahead log on the root volume', { logsOnRoot: true }, /write-ahead log is on the root volume/],
-  ['a disk without the id of a volume', { volumes: [] }, /not known by the id/],
+  ['a disk without the id of a volume', { volumes: [] }, /cannot be mapped to an EBS volume/],
   ['data on two volumes', { volumes: ['vol-data', 'vol-b'] }, /several volumes/],
-  ['a volume that EC2 has elsewhere', { volumes: ['vol-x'] }, /does not know vol-x/],
-  ['a service without a unit', { unit: '' }, /no systemd service/],
+  ['a volume that EC2 has elsewhere', { volumes: ['vol-x'] }, /does not list vol-x/],
+  ['a service without a unit', { unit: '' }, /not started by a systemd service/],
   [
     'a unit that has the server leave',
     { service: 'consul', stop: '{ path=/usr/bin/consul ; argv[]=/usr/bin/consul leave ; ignore_errors=no }' },
@@ -66,7 +66,7 @@ test('a machine with no server, two servers or another service is refused with t
   expect(says(['etcd'], 'consul')).toBe('no server of consul runs there with its database open.');
   expect(says(['consul', 'etcd'], null)).toBe('consul and etcd run there.');
   expect(says(['etcd', 'etcd'], null)).toBe(
-    '2 servers of consul or etcd run there: one of a machine is upgraded.',
+    '2 servers of consul or etcd run there: Moult supports one per machine.',
   );
 });
 

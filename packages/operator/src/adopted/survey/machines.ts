@@ -101,19 +101,19 @@ function noServer(servers: readonly string[], { services, wanted }: ServiceChoic
       kind: 'refused',
       reason: 'server-not-found',
       says: `no server of ${what} runs there with its database open.`,
-      next: 'Name the instances of the servers alone: clients have nothing to keep.',
+      next: 'Select only the server instances: clients have no data to preserve.',
     };
   return new Set(own).size > 1
     ? {
         kind: 'refused',
         reason: 'several-servers',
         says: `${own.join(' and ')} run there.`,
-        next: 'Say which one with --service.',
+        next: 'Select one with --service.',
       }
     : {
         kind: 'refused',
         reason: 'several-servers',
-        says: `${String(own.length)} servers of ${what} run there: one of a machine is upgraded.`,
+        says: `${String(own.length)} servers of ${what} run there: Moult supports one per machine.`,
       };
 }
 
@@ -141,8 +141,8 @@ function judgeUnit(
       {
         kind: 'refused',
         reason: 'no-systemd-unit',
-        says: `${service} was started by no systemd service.`,
-        next: 'Moult stops and starts it by its unit: run it as one.',
+        says: `${service} was not started by a systemd service.`,
+        next: 'Run it as a systemd service: Moult stops and starts it through its unit.',
       },
     ];
   // A server that leaves is no longer a peer, and may not rejoin.
@@ -194,12 +194,12 @@ function judgeData(
   if (dataOnRoot || (root !== undefined && volumes.includes(root))) {
     const says = `the data in ${server.data} is on the root volume, which an upgrade replaces.`;
     return rootData === 'to-move'
-      ? [{ kind: 'fact', says, next: 'It is moved to a volume of its own.' }]
+      ? [{ kind: 'fact', says, next: 'It will be moved to a separate volume.' }]
       : [
           refused(
             'data-on-root',
             says,
-            'Add --move-data: it gets a volume of its own, one node after the other.',
+            'Add --move-data to move it to a separate volume, one node at a time.',
           ),
         ];
   }
@@ -208,8 +208,8 @@ function judgeData(
     return [
       refused(
         'data-volume-unsupported',
-        `${server.device}, which has the data, is not known by the id of a volume.`,
-        'Moult needs the names that instance types of the Nitro system give to volumes.',
+        `${server.device}, which holds the data, cannot be mapped to an EBS volume ID.`,
+        'Use a Nitro instance type: Moult identifies volumes by their NVMe device names.',
       ),
     ];
   return [
@@ -218,12 +218,12 @@ function judgeData(
       : [
           refused(
             'data-volume-unsupported',
-            `the data is on several volumes: ${volumes.join(', ')}; Moult knows one for each node.`,
+            `the data is on several volumes: ${volumes.join(', ')}; Moult supports one per node.`,
           ),
         ]),
     ...(data.some((one) => one.volume === volume)
       ? []
-      : [refused('data-volume-unsupported', `EC2 does not know ${volume} as attached there.`)]),
+      : [refused('data-volume-unsupported', `EC2 does not list ${volume} as attached to this instance.`)]),
     ...notAtBoot(mount),
     ...(mount.uuid === ''
       ? [refused('data-volume-unsupported', `the file system at ${mount.at} has no UUID to find it by.`)]

@@ -101,7 +101,7 @@ export function notFound(
 
 function adviceFor(errors: string, tls: AdoptionSupport['tls']): string | undefined {
   if (tls !== undefined && /self.signed|unable to (get|verify)|unknown (ca|authority)/i.test(errors))
-    return `Set ${tls.ca} to the file with the authority's certificate.`;
+    return `Set ${tls.ca} to the file with the CA certificate.`;
   if (
     tls !== undefined &&
     /certificate required|bad certificate|handshake failure|certificate_required/i.test(errors)

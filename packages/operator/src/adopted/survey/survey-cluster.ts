@@ -182,7 +182,7 @@ async function askMachine(
     };
   } catch (error) {
     const says = `${reasonOf(error)}.`;
-    const next = 'The user must be allowed to run sudo without a password: name another one with --user.';
+    const next = 'The user must be allowed to run sudo without a password: specify another user with --user.';
     return {
       kind: 'refused',
       reason: 'survey-failed',

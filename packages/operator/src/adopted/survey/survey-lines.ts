@@ -7,7 +7,7 @@ import type { ClusterSurvey } from './survey-cluster.js';
 const accessControl: Readonly<Record<Readers, (service: string, loginTerm: string) => string>> = {
   everybody: (service) => `${service} allows anonymous reads: any client that can connect may read its data`,
   'with-certificate': (service) => `${service} requires a client certificate: upgrades need it, too`,
-  'who-logs-in': (service, loginTerm) => `${service} asks for a ${loginTerm}: upgrades need it, too`,
+  'who-logs-in': (service, loginTerm) => `${service} requires a ${loginTerm}: upgrades need it, too`,
   unknown: (service) => `not checked: whether ${service} allows anonymous reads`,
 };
 

@@ -48,7 +48,7 @@ test('a state without these instances is refused', () => {
 
 test.each([
   ['no JSON', /terraform state pull/],
-  ['{"version": 3}', /format 4/],
+  ['{"version": 3}', /format version 4/],
 ])('%s is not a Terraform state', (text, says) => {
   expect(() => readTerraformState(text)).toThrow(says);
 });

@@ -73,7 +73,7 @@ export function judgeTerraform(
         kind: 'refused',
         reason: 'terraform-state-mismatch',
         says: 'the Terraform state has none of these instances.',
-        next: 'Pull it in the folder and the workspace that they were made in, or leave --terraform-state out.',
+        next: 'Pull the state from the folder and workspace that created them, or omit --terraform-state.',
       },
     ];
   return managed.flatMap((instance) =>
@@ -87,7 +87,7 @@ export function judgeTerraform(
           node: instanceLabel(instance),
           says: `${volume} is an ebs_block_device of ${known.get(id) ?? 'aws_instance'}, or Terraform does not know it.`,
           next: [
-            'Remove the block from aws_instance, write these, and apply; the plan must import them and change nothing.',
+            'Remove the block from aws_instance, add these import blocks, and apply; the plan must import them and change nothing.',
             howToImport,
             ...importBlocks({ id, volume, device }),
           ].join('\n'),

@@ -60,7 +60,7 @@ const diskHarms: readonly Harm[] = [
 ];
 
 const advice = [
-  'User data runs again on a new root volume, with the data disk attached. Change it on one instance after the other:',
+  'User data runs again on a new root volume, with the data disk attached. Change it on one instance at a time:',
   'stop it, aws ec2 modify-instance-attribute --instance-id ID --user-data file://FILE, start it, and wait until its member is healthy.',
 ].join('\n');
 
@@ -96,7 +96,7 @@ function harmOf(line: GuardedLine, place: DataPlace, harms: readonly Harm[]): Fi
       ? {
           kind: 'warning',
           says: `user data ${says} after a check: ${quoted}.`,
-          next: 'It runs again on a new root volume: make sure that the check spares a member that has its data.',
+          next: 'It runs again on a new root volume: make sure that the check skips a disk that has data.',
         }
       : {
           kind: 'refused',
@@ -182,7 +182,7 @@ function fetched(text: string, lines: readonly GuardedLine[]): readonly Finding[
   return [
     {
       kind: 'warning',
-      says: `user data runs what it fetches: "${withoutSecrets(what)}".`,
+      says: `user data runs a downloaded script: "${withoutSecrets(what)}".`,
       next: 'That runs again on a new root volume: it must neither format the data disk nor form a new cluster.',
     },
   ];

@@ -20,7 +20,7 @@ const invalidDays = '--days: must be a whole number from 1 to 365.';
 
 test.each([
   [['revoke', 'billing'], {}, 'access revoke: must be issue NAME, list, end NAME or enable.'],
-  [['issue'], {}, 'access issue: give the name of the application.'],
+  [['issue'], {}, 'access issue: specify the name of the application.'],
   [['issue', 'a', 'b'], {}, 'access issue does not take b.'],
   [['list', 'billing'], {}, 'access list does not take billing.'],
   [['issue', 'Billing'], {}, 'Billing: must be 1 to 40 lower-case letters'],

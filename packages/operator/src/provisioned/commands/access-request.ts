@@ -50,20 +50,24 @@ function refuseMore(does: string, more: readonly string[]): void {
 
 function wantedBy({ prefix, days }: AccessOptions): Omit<AccessWanted, 'name'> {
   if (prefix === '')
-    throw CommandFailed.of('invalid-input', 1, '--prefix: must not be empty: every key begins so.');
+    throw CommandFailed.of(
+      'invalid-input',
+      1,
+      '--prefix: must not be empty, because it would match every key.',
+    );
   return { prefix: prefix ?? null, days: daysOf(days), ...(days === undefined ? {} : { daysSaid: true }) };
 }
 
 function nameIn(does: string, [name, ...more]: readonly string[]): string {
   if (name === undefined) {
-    throw CommandFailed.of('invalid-input', 1, `access ${does}: give the name of the application.`);
+    throw CommandFailed.of('invalid-input', 1, `access ${does}: specify the name of the application.`);
   }
   refuseMore(does, more);
   if (/^[a-z][a-z0-9-]{0,39}$/.test(name)) return name;
   throw CommandFailed.of(
     'invalid-input',
     1,
-    `${name}: must be 1 to 40 lower-case letters, digits and dashes, a letter first.`,
+    `${name}: must be 1 to 40 lower-case letters, digits and dashes, starting with a letter.`,
   );
 }
 

@@ -72,7 +72,7 @@ test('an existing folder is refused, and a refused request leaves no folder', as
   const { session } = groundWith(service);
   const folder = join(session.folder, 'there');
   await mkdir(folder);
-  await expect(access(session, request('billing', folder), yes)).rejects.toThrow('it exists already');
+  await expect(access(session, request('billing', folder), yes)).rejects.toThrow('it already exists');
   expect(names).toEqual([]);
   await expect(access(session, request('taken', join(session.folder, 'new')), yes)).rejects.toMatchObject({
     message: 'It is taken.',

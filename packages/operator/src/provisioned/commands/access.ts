@@ -66,7 +66,7 @@ async function issue(
 ): Promise<ExitCode> {
   const { environment, cluster } = clusterId(session);
   const isAsked = await given.isAsked(place);
-  const open = `${cluster} of ${environment} requires no login: ${wanted.name} may read and write everything.`;
+  const open = `${cluster} of ${environment} does not require authentication: ${wanted.name} may read and write everything.`;
   if (!isAsked && !(await confirm(`${open} Issue it?`))) return unchanged(session);
   const give = async (): Promise<AccessIssued> => {
     const issued = await given.issue(place, wanted);
@@ -74,8 +74,12 @@ async function issue(
     const { name, may, ends } = issued.grant;
     session.say(isAsked ? `${name} may ${may}` : open);
     const anew = session.typed.other('access', `issue ${name}`);
-    if (ends !== null) session.say(`it ends on ${ends.slice(0, 10)}; issue it anew before: ${anew}`);
-    else session.say(`it does not end by itself: ${session.typed.other('access', `end ${name}`)}`);
+    if (ends !== null)
+      session.say(`the credentials expire on ${ends.slice(0, 10)}; reissue them before then: ${anew}`);
+    else
+      session.say(
+        `the credentials do not expire; to revoke them: ${session.typed.other('access', `end ${name}`)}`,
+      );
     return issued;
   };
   if (answer === undefined) {
@@ -109,11 +113,11 @@ async function intoNewFolder(
     await mkdir(folder, { mode: 0o700 });
   } catch (error) {
     const isThere = error instanceof Error && 'code' in error && error.code === 'EEXIST';
-    const why = isThere ? 'it exists already' : errorMessage(error);
+    const why = isThere ? 'it already exists' : errorMessage(error);
     throw CommandFailed.of(
       'invalid-input',
       1,
-      `--out: the files need a new folder, and ${folder} cannot be made: ${why}.`,
+      `--out: the files need a new folder, and ${folder} cannot be created: ${why}.`,
     );
   }
   try {
@@ -136,10 +140,10 @@ async function list(
 ): Promise<ExitCode> {
   const grants = await given.list(secretsOf(session).operators);
   answer?.(grants);
-  if (grants.length === 0) session.say('nothing was issued to applications');
+  if (grants.length === 0) session.say('no credentials have been issued to applications');
   else {
     const rows = grants.map(({ name, may, ends }) => [name, ends?.slice(0, 10) ?? '-', may]);
-    for (const line of columnLines([['application', 'ends', 'may'], ...rows])) session.say(line);
+    for (const line of columnLines([['application', 'expires', 'permissions'], ...rows])) session.say(line);
   }
   return 0;
 }
@@ -147,7 +151,7 @@ async function list(
 async function end({ session, given, place }: At, name: string): Promise<ExitCode> {
   const ended = await given.end(place, name);
   if (ended.kind === 'refused') throw accessFailure(session, ended);
-  session.say(ended.says ?? `${name} has no access any more`);
+  session.say(ended.says ?? `the access of ${name} is revoked`);
   if (ended.but !== undefined) session.say(ended.but);
   saySteps(session, ended.steps);
   return 0;
@@ -163,13 +167,13 @@ async function enable({ session, given, place }: At, { confirm }: AccessDialog):
   const { environment, cluster } = clusterId(session);
   if (!(await given.isAsked(place))) {
     const grants = await given.list(place.operators);
-    for (const { name, may } of grants) session.say(`${name} may only ${may} from then on`);
-    const question = `Every client of ${cluster} in ${environment} needs a login from then on. Go on?`;
+    for (const { name, may } of grants) session.say(`with authentication, ${name} may only ${may}`);
+    const question = `Every client of ${cluster} in ${environment} will have to authenticate. Continue?`;
     if (!(await confirm(question))) return unchanged(session);
   }
   const answer = await given.enable(place, 'now');
   if (answer.kind === 'refused') throw accessFailure(session, answer);
-  session.say(`${cluster} of ${environment} now requires a login`);
+  session.say(`${cluster} of ${environment} now requires authentication`);
   saySteps(session, answer.steps);
   return 0;
 }

@@ -23,7 +23,7 @@ export async function connect(
   const { name } = release.service;
   const client = requireCapability(release.service, 'client');
   if (request.page === 'shown' && client.page === undefined)
-    throw CommandFailed.of('not-supported', 1, `${name} has no page for a browser.`);
+    throw CommandFailed.of('not-supported', 1, `${name} has no web UI.`);
   const { environment, cluster } = clusterId(session);
   const description = (await readStackState(clients.s3, stateLocation(session)))?.lastKnown ?? null;
   if (description === null)

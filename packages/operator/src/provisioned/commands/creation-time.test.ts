@@ -66,7 +66,7 @@ test('the phases add up to the total, and an observation older than a recorded f
   const took = split.took({ wholeMs: 20_000, terraformMs: 8_000, terraformCalls: 3 });
   expect(took).toMatchObject({ bootMs: 3_000, serviceMs: 2_000, watchedMs: 3_000, restMs: 4_000 });
   expect(creationTimeLine(took)).toBe(
-    'took 20.0 s: terraform 8.0 s (3 calls), machines 3.0 s, service 2.0 s, our own 7.0 s (35 %), 3.0 s of it to watch whether the nodes stay healthy',
+    'took 20.0 s: terraform 8.0 s (3 calls), machines 3.0 s, service 2.0 s, Moult 7.0 s (35 %), 3.0 s of it bake time',
   );
 });
 

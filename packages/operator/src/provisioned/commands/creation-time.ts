@@ -82,6 +82,6 @@ export function creationTimeLine(took: CreationTime): string {
     `took ${secondsText(wholeMs)}: terraform ${secondsText(terraformMs)} (${String(terraformCalls)} calls)`,
     `machines ${secondsText(bootMs)}`,
     `service ${secondsText(serviceMs)}`,
-    `our own ${secondsText(ours)} (${String(share)} %), ${secondsText(watchedMs)} of it to watch whether the nodes stay healthy`,
+    `Moult ${secondsText(ours)} (${String(share)} %), ${secondsText(watchedMs)} of it bake time`,
   ].join(', ');
 }

@@ -61,7 +61,7 @@ test('nothing is terminated while the VPC contains foreign resources, and each i
   const Subnets = [{ SubnetId: 'subnet-theirs' }];
   const { session } = onAws(holding([own, ...others], { DescribeSubnetsCommand: { Subnets } }));
   await expect(destroy(session, refused)).rejects.toThrow(
-    'vpc-0a holds what does not belong to this cluster: network interface eni-2 (VPC Endpoint Interface vpce-1), ' +
+    'vpc-0a contains resources that do not belong to this cluster: network interface eni-2 (VPC Endpoint Interface vpce-1), ' +
       'network interface eni-3 (of instance i-theirs), network interface eni-4 (of instance i-2), subnet subnet-theirs.',
   );
 });
@@ -76,7 +76,7 @@ test('in an existing VPC, destroy is refused while another resource uses a secur
   await expect(destroy(session, refused)).rejects.toMatchObject({
     reasons: ['security-group-in-use'],
     message:
-      'network interface eni-2 uses a security group of this cluster (sg-0a). AWS deletes no group that is in use: take it off first. Nothing was changed.',
+      'network interface eni-2 uses a security group of this cluster (sg-0a). AWS cannot delete a security group that is in use: detach it first. Nothing was changed.',
   });
 });
 

@@ -70,7 +70,7 @@ export async function destroy(session: ClusterSession, request: DestroyRequest):
     session.say(`local snapshot to be ${deleteData ? 'removed' : 'kept'}: ${describeLocalSnapshot(copy)}`);
   if (going.length === 0 && (!deleteData || copies.length === 0)) {
     await clearRunPointer(session, deleteData);
-    session.say(`there is nothing of ${label} to destroy`);
+    session.say(`nothing to destroy: ${label} has no resources to remove`);
     return 0;
   }
   await refuseForeignResources(session, remains.things);
@@ -100,7 +100,7 @@ async function refuseForeignResources(session: ClusterSession, things: readonly 
     throw CommandFailed.of(
       'vpc-in-use',
       4,
-      `${id} holds what does not belong to this cluster: ${others.join(', ')}. AWS deletes no VPC that is in use: remove it first. Nothing was changed.`,
+      `${id} contains resources that do not belong to this cluster: ${others.join(', ')}. AWS cannot delete a VPC that is in use: remove them first. Nothing was changed.`,
       session.typed.again,
     );
   }
@@ -112,7 +112,7 @@ async function refuseForeignResources(session: ClusterSession, things: readonly 
   throw CommandFailed.of(
     'security-group-in-use',
     4,
-    `${users.join(', ')} uses a security group of this cluster (${groups.join(', ')}). AWS deletes no group that is in use: take it off first. Nothing was changed.`,
+    `${users.join(', ')} uses a security group of this cluster (${groups.join(', ')}). AWS cannot delete a security group that is in use: detach it first. Nothing was changed.`,
     session.typed.again,
   );
 }
@@ -273,5 +273,5 @@ async function sayKept(session: ClusterSession, deleteData: boolean): Promise<vo
   const { staying } = splitForDestroy(await remainsHere(session), false);
   for (const line of listByKind(`${label} is gone; kept:`, staying)) session.say(line);
   const command = session.release.stack === undefined ? 'create' : 'apply';
-  session.say(`${command} takes the volumes over again; destroy --delete-data removes them`);
+  session.say(`${command} reuses the kept volumes; destroy --delete-data removes them`);
 }

@@ -35,11 +35,11 @@ test('a policy for a given account needs no credentials, and prints no notice', 
 test('without credentials, the policy has a wildcard account, and a notice says so', async () => {
   const { resources, said } = await printed();
   expect(resources).toContain('arn:aws:iam::*:role/moult/prod/consul/*');
-  expect(said.join()).toContain('give --account');
+  expect(said.join()).toContain('Set it with --account');
 });
 
 test('an invalid account ID is refused', async () => {
-  await expect(printed('prod')).rejects.toThrow('--account: prod is not an account of AWS');
+  await expect(printed('prod')).rejects.toThrow('--account: prod is not an AWS account ID');
 });
 
 test('a policy that is too large for IAM is printed in parts only', async () => {

@@ -37,7 +37,7 @@ export async function policy(
     throw CommandFailed.of(
       'invalid-input',
       1,
-      `--account: ${given} is not an account of AWS: it must be twelve digits.`,
+      `--account: ${given} is not an AWS account ID: it must be twelve digits.`,
     );
   const account = given ?? (await accountOf(parts));
   const { region, environment, keyPair, stateBucket = defaultStateBucket(account, region) } = config;
@@ -76,7 +76,7 @@ async function accountOf({ cloud, say }: Pick<SessionOptions, 'cloud' | 'say'>):
   try {
     return (await callerIdentity(clients.sts)).account;
   } catch {
-    say('There are no credentials that would tell the account, so the policy names none: give --account.');
+    say('No AWS credentials were found, so the policy has * as the account ID. Set it with --account.');
     return '*';
   } finally {
     closeClients(clients);

@@ -103,7 +103,7 @@ export async function findingsOf(
         const since = found.deprecated === null ? '' : `, deprecated since ${found.deprecated.slice(0, 10)}`;
         return { subject: 'base image', state: 'fine', says: `${found.name}${since}` };
       }
-      const says = `this account sees no image called ${baseImage}, from which ${image.name} ${image.version} is baked`;
+      const says = `this account has no access to an image named ${baseImage}, from which ${image.name} ${image.version} is built`;
       return { subject: 'base image', state: 'warning', says };
     }),
   ]);

@@ -36,6 +36,6 @@ test('a bundled release is started from its folder, without a registry', async (
 
 test('a missing release is reported by name', async () => {
   await expect(installRelease(release, () => undefined)).rejects.toThrow(
-    `infra-v1, which made the clusters before, is not in ${folder}.`,
+    `The previous release infra-v1 is not in ${folder}.`,
   );
 });

@@ -51,7 +51,7 @@ async function fromFolder(
     throw CommandFailed.of(
       'previous-release-unavailable',
       1,
-      `${name}, which made the clusters before, is not in ${folder}.`,
+      `The previous release ${name} is not in ${folder}.`,
       `${next} --help`,
     );
   }

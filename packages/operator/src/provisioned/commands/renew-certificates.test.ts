@@ -88,7 +88,7 @@ test('a command that was overtaken writes nothing', async () => {
   const note = await readSecretsNote(recordsOf(session));
   await writeSecrets(session, { renewal: renewalOf(steps), note, direction: 'forward' });
   const late = writeSecrets(session, { renewal: renewalOf(steps), note, direction: 'forward' });
-  await expect(late).rejects.toThrow('Another command went on with this renewal meanwhile.');
+  await expect(late).rejects.toThrow('Another command has continued this rotation in the meantime.');
   expect(steps).toEqual(['none → prepared', 'prepared → a']);
 });
 
@@ -125,7 +125,9 @@ test('--applications-ready applies only to the stage at which it was given', asy
   await go('prepared');
   await go('b');
   expect(told).toEqual(['none: unknown', 'prepared: unknown', 'a: unknown', 'b: ready', 'clean-up: unknown']);
-  await expect(renewCertificates(session, 'applications-ready')).rejects.toThrow('waits for applications');
+  await expect(renewCertificates(session, 'applications-ready')).rejects.toThrow(
+    'is waiting for applications',
+  );
 });
 
 test('--undo is refused if no rotation is in progress', async () => {
@@ -148,7 +150,7 @@ test('--reread rolls out the stored secrets as a new edition, and blocks other r
     });
   expect(await write()).toEqual({ edition: 1, stage: 'reread', writing: null });
   await expect(renewCertificates(session, 'renew')).rejects.toMatchObject({
-    message: 'Another renewal is not finished.',
+    message: 'Another rotation is in progress.',
     next: 'npx infra-v1 renew-certificates --reread',
   });
   expect(await write()).toEqual({ edition: 1, stage: null, writing: null });
@@ -170,9 +172,11 @@ test('an unfinished CA rotation is reported with its stage and its own command',
       reasons: ['renewal-under-way'],
       next: 'npx infra-v1 renew-certificates --authority',
     });
-  await expect(renewCertificates(from, 'renew')).rejects.toThrow('that infra-v1 does not know');
+  await expect(renewCertificates(from, 'renew')).rejects.toThrow(
+    'infra-v1 does not support the unfinished rotation',
+  );
   await writeSecretsNote(recordsOf(from), { edition: 1, stage: null, writing: null });
   await expect(renewCertificates(from, 'authority')).rejects.toThrow(
-    'consul of infra-v1 has no authority that is replaced on its own.',
+    'consul of infra-v1 does not rotate its certificate authority (CA) separately.',
   );
 });

@@ -38,7 +38,7 @@ export async function renewCertificates(session: ClusterSession, what: Renewing)
   if (isSettled(note) && renewal.plan !== undefined) {
     const planned = await renewal.plan(secretsOf(session).nodes);
     if (planned === null) {
-      session.say('nothing to do: members use TLS for RPC already');
+      session.say('nothing to do: members already use TLS for RPC');
       return 0;
     }
     for (const line of planned) session.say(line);
@@ -48,7 +48,7 @@ export async function renewCertificates(session: ClusterSession, what: Renewing)
     write: (now) => writeSecrets(session, { renewal, note: now, direction, readyAt }),
   });
   if (code !== 0) return code;
-  session.say('done: every node has read the stored secrets, and no copy is left of others');
+  session.say('done: every node has loaded the stored secrets, and the old ones are deleted');
   if (direction === 'forward' && renewal.afterwards !== undefined) session.say(renewal.afterwards);
   return 0;
 }
@@ -63,7 +63,7 @@ function renewalFor(
   const current = renewalUnderWay(service, note);
   // Safety rule: the next stage of an unknown rotation would be mistaken for its end, leaving nodes without the trust that later stages need.
   if (current === undefined && !isSettled(note)) {
-    const because = `A renewal is not finished that ${release.name} does not know: go on with the release that began it.`;
+    const because = `${release.name} does not support the unfinished rotation: continue it with the release that started it.`;
     throw CommandFailed.of('unknown-renewal', 4, because);
   }
   const { authority, default: renewal, rpc: rpcTls } = requireCapability(service, 'rotations');
@@ -79,22 +79,22 @@ function renewalFor(
   if (wanted === undefined)
     throw CommandFailed.of('not-supported', 1, `${service.name} of ${release.name} ${lacks(what)}.`);
   if (current === undefined && what === 'applications-ready') {
-    const because = `No renewal of ${config.environment} waits for applications.`;
+    const because = `No rotation in ${config.environment} is waiting for applications.`;
     throw CommandFailed.of('no-renewal', 1, because, typed.other('status'));
   }
   if (current === undefined && what === 'undo') {
-    const because = `No renewal is under way in ${config.environment}: there is nothing to undo.`;
+    const because = `No rotation is in progress in ${config.environment}: there is nothing to undo.`;
     throw CommandFailed.of('no-renewal', 1, because, typed.other('status'));
   }
   if (current === undefined || current === wanted) return wanted;
   const next = typed.other('renew-certificates', optionOf(service, current));
-  throw CommandFailed.of('renewal-under-way', 4, 'Another renewal is not finished.', next);
+  throw CommandFailed.of('renewal-under-way', 4, 'Another rotation is in progress.', next);
 }
 
 function lacks(what: Renewing): string {
-  if (what === 'rpc-tls') return 'cannot begin to use TLS for RPC';
-  if (what === 'authority') return 'has no authority that is replaced on its own';
-  return 'has no secrets that this command renews';
+  if (what === 'rpc-tls') return 'does not support enabling TLS for RPC';
+  if (what === 'authority') return 'does not rotate its certificate authority (CA) separately';
+  return 'has no secrets that this command rotates';
 }
 
 /** Rolls the stored secrets out to every node before writing the next stage, until the rotation is finished. */

@@ -43,6 +43,6 @@ test('a refusal names the next command, and a service without such passwords is 
     next: 'npx infra-v1 access enable',
   });
   await expect(renewCertificates(groundWith().session, 'passwords')).rejects.toThrow(
-    'consul of infra-v1 has no passwords that this command renews.',
+    'consul of infra-v1 has no passwords that this command rotates.',
   );
 });

@@ -18,7 +18,7 @@ export async function renewPasswords(from: ClusterSession): Promise<ExitCode> {
     throw CommandFailed.of(
       'not-supported',
       1,
-      `${service.name} of ${name} has no passwords that this command renews.`,
+      `${service.name} of ${name} has no passwords that this command rotates.`,
     );
   const users = await from.interrupts.until('when the new passwords are stored', () =>
     withClusterLease(from, async ({ session }) => {
@@ -38,6 +38,6 @@ export async function renewPasswords(from: ClusterSession): Promise<ExitCode> {
   );
   const folder = `/moult/${environment}/${parameterFolders(cluster).operators}/`;
   from.say(`done: new passwords of ${users.join(' and ')} are in use, and stored in SSM below ${folder}`);
-  from.say('a shell of connect has the old one: leave it, and connect again');
+  from.say('shells opened with connect still have the old password: exit them, and connect again');
   return 0;
 }

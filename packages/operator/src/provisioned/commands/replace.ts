@@ -103,10 +103,10 @@ export async function confirmRebuild(
   const { excused = [], moves } = planned.plan;
   const out = moves.flatMap(({ node, place }) => (place === 'unhealthy' && node !== nodes[0] ? [node] : []));
   if (needs === 'all' && excused.length + out.length > 0) {
-    const because = `${service.name} accepts a new member only while all others are healthy, and ${[...excused, ...out].join(', ')} is not. Repair it first. If it has lost its data too, make a backup and restore it.`;
+    const because = `${service.name} accepts a new member only while all others are healthy, and ${[...excused, ...out].join(', ')} is not. Repair it first. If it has lost its data too, take a backup and restore it.`;
     throw CommandFailed.of('other-node-out', 4, because, typed.other('status'));
   }
   const question = `Discard the data of ${nodes.join(', ')}, and copy it from the other members? A snapshot of the volume is kept.`;
   if (!(await confirm(question)))
-    throw CommandFailed.of('declined', 1, 'This was not confirmed: no node was changed.');
+    throw CommandFailed.of('declined', 1, 'The confirmation was declined: no node was changed.');
 }

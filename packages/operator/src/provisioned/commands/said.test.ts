@@ -125,5 +125,5 @@ test('the expected duration includes the bake times', async () => {
   // The canary has its own bake time.
   expect(expectedMs({ ...plan, settings: slow }) - expectedMs(plan)).toBe(2 * 60_000);
   expect(expectedLine({ ...plan, settings: slow })).toMatch(/^expected: about 4 min, one node out at a time/);
-  expect(expectedLine({ ...plan, forms: 'yes' })).toContain('side by side');
+  expect(expectedLine({ ...plan, forms: 'yes' })).toContain('in parallel');
 });

@@ -54,9 +54,9 @@ export async function setup(parts: SetupParts): Promise<0> {
     const spec = { region, stateBucket: bucket, ...bounded };
     // The role and profile are global and the bucket is regional, so another region's setup may have created them.
     const global = state === null ? await existing(clients) : [];
-    if (global.length > 0) say(`${defaultProfile} exists, and no state here knows it: it is taken over`);
+    if (global.length > 0) say(`${defaultProfile} exists, but is not in this Terraform state: importing it`);
     if (exists) {
-      if (state === null) say(`${bucket} exists, and no state knows it: it is taken over`);
+      if (state === null) say(`${bucket} exists, but is not in the Terraform state: importing it`);
       const adopt =
         state === null ? (['bucket', ...(await bucketRules(clients, bucket)), ...global] as const) : [];
       await apply({ ...parts, account }, { ...spec, stateIn: 'bucket', adopt }, 'as-it-says');

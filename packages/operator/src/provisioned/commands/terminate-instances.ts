@@ -30,9 +30,9 @@ async function endInstance(
       return machines.terminate({ kind: 'terminate', instance: id }, call);
     },
     ({ kind }) => kind === 'done' || kind === 'refused',
-    { what: `the end of ${id}`, everyMs: 1_000, deadlineMs: settledMs, signal },
+    { what: `the termination of ${id}`, everyMs: 1_000, deadlineMs: settledMs, signal },
   );
   if (outcome.kind !== 'done') throw CommandFailed.of('termination-failed', 3, outcome.because);
   await removeResource(session.clients.ec2Reads, { kind: 'instance', id }, signal);
-  session.say(`${node ?? 'no node'}: instance ${id} has ended`);
+  session.say(`${node ?? 'no node'}: instance ${id} is terminated`);
 }

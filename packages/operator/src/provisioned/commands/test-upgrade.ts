@@ -31,7 +31,11 @@ const values: ReadonlyMap<string, string> = new Map(
 export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptions): Promise<ExitCode> {
   const { previous, name } = parts.release;
   if (previous === undefined)
-    throw CommandFailed.of('first-release', 1, `${name} is the first release: there is nothing before it.`);
+    throw CommandFailed.of(
+      'first-release',
+      1,
+      `${name} is the first release: there is nothing to upgrade from.`,
+    );
   requireCapability(parts.release.service, 'keyValue');
   await refuseUnsupportedVersions(parts, previous);
   await using installed = await installRelease(previous, (line) => parts.say(`  ${previous.name}: ${line}`));
@@ -56,7 +60,7 @@ export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptio
     const missing = await withMembers(session, (members, clock) => readUntilThere(members, values, clock));
     if (missing.length > 0)
       throw CommandFailed.of('values-lost', 3, `Lost in the upgrade: ${missing.join(', ')}.`);
-    session.say(`${String(values.size)} values are there, on every member`);
+    session.say(`${String(values.size)} values were verified on every member`);
     return 0;
   });
 }
@@ -106,7 +110,7 @@ function refuseStep({
     4,
     [
       describeRefusal(refusal),
-      `Build the image ${previous.image.name} ${previous.image.version} with a version of ${service.name} that may go to ${to}, then test the upgrade again.`,
+      `Build the image ${previous.image.name} ${previous.image.version} with a version of ${service.name} that can be upgraded to ${to}, then test the upgrade again.`,
     ],
     typed.build?.(previous.image),
   );

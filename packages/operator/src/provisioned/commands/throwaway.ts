@@ -115,7 +115,7 @@ export async function openThrowaway(
 
 /** Prints the failure immediately, so that an error during cleanup cannot hide it. */
 export function sayFailed({ say }: Pick<ClusterSession, 'say'>, error: unknown): void {
-  say(`it failed: ${errorMessage(error)}`);
+  say(`failed: ${errorMessage(error)}`);
 }
 
 /** Saves the private key, which exists nowhere else. */
@@ -147,7 +147,7 @@ async function leaveNothing(session: ClusterSession, how: Removal): Promise<void
       await destroy(uninterrupted, { deleteData: true, confirm: () => Promise.resolve(true) });
   } catch (error) {
     const because = errorMessage(error);
-    say(`destroy did not end (${because}); everything with the tags of ${environment} is removed instead`);
+    say(`destroy failed (${because}); removing all resources with the tags of ${environment} instead`);
   }
   await removeEnvironment(target);
   const left = await whatStays(session);
@@ -171,6 +171,6 @@ async function whatStays(session: ClusterSession): Promise<readonly string[]> {
   return lastAnswer(
     async () => resourceLines(await listClusterResources(session, { environment, cluster: null })),
     (left) => left.length === 0,
-    { what: 'the end of all resources', everyMs: 1_000, deadlineMs: shownMs },
+    { what: 'the deletion of all resources', everyMs: 1_000, deadlineMs: shownMs },
   );
 }

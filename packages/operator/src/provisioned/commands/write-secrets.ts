@@ -42,7 +42,7 @@ export async function writeSecrets(from: ClusterSession, what: Renewal): Promise
     });
   const note = await from.interrupts.until('when the secrets of this stage are written', write);
   if (from.interrupts.wish() === 'none' || isSettled(note)) return note;
-  throw new DOMException('stopped between two stages of the renewal', 'AbortError');
+  throw new DOMException('stopped between two stages of the rotation', 'AbortError');
 }
 
 async function describe(session: ClusterSession): Promise<ClusterDescription> {
@@ -87,7 +87,7 @@ function refuseOvertaken({ typed }: ClusterSession, seen: SecretsNote, now: Secr
   throw CommandFailed.of(
     'renewal-overtaken',
     3,
-    'Another command went on with this renewal meanwhile.',
+    'Another command has continued this rotation in the meantime.',
     typed.other('status'),
   );
 }

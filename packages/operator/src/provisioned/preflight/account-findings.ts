@@ -72,7 +72,7 @@ export async function accountFindings(parts: Parts, need: Need): Promise<readonl
       clock,
       asked('permissions', () => permissions(parts, need)),
       asked('disk encryption', () => diskEncryption(parts)),
-      asked('what AWS would allow', () => wouldAllow(parts, need)),
+      asked('EC2 dry run', () => wouldAllow(parts, need)),
       ...(need.vpcs === 0
         ? []
         : [
@@ -85,7 +85,7 @@ export async function accountFindings(parts: Parts, need: Need): Promise<readonl
           return {
             subject: 'quota of processors',
             state: 'warning',
-            says: `not checked: ${need.instanceType} has a quota of its own`,
+            says: `not checked: ${need.instanceType} has a separate quota`,
           };
         const type = await findInstanceType(clients.ec2Reads, need.instanceType);
         return judgeQuota(
@@ -112,7 +112,7 @@ async function permissions(parts: Parts, { description }: Need): Promise<Finding
     ...networkScope(config, description),
   });
   const denied = await deniedActions(clients.iam, { arn: identity.arn, policy });
-  return judgePermissions(denied, `what an operator needs: ${hints.other('policy')}`);
+  return judgePermissions(denied, `required permissions: ${hints.other('policy')}`);
 }
 
 /** A customer managed KMS key is used with the permissions of the caller that launches an instance. */
@@ -168,7 +168,7 @@ export async function asked(subject: string, question: () => Promise<Finding>): 
   } catch (error) {
     const says = errorMessage(error);
     if (!(error instanceof CommandFailed))
-      return { subject, state: 'warning', says: `could not be asked: ${says}` };
+      return { subject, state: 'warning', says: `could not be checked: ${says}` };
     return { subject, state: 'refused', says, ...(error.next === undefined ? {} : { next: error.next }) };
   }
 }

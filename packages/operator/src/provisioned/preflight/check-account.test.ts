@@ -49,7 +49,7 @@ test('an interrupted create resumes even if its own VPC used up the quota', asyn
   await expect(check(onAws(full()), null)).resolves.toBeUndefined();
   const five = [...foreign, { VpcId: 'vpc-5', CidrBlock: '10.5.0.0/16' }];
   await expect(check(onAws(full({ DescribeVpcsCommand: { Vpcs: five } })), null)).rejects.toThrow(
-    'VPCs per Region: 5 of 5 used, 1 more wanted',
+    'VPCs per Region: 5 of 5 used, 1 more needed',
   );
 });
 
@@ -65,7 +65,7 @@ test('only the instances that a cluster still lacks count against the quota', as
     Reservations: [{ Instances: Filters.length > 1 ? Instances.slice(0, 1) : Instances }],
   });
   await expect(check(onAws(full({ DescribeInstancesCommand })), description)).rejects.toThrow(
-    'processors: 5 of 8 used, 4 more wanted',
+    'processors: 5 of 8 used, 4 more needed',
   );
 });
 
@@ -73,7 +73,7 @@ test("preflight does not count an existing cluster's resources twice", async () 
   const session = onAws(full());
   const findings = await findingsOf({ ...session, environment: { HOME: session.folder } }, session.clients);
   expect(findings.filter(({ subject }) => /VPC|processors/.test(subject))).toEqual([
-    { subject: 'processors', state: 'fine', says: '6 of 8 used, 2 more wanted' },
+    { subject: 'processors', state: 'fine', says: '6 of 8 used, 2 more needed' },
   ]);
 });
 
@@ -101,7 +101,7 @@ test('preflight checks the base image of the release, and reports which credenti
   );
   expect(asked).toContain('debian-11-amd64-*');
   expect(findings.find(({ subject }) => subject === 'base image')?.says).toBe(
-    'this account sees no image called debian-11-amd64-*, from which consul v1 is baked',
+    'this account has no access to an image named debian-11-amd64-*, from which consul v1 is built',
   );
   expect(said).toContain('credentials: profile ops is used');
 });
@@ -137,8 +137,8 @@ test('a customer managed EBS key is reported with the missing permissions', asyn
   const said: string[] = [];
   await check({ ...session, say: (line) => void said.push(line) }, description);
   expect(said.find((line) => line.startsWith('! disk encryption'))).toBe(
-    `! disk encryption: all new disks of this account get its own key ${arn}, on which perhaps not allowed: kms:CreateGrant; ` +
-      'without them machines end right after their start; allow them in the policy of the key, or in another policy of the operator',
+    `! disk encryption: all new disks of this account use the customer managed key ${arn}, on which these actions may be denied: kms:CreateGrant; ` +
+      'without them instances terminate right after launch; allow them in the key policy, or in an IAM policy of the operator',
   );
 });
 
@@ -148,7 +148,7 @@ test('a caller that may not read the default EBS key is told which permissions i
   const session = onAws(full({ GetEbsDefaultKmsKeyIdCommand, GetEbsEncryptionByDefaultCommand: {} }));
   await check({ ...session, say: (line) => void said.push(line) }, description);
   expect(said.find((line) => line.startsWith('! disk encryption'))).toMatch(
-    /may not ask for its key .*machines end right after their start without kms:CreateGrant, kms:Decrypt/,
+    /may not read the default key .*instances terminate right after launch without kms:CreateGrant, kms:Decrypt/,
   );
 });
 
@@ -186,5 +186,5 @@ test('the first launch is tested in the named subnet, and its denial is only a w
   expect(launches).toMatchObject([
     { NetworkInterfaces: [{ SubnetId: 'subnet-1', AssociatePublicIpAddress: false }] },
   ]);
-  expect(said).toContainEqual(expect.stringMatching(/^! what AWS would allow: ec2:RunInstances is denied/));
+  expect(said).toContainEqual(expect.stringMatching(/^! EC2 dry run: ec2:RunInstances is denied/));
 });

@@ -13,7 +13,7 @@ describe('credentials', () => {
   test('temporary credentials with an unknown expiry cause a warning', () => {
     const finding = judgeCredentials({ ...who, sessionToken: 'x' }, now);
     expect(finding).toMatchObject({ state: 'warning' });
-    expect(findingLine(finding)).toMatch(/^! credentials: .*and their end is unknown; log in with/);
+    expect(findingLine(finding)).toMatch(/^! credentials: .*and their expiry is unknown; log in with/);
   });
 
   test.each([
@@ -23,7 +23,7 @@ describe('credentials', () => {
   ])('%d ms left are %s', (leftMs, state, says) => {
     const finding = judgeCredentials({ ...who, expiration: new Date(now + leftMs) }, now);
     expect(finding.state).toBe(state);
-    expect(finding.says).toContain(`they end in ${says}`);
+    expect(finding.says).toContain(`they expire in ${says}`);
   });
 });
 
@@ -41,7 +41,7 @@ test('actions that the simulation denies are listed as a warning', () => {
   expect(judgePermissions(denied, 'ask for the policy')).toEqual({
     subject: 'permissions',
     state: 'warning',
-    says: 'perhaps not allowed: ec2:A, ec2:B, ec2:C, ec2:D, ec2:E and 2 more',
+    says: 'possibly denied: ec2:A, ec2:B, ec2:C, ec2:D, ec2:E and 2 more',
     next: 'ask for the policy',
   });
 });
@@ -49,5 +49,5 @@ test('actions that the simulation denies are listed as a warning', () => {
 test('a quota is refused only if the additional usage does not fit', () => {
   const quota = { name: 'VPCs per Region', limit: 5, used: 4 };
   expect(judgeQuota(quota, 1)).toMatchObject({ state: 'fine' });
-  expect(judgeQuota(quota, 2)).toMatchObject({ state: 'refused', says: '4 of 5 used, 2 more wanted' });
+  expect(judgeQuota(quota, 2)).toMatchObject({ state: 'refused', says: '4 of 5 used, 2 more needed' });
 });

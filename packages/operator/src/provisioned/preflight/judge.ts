@@ -20,18 +20,24 @@ export function judgeCredentials(seen: CredentialsSeen, now: number): Finding {
   const subject = 'credentials';
   const who = `${seen.arn} of account ${seen.account}`;
   if (seen.expiration === undefined) {
-    if (seen.sessionToken === undefined) return { subject, state: 'fine', says: `${who}; they do not end` };
+    if (seen.sessionToken === undefined)
+      return { subject, state: 'fine', says: `${who}; they do not expire` };
     return {
       subject,
       state: 'warning',
-      says: `${who}; they are temporary, and their end is unknown`,
+      says: `${who}; they are temporary, and their expiry is unknown`,
       next: 'log in with a profile, or set AWS_CREDENTIAL_EXPIRATION',
     };
   }
   const leftMs = seen.expiration.getTime() - now;
-  const ends = `${who}; they end in ${String(Math.max(0, Math.floor(leftMs / 60_000)))} min`;
+  const ends = `${who}; they expire in ${String(Math.max(0, Math.floor(leftMs / 60_000)))} min`;
   if (leftMs >= commandMs) return { subject, state: 'fine', says: ends };
-  return { subject, state: 'warning', says: ends, next: 'renew them, unless their source does' };
+  return {
+    subject,
+    state: 'warning',
+    says: ends,
+    next: 'refresh them, unless their provider does so automatically',
+  };
 }
 
 /** Checks the clock skew. `aheadMs` is how far the local clock is ahead of AWS. Pure. */
@@ -40,36 +46,36 @@ export function judgeClock(aheadMs: number): Finding {
   const state = off >= clockMs.refused ? 'refused' : off >= clockMs.warning ? 'warning' : 'fine';
   const says = `${String(Math.round(off / 1000))} s ${aheadMs < 0 ? 'behind' : 'ahead of'} AWS`;
   const subject = 'clock';
-  return state === 'fine' ? { subject, state, says } : { subject, state, says, next: 'set the clock' };
+  return state === 'fine'
+    ? { subject, state, says }
+    : { subject, state, says, next: 'synchronize the clock' };
 }
 
 /** Only warns, because IAM's simulation ignores session policies and organisation policies. Pure. */
 export function judgePermissions(denied: readonly string[], next: string): Finding {
   const subject = 'permissions';
-  if (denied.length === 0)
-    return { subject, state: 'fine', says: 'everything that the commands call is allowed' };
+  if (denied.length === 0) return { subject, state: 'fine', says: 'all required actions are allowed' };
   const named = denied.slice(0, 5).join(', ');
   const more = denied.length > 5 ? ` and ${String(denied.length - 5)} more` : '';
-  return { subject, state: 'warning', says: `perhaps not allowed: ${named}${more}`, next };
+  return { subject, state: 'warning', says: `possibly denied: ${named}${more}`, next };
 }
 
 /** Checks a quota. `wanted` is the additional usage. Pure. */
 export function judgeQuota({ name, limit, used }: Quota, wanted: number): Finding {
-  const says = `${String(used)} of ${String(limit)} used, ${String(wanted)} more wanted`;
+  const says = `${String(used)} of ${String(limit)} used, ${String(wanted)} more needed`;
   if (used + wanted <= limit) return { subject: name, state: 'fine', says };
   return {
     subject: name,
     state: 'refused',
     says,
-    next: 'ask for more in Service Quotas, or end what is not needed',
+    next: 'request an increase in Service Quotas, or delete unused resources',
   };
 }
 
 /** A denied dry run is a refusal, because the command would fail half-way. The denial of a stand-in request is only a warning. Pure. */
 export function judgeCalls(denied: readonly DeniedCall[]): Finding {
-  const subject = 'what AWS would allow';
-  if (denied.length === 0)
-    return { subject, state: 'fine', says: 'EC2 would make what the command asks for' };
+  const subject = 'EC2 dry run';
+  if (denied.length === 0) return { subject, state: 'fine', says: 'EC2 would accept the requests' };
   const says = denied.map(({ action, because }) => `${action} is denied: ${because}`).join('; ');
   if (denied.every(({ standIn }) => standIn === true)) {
     const next =
@@ -90,15 +96,15 @@ export function judgeCalls(denied: readonly DeniedCall[]): Finding {
  */
 export function judgeDiskKey(key: DiskKey | null | undefined, denied: readonly string[]): Finding {
   const subject = 'disk encryption';
-  const next = 'allow them in the policy of the key, or in another policy of the operator';
-  const end = 'machines end right after their start';
-  if (key === null) return { subject, state: 'fine', says: 'with the key of AWS' };
+  const next = 'allow them in the key policy, or in an IAM policy of the operator';
+  const end = 'instances terminate right after launch';
+  if (key === null) return { subject, state: 'fine', says: 'with the AWS managed key' };
   if (key === undefined) {
-    const says = `you may not ask for its key (ec2:GetEbsDefaultKmsKeyId); where that is the account's own, ${end} without ${denied.join(', ')} on it`;
+    const says = `you may not read the default key (ec2:GetEbsDefaultKmsKeyId); if it is customer managed, ${end} without ${denied.join(', ')} on it`;
     return { subject, state: 'warning', says, next };
   }
-  const says = `${key.encrypts === 'all' ? 'all new disks' : 'encrypted disks'} of this account get its own key ${key.arn}`;
+  const says = `${key.encrypts === 'all' ? 'all new disks' : 'encrypted disks'} of this account use the customer managed key ${key.arn}`;
   if (denied.length === 0) return { subject, state: 'fine', says };
-  const lacking = `on which perhaps not allowed: ${denied.join(', ')}; without them ${end}`;
+  const lacking = `on which these actions may be denied: ${denied.join(', ')}; without them ${end}`;
   return { subject, state: 'warning', says: `${says}, ${lacking}`, next };
 }

@@ -90,7 +90,7 @@ export async function applyStack(from: ClusterSession): Promise<AppliedStack> {
     };
   });
   if (from.interrupts.wish() === 'none') return applied;
-  throw new DOMException('stopped after Terraform, before any machine', 'AbortError');
+  throw new DOMException('stopped after Terraform, before any instance was changed', 'AbortError');
 }
 
 /** Applies the stack, ensures the secrets that instances read at boot, publishes the outputs, and grows the file systems of enlarged volumes. */
@@ -232,7 +232,7 @@ function foundLines(
     const subnets = Object.values(network.subnets).join(', ');
     return [...left, ...reclaimedLines(kept), `subnets: ${subnets} of ${network.vpcId}`];
   }
-  const block = `block: ${cidr}${isOpen && kept.block === null ? ', or another that is free then' : ''}`;
+  const block = `block: ${cidr}${isOpen && kept.block === null ? ', or another block that is free at creation' : ''}`;
   return [...left, ...reclaimedLines(kept), block];
 }
 
@@ -244,6 +244,6 @@ function refuseStrays(spec: ChosenSpec['spec'], volumes: Readonly<Record<string,
   throw CommandFailed.of(
     'extra-volumes',
     4,
-    `There are volumes of ${strays.join(', ')}, which a cluster of ${String(spec.nodes)} does not have: give --nodes 5.`,
+    `There are volumes of ${strays.join(', ')}, which a cluster of ${String(spec.nodes)} does not have: use --nodes 5.`,
   );
 }

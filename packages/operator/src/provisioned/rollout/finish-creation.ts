@@ -144,6 +144,6 @@ async function enableAuthentication(
   if (access === undefined || (await allowedOperatorSecrets(secrets)) === undefined) return null;
   const enabled = await access.enable(accessContext(secrets, description, reach, session.now()), 'if-wanted');
   if (enabled.kind === 'refused') return enabled.because;
-  if (enabled.kind === 'enabled') session.say('members now require a login');
+  if (enabled.kind === 'enabled') session.say('members now require authentication');
   return null;
 }

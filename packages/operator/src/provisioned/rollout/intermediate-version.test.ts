@@ -24,8 +24,8 @@ test('a cluster first changes release at its current version', () => {
   const refusals = [step('consul-1', '1.10.1', '1.12.9'), step('consul-2', '1.10.1', '1.12.9')];
   expect(intermediateVersion(session, refusals, 'infra-v2')).toEqual({
     sentence:
-      'Go from infra-v2 to infra-v3 with the version that the cluster has, which can be undone, and change the version afterwards. ' +
-      'Build the image consul v3 with consul 1.10.1, then type this command again.',
+      'First upgrade from infra-v2 to infra-v3 at the current version, which can be rolled back, and change the version afterwards. ' +
+      'Build the image consul v3 with consul 1.10.1, then run this command again.',
     next: `${build} 1.10.1`,
   });
 });
@@ -33,7 +33,7 @@ test('a cluster first changes release at its current version', () => {
 test('within a release, the next version is advised, or the newest one if nodes differ', () => {
   const refusals = [step('consul-1', '1.10.1', '1.12.9'), step('consul-2', '1.8.7', '1.9.17')];
   expect(intermediateVersion(session, refusals, 'infra-v3')).toEqual({
-    sentence: 'Build the image consul v3 with consul 1.12.9, then type this command again.',
+    sentence: 'Build the image consul v3 with consul 1.12.9, then run this command again.',
     next: `${build} 1.12.9`,
   });
 });

@@ -35,10 +35,10 @@ export function intermediateVersion(
     };
   const { image, service } = release;
   const why = changesRelease
-    ? `Go from ${has} to ${release.name} with the version that the cluster has, which can be undone, and change the version afterwards. `
+    ? `First upgrade from ${has} to ${release.name} at the current version, which can be rolled back, and change the version afterwards. `
     : '';
   return {
-    sentence: `${why}Build the image ${image.name} ${image.version} with ${service.name} ${version}, then type this command again.`,
+    sentence: `${why}Build the image ${image.name} ${image.version} with ${service.name} ${version}, then run this command again.`,
     next: typed.build?.(image, version),
   };
 }

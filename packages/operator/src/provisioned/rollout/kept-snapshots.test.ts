@@ -20,7 +20,7 @@ const ids = (snapshots: readonly KeptSnapshot[]): string[] => snapshots.map(({ i
 test('one line lists the kept snapshots, their expiry and the command that removes them', () => {
   const kept = [snapshot('snap-2', 15 * day), snapshot('snap-1', 14 * day)];
   expect(keptLine(kept, 'npx @moult/infra-v2 sweep')).toBe(
-    'volume snapshots from before are kept until 1970-01-15: node-of-snap-1 snap-1, node-of-snap-2 snap-2; after that npx @moult/infra-v2 sweep removes them',
+    'volume snapshots from before the run are kept until 1970-01-15: node-of-snap-1 snap-1, node-of-snap-2 snap-2; after that npx @moult/infra-v2 sweep removes them',
   );
   expect(keptLine([], 'npx @moult/infra-v2 sweep')).toBeNull();
 });

@@ -26,5 +26,5 @@ export function keptLine(snapshots: readonly KeptSnapshot[], sweep: string): str
   const named = snapshots.map(({ node, id }) => `${node} ${id}`).sort();
   const ends = snapshots.flatMap(({ keepUntil }) => keepUntil ?? []);
   const until = ends.length === 0 ? '' : ` until ${dateText(Math.min(...ends))}`;
-  return `volume snapshots from before are kept${until}: ${named.join(', ')}; after that ${sweep} removes them`;
+  return `volume snapshots from before the run are kept${until}: ${named.join(', ')}; after that ${sweep} removes them`;
 }

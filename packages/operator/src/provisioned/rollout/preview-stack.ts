@@ -33,22 +33,21 @@ export async function previewStack(
   };
   for (const line of planned.differs) say(line);
   for (const address of halfMade) say(`only partly created: ${address}; create keeps it`);
-  if (halfMade.length > 0)
-    return withoutNodes(`Terraform can plan the rest once it is kept: ${typed.other('create')}`);
+  if (halfMade.length > 0) return withoutNodes(`Terraform can plan the rest after: ${typed.other('create')}`);
   if (running !== null) refuseForbidden(changes, spec);
   for (const line of changeLines(changes, planned.existing === null ? 'new' : 'stands')) say(line);
   const { id, name, version } = image.image;
   say(`image: ${name} ${version} (${id}), ${release.service.name} ${image.serviceVersion}`);
-  if (running === null) return withoutNodes(`${String(spec.nodes)} nodes would be created, all side by side`);
+  if (running === null) return withoutNodes(`${String(spec.nodes)} nodes would be created in parallel`);
   await refuseWeakerAccess(secretsOf(session), session.release, session.typed);
   if (planned.isSshBlocked)
     return withoutNodes(
-      'the order is known once Terraform has opened SSH to this machine',
+      'the order of nodes is known once Terraform has opened SSH to this machine',
       changes.length > 0,
     );
   const growths = await previewGrowths(session, running, spec.dataVolumeGiB);
   if (growths.some(({ isNearlyFull }) => isNearlyFull))
-    return withoutNodes('the order is known once the full file systems have grown');
+    return withoutNodes('the order of nodes is known once the full file systems have grown');
   const hasChanges = changes.length + growths.length > 0;
   // A launch template that Terraform changes gets the next version.
   const step = changes.some(({ type }) => type === 'aws_launch_template') ? 1 : 0;

@@ -33,7 +33,7 @@ test.each(['use', 'require'])('an image without TLS for RPC is refused (%s)', as
   await expect(checkUpgrade(session)).rejects.toMatchObject({
     exitCode: 4,
     message: expect.stringContaining(
-      'which the image of infra-v1 does not support: they would refuse it',
+      'which the image of infra-v1 does not support: they would reject its connections',
     ) as string,
   });
 });

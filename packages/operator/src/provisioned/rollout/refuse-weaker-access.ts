@@ -7,10 +7,14 @@ import type { CommandHints } from '../../render/command-hints.js';
 const refusals: Readonly<Record<SecurityFeature, { reason: Reason; uses: string; otherwise: string }>> = {
   authentication: {
     reason: 'image-lacks-tokens',
-    uses: 'ask for a token',
+    uses: 'require a token',
     otherwise: 'it would allow access without one',
   },
-  'rpc-tls': { reason: 'image-lacks-rpc-tls', uses: 'use TLS for RPC', otherwise: 'they would refuse it' },
+  'rpc-tls': {
+    reason: 'image-lacks-rpc-tls',
+    uses: 'use TLS for RPC',
+    otherwise: 'they would reject its connections',
+  },
 };
 
 /**

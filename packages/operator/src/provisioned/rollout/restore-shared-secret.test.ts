@@ -51,7 +51,7 @@ test('a lost gossip key is restored from the servers', async () => {
   const { session, stored, said } = standing(null, instances, told);
   await restoreSharedSecret(session, description);
   expect([...stored]).toEqual([[name, 'b2xk']]);
-  expect(said.join()).toContain(`${name} was gone`);
+  expect(said.join()).toContain(`${name} was missing`);
   expect(said.join()).not.toContain('b2xk');
 });
 
@@ -82,7 +82,7 @@ test('a key that was generated for a cluster without instances is compared when 
   const say = (line: string) => {
     throw new Error(line);
   };
-  await expect(finishCreation({ ...session, say }, description)).rejects.toThrow('is stored again');
+  await expect(finishCreation({ ...session, say }, description)).rejects.toThrow('was restored');
   expect([...stored]).toEqual([[name, 'b2xk']]);
 });
 

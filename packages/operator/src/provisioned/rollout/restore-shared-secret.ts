@@ -26,10 +26,8 @@ export async function restoreSharedSecret(
     if (wrong === null) return;
     const secrets = secretsOf(session).nodes;
     await secrets.replace(sharedSecret.name, wrong.members);
-    const was = wrong.stored === 'gone' ? 'was gone' : 'was not the one that members use';
-    session.say(
-      `secrets: ${secrets.path}/${sharedSecret.name} ${was}, and is stored again as the members have it`,
-    );
+    const was = wrong.stored === 'gone' ? 'was missing' : 'was not the one that members use';
+    session.say(`secrets: ${secrets.path}/${sharedSecret.name} ${was}, and was restored from the members`);
   });
 }
 

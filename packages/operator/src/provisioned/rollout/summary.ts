@@ -101,7 +101,7 @@ function noLeadership({ service }: Observation): string {
 function unsafeOf({ service }: Observation): readonly string[] {
   return service.unsafe.map(
     ({ node, setting, value, because }) =>
-      `${node}: ${setting} = ${value}: ${because}. A roll is refused as long as this is so.`,
+      `${node}: ${setting} = ${value}: ${because}. Upgrades are refused until this is fixed.`,
   );
 }
 

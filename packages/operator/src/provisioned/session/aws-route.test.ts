@@ -44,13 +44,13 @@ test('subnets that reach AWS only with a public address are refused without one'
 
 test('an existing cluster gets a warning instead of a refusal', async () => {
   expect(await look([byInternet], { has: description })).toEqual([
-    'New machines in subnet-0a, subnet-0b, subnet-0c must reach AWS (ec2 and ssm), and no way was found: neither a default route nor interface endpoints with private DNS in vpc-1.',
+    'New machines in subnet-0a, subnet-0b, subnet-0c must reach AWS (ec2 and ssm), but no route was found: neither a default route nor interface endpoints with private DNS in vpc-1.',
   ]);
 });
 
 test('a route through another network, or a shared VPC, causes only a warning', async () => {
   expect(await look([byInternet, byTransit])).toEqual([
-    expect.stringMatching(/no way was found: .* They may get there through tgw-1\.$/),
+    expect.stringMatching(/no route was found: .* A route may exist through tgw-1\.$/),
   ]);
-  expect(await look([byInternet], { owner: '2' })).toEqual([expect.stringMatching(/no way was found/)]);
+  expect(await look([byInternet], { owner: '2' })).toEqual([expect.stringMatching(/no route was found/)]);
 });

@@ -39,12 +39,12 @@ export async function checkAwsRoute(
     throw CommandFailed.of(
       'no-route-to-aws',
       4,
-      `Machines in ${namesOf(unreachable)} could not reach AWS (${missing}), from where they read their secrets. Give the subnets a default route to a NAT gateway, or their VPC interface endpoints of ${missing} with private DNS.`,
+      `Machines in ${namesOf(unreachable)} could not reach AWS (${missing}), from where they read their secrets. Give the subnets a default route to a NAT gateway, or create VPC interface endpoints for ${missing} with private DNS.`,
     );
   const through = [...new Set(apart.flatMap((one) => one.through ?? []))].join(', ');
-  const perhaps = through === '' ? '' : ` They may get there through ${through}.`;
+  const perhaps = through === '' ? '' : ` A route may exist through ${through}.`;
   return [
-    `New machines in ${namesOf(apart)} must reach AWS (${missing}), and no way was found: neither a default route nor interface endpoints with private DNS in ${vpcId}.${perhaps}`,
+    `New machines in ${namesOf(apart)} must reach AWS (${missing}), but no route was found: neither a default route nor interface endpoints with private DNS in ${vpcId}.${perhaps}`,
   ];
 }
 

@@ -51,7 +51,7 @@ export async function chooseImage(
   throw CommandFailed.of(
     'service-version-required',
     4,
-    `Image ${found.image.id} does not say which version of ${release.service.name} it holds: build it with @moult/image-builder.`,
+    `Image ${found.image.id} has no tag with its version of ${release.service.name}: build it with @moult/image-builder.`,
   );
 }
 

@@ -43,7 +43,7 @@ export async function choosePlacement(
     throw CommandFailed.of(
       'data-in-other-network',
       4,
-      `The data of ${config.environment} has the addresses of its members in ${kept.block}, a VPC of its own: leave out ${sources.subnets.flag}, or remove the data.`,
+      `The kept data of ${config.environment} refers to member addresses in ${kept.block}, a dedicated VPC: omit ${sources.subnets.flag}, or remove the data.`,
       hints.other('destroy', '--delete-data'),
     );
   }
@@ -73,7 +73,7 @@ async function chooseBlock(
     const here = cloud === 'local' ? await machineBlocks() : [];
     const free = freeBlock([...used.map(({ block }) => block), ...here], Math.floor(Math.random() * 256));
     if (free !== null) return free;
-    throw CommandFailed.of('no-free-cidr', 1, 'No /16 of 10.0.0.0/8 is free in this region: give --cidr.');
+    throw CommandFailed.of('no-free-cidr', 1, 'No /16 of 10.0.0.0/8 is free in this region: specify --cidr.');
   }
   const { cidr } = config;
   const taken = used.find(({ block }) => overlap(block, cidr));
@@ -81,7 +81,7 @@ async function chooseBlock(
   throw CommandFailed.of(
     'cidr-overlaps',
     4,
-    `${cidr} overlaps ${taken.block} of ${taken.id}: give another --cidr, or none, and a free one is taken.`,
+    `${cidr} overlaps ${taken.block} of ${taken.id}: specify another --cidr, or omit it to get a free block.`,
   );
 }
 

@@ -87,7 +87,7 @@ test('kept data returns to its subnets and addresses, even if they are not confi
     });
   const elsewhere = { subnets: [...ids.slice(0, 2), 'subnet-0000000d'] };
   await expect(findNetwork(inAccount({}, elsewhere), { ...anew, kept })).rejects.toThrow(
-    `whose nodes live in ${ids.join(', ')}: give --subnets with these`,
+    `whose nodes were in ${ids.join(', ')}: specify --subnets with these`,
   );
 });
 

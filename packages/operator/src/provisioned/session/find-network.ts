@@ -124,7 +124,7 @@ function subnetsFor(
   throw CommandFailed.of(
     'data-in-other-network',
     4,
-    `Volumes of this cluster exist, whose nodes live in ${where}: give ${sources.subnets.flag} with ${ids.length < 3 ? 'these and as many others as are missing' : 'these'}, or remove the volumes.`,
+    `This cluster has existing volumes whose nodes were in ${where}: specify ${sources.subnets.flag} with ${ids.length < 3 ? 'these and as many others as are missing' : 'these'}, or remove the volumes.`,
     hints.other('destroy', '--delete-data'),
   );
 }

@@ -18,7 +18,7 @@ test('a new cluster uses zones that offer its instance type', () => {
 test('named zones without the type are refused, and so are fewer than three zones', () => {
   const named = { ...small, zones: ['a', 'b', 'c'] };
   expect(() => zonesForType(named, seen, named.zones)).toThrow(
-    'a has no instance type t3.small, which is in b, c, d, e',
+    'a does not offer the instance type t3.small, which is available in b, c, d, e',
   );
   expect(zonesForType(named, unknown, named.zones)).toEqual(named.zones);
   expect(() => zonesForType(small, { ...seen, zones: ['a', 'b'] }, available)).toThrow(
@@ -42,5 +42,5 @@ test('a denied lookup causes one warning, and no refusal', async () => {
   expect(await look('t3.small')).toEqual(unknown);
   expect(await look('t3.small')).toEqual(unknown);
   expect(said).toHaveLength(2);
-  expect(said[0]).toMatch(/^warning: EC2 did not say .*t3\.small.*: UnauthorizedOperation$/);
+  expect(said[0]).toMatch(/^warning: cannot look up .*t3\.small.*: UnauthorizedOperation$/);
 });

@@ -20,13 +20,13 @@ export function instanceTypeLookup(
   const answered = async <Answer>(question: Promise<Answer>, what: string): Promise<Answer | 'unknown'> =>
     question.catch((error: unknown) => {
       const because = error instanceof Error ? error.name : String(error);
-      if (because !== 'UnsupportedOperation') say(`warning: EC2 did not say ${what}: ${because}`);
+      if (because !== 'UnsupportedOperation') say(`warning: cannot look up ${what}: ${because}`);
       return 'unknown' as const;
     });
   const look = async (name: string): Promise<TypeSeen> => {
     const [type, zones] = await Promise.all([
-      answered(findInstanceType(ec2Reads, name), `what instance type ${name} is`),
-      answered(zonesWith(ec2Reads, name), `which zones have instance type ${name}`),
+      answered(findInstanceType(ec2Reads, name), `the instance type ${name}`),
+      answered(zonesWith(ec2Reads, name), `the zones that offer ${name}`),
     ]);
     return { type, zones };
   };
@@ -65,7 +65,7 @@ export function zonesForType(
     throw CommandFailed.of(
       'instance-type-unavailable',
       1,
-      `${missing.join(' and ')} has no instance type ${name}, which is in ${where.join(', ')}: give other --zones or another --instance-type.`,
+      `${missing.join(' and ')} does not offer the instance type ${name}, which is available in ${where.join(', ')}: specify other --zones or another --instance-type.`,
     );
   }
   if (zones !== null) return zones;
@@ -74,6 +74,6 @@ export function zonesForType(
   throw CommandFailed.of(
     'instance-type-unavailable',
     1,
-    `Instance type ${name} is in ${String(free.length)} available zones of this region (${free.join(', ')}); a cluster needs three: give another --instance-type.`,
+    `Instance type ${name} is offered in ${String(free.length)} available zones of this region (${free.join(', ')}); a cluster needs three: specify another --instance-type.`,
   );
 }

@@ -28,6 +28,6 @@ test("on a local cloud, the operator block is the host's address in the VPC", as
 test('a failed address lookup is reported with its cause and the flag', async () => {
   const ask = (): Promise<string> => Promise.reject(new Error('SSH goes by ProxyJump bastion'));
   await expect(operatorBlock(aws, '10.1.0.0/16', ask)).rejects.toThrow(
-    /sees this machine could not be determined: SSH goes by ProxyJump bastion\. Give --operator-cidr ADDRESS\/32/,
+    /address of this machine could not be determined: SSH goes by ProxyJump bastion\. Use --operator-cidr ADDRESS\/32/,
   );
 });

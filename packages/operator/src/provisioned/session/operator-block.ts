@@ -14,7 +14,7 @@ export async function operatorBlock(
 ): Promise<string> {
   // The host of a local cloud is in the VPC, at the first address of its block.
   if (kind === 'local' && via === undefined) return `${firstAddress(cidr)}/32`;
-  let because = 'The address with which AWS sees this machine could not be determined';
+  let because = 'The public IP address of this machine could not be determined';
   const answer = await ask().catch((error: unknown) => {
     if (error instanceof Error) because = `${because}: ${error.message}`;
     return '';
@@ -23,7 +23,7 @@ export async function operatorBlock(
   throw CommandFailed.of(
     'operator-address-unknown',
     1,
-    `${because}. Give --operator-cidr ADDRESS/32: the address from which your SSH reaches AWS, or that of your bastion.`,
+    `${because}. Use --operator-cidr ADDRESS/32 with the source address of your SSH connections, or that of your bastion.`,
   );
 }
 

@@ -32,11 +32,11 @@ test('none closes every port, and a cluster that was closed stays so', () => {
   expect(clientsOf({ asked: ['none'], has: never, ports })).toBeUndefined();
   const has = { ...never, clients: { securityGroupId: 'sg-clients', ...closed } };
   expect(clientsOf({ asked: undefined, has, ports })).toEqual(closed);
-  expect(clientsText(closed)).toBe('nobody');
+  expect(clientsText(closed)).toBe('none');
 });
 
 test('a release without ports for clients is refused, unless they are to be closed', () => {
-  const says = ['infra-v0 serves no clients on the network, which --clients asks for.'];
+  const says = ['infra-v0 has no client ports, so --clients cannot be used.'];
   expect(clientRefusals({ asked: ['group'], has: null, ports: undefined }, 'infra-v0')).toEqual(says);
   expect(clientRefusals({ asked: ['none'], has: null, ports: undefined }, 'infra-v0')).toEqual([]);
   expect(clientRefusals({ asked: ['group'], has: null, ports }, 'infra-v0')).toEqual([]);

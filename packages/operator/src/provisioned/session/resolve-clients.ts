@@ -27,12 +27,12 @@ export function clientsOf({ asked, has, ports = [] }: ClientsRequest): ClusterCl
 /** Why a release cannot accept clients. Empty if it can. Pure. */
 export function clientRefusals({ asked, ports = [] }: ClientsRequest, release: string): readonly string[] {
   if (asked === undefined || asked.includes('none') || ports.length > 0) return [];
-  return [`${release} serves no clients on the network, which ${sources.clients.flag} asks for.`];
+  return [`${release} has no client ports, so ${sources.clients.flag} cannot be used.`];
 }
 
 /** Formats the clients: `machines with the clients' group, sg-1`. Pure. */
 export function clientsText(clients: ClusterClients | undefined): string {
-  if (clients === undefined || isClosed(clients)) return 'nobody';
+  if (clients === undefined || isClosed(clients)) return 'none';
   return ["machines with the clients' group", ...clients.from].join(', ');
 }
 

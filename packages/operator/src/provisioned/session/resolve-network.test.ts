@@ -30,13 +30,13 @@ test.each<[string, Partial<Config>, typeof guest | typeof description | null, re
     guest,
     ['cannot be moved to subnet-1'],
   ],
-  ['subnets for a cluster with a VPC', { subnets: own }, description, ['has a VPC of its own and cannot']],
-  ['a block and subnets', { subnets: own, cidr: '10.8.0.0/16' }, null, ['--cidr is for a VPC']],
+  ['subnets for a cluster with a VPC', { subnets: own }, description, ['has a dedicated VPC and cannot']],
+  ['a block and subnets', { subnets: own, cidr: '10.8.0.0/16' }, null, ['--cidr applies only to a new VPC']],
   [
     'public addresses there',
     { publicAddresses: 'yes' },
     description,
-    ['--public-addresses is for clusters in'],
+    ['--public-addresses applies only to clusters in'],
   ],
   ['public addresses here', { publicAddresses: 'yes' }, guest, []],
 ])('%s: refused or not', (_, asked, has, says) => {

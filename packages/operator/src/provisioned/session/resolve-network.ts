@@ -26,17 +26,17 @@ export function networkRefusals(asked: Config, has: Has | null): readonly string
   const { subnets, cidr } = asked;
   if (subnets !== undefined && cidr !== undefined)
     return [
-      `${sources.cidr.flag} is for a VPC of the cluster's own: leave it out with ${sources.subnets.flag}.`,
+      `${sources.cidr.flag} applies only to a new VPC, and cannot be combined with ${sources.subnets.flag}.`,
     ];
   if (has === null) return [];
   const stays = 'its nodes keep their addresses.';
   if (has.network === undefined) {
     const only = ([['publicAddresses'], ['reserveAddresses']] as const).flatMap(([key]) =>
-      asked[key] === undefined ? [] : [`${sources[key].flag} is for clusters in a VPC of others.`],
+      asked[key] === undefined ? [] : [`${sources[key].flag} applies only to clusters in an existing VPC.`],
     );
     return subnets === undefined
       ? only
-      : [`${has.environment} has a VPC of its own and cannot be moved to ${subnets.join(', ')}: ${stays}`];
+      : [`${has.environment} has a dedicated VPC and cannot be moved to ${subnets.join(', ')}: ${stays}`];
   }
   const own = [...new Set(has.nodes.map(({ subnetId }) => subnetId))];
   if (subnets === undefined || [...subnets].sort().join() === [...own].sort().join()) return [];
@@ -63,7 +63,7 @@ export function namesOf(
 /** Refuses a domain without a hosted zone. Pure. */
 export function nameRefusals(asked: Config, has: Has | null): readonly string[] {
   if (asked.domain === undefined || namesOf(asked, has, '') !== undefined) return [];
-  return [`${sources.domain.flag} needs ${sources.hostedZone.flag}: the zone that the name is to stand in.`];
+  return [`${sources.domain.flag} needs ${sources.hostedZone.flag}: the Route 53 zone for the DNS name.`];
 }
 
 /** The current and requested network and DNS settings, for printing changes. Pure. */

@@ -103,7 +103,7 @@ test.each<[string, Partial<Config>, string]>([
     'prod has the block 10.7.0.0/16 and cannot be moved to 10.8.0.0/16',
   ],
   ['other zones', { zones: ['a', 'b', 'd'] }, 'The volumes of this cluster are in a, b, c'],
-  ['smaller volumes', { dataVolumeGiB: 8 }, 'The data volumes have 20 GiB: a volume does not shrink to 8.'],
+  ['smaller volumes', { dataVolumeGiB: 8 }, 'The data volumes have 20 GiB: a volume cannot shrink to 8.'],
   ['an end', { expires: '2027-01-01T00:00:00Z' }, 'This environment is permanent'],
   [
     'no block at all',

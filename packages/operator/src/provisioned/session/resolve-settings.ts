@@ -147,7 +147,7 @@ function refusalsOf(asked: Config, settled: ResolvedSettings, standing: Existing
     // Existing resources decide, even data alone: a flag cannot make a permanent environment throwaway.
     ...(asked.expires !== undefined && asked.expires !== expires
       ? [
-          `This environment ${expires === null ? 'is permanent' : `ends at ${expires}`}, which ${sources.expires.flag} does not change.`,
+          `This environment ${expires === null ? 'is permanent' : `expires at ${expires}`}, which ${sources.expires.flag} does not change.`,
         ]
       : []),
   ];
@@ -161,7 +161,7 @@ function shapeRefusals(asked: Config, settled: ResolvedSettings, has: ClusterDes
     ...(settled.nodes === count
       ? []
       : [
-          `This cluster has ${String(count)} nodes, not ${String(settled.nodes)}: the count is not changed by a roll.`,
+          `This cluster has ${String(count)} nodes, not ${String(settled.nodes)}: the number of nodes cannot be changed.`,
         ]),
     ...(asked.cidr === undefined || asked.cidr === has.cidr
       ? []
@@ -174,7 +174,7 @@ function shapeRefusals(asked: Config, settled: ResolvedSettings, has: ClusterDes
     ...(settled.dataVolumeGiB >= was
       ? []
       : [
-          `The data volumes have ${String(was)} GiB: a volume does not shrink to ${String(settled.dataVolumeGiB)}.`,
+          `The data volumes have ${String(was)} GiB: a volume cannot shrink to ${String(settled.dataVolumeGiB)}.`,
         ]),
   ];
 }

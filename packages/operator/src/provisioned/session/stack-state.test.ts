@@ -87,5 +87,5 @@ test('only tainted volumes are listed, and no other tainted resources', async ()
 
 test.each(['', 'no JSON', '{"version": 3}'])('a damaged state is reported by name: %j', async (text) => {
   store.objects.set(at.key, text);
-  await expect(read()).rejects.toThrow('s3://moult-state/terraform/prod/consul is not a state of Terraform');
+  await expect(read()).rejects.toThrow('s3://moult-state/terraform/prod/consul is not a Terraform state');
 });

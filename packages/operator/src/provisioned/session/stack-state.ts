@@ -46,8 +46,7 @@ export async function readStackState(
   if (text === null) return null;
   const where = `s3://${at.bucket}/${at.key}`;
   const parsed = terraformStateSchema.safeParse(tryParseJson(text));
-  if (!parsed.success)
-    throw new Error(`${where} is not a state of Terraform: ${z.prettifyError(parsed.error)}`);
+  if (!parsed.success) throw new Error(`${where} is not a Terraform state: ${z.prettifyError(parsed.error)}`);
   return { ...stateSeen(parsed.data), revision: createHash('sha256').update(text).digest('hex') };
 }
 

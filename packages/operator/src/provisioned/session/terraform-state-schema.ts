@@ -22,7 +22,7 @@ export interface TerraformState {
 
 /** Parses Terraform's state. All attributes are kept, because they show whether a resource has changed. */
 export const terraformStateSchema: z.ZodType<TerraformState> = z.object({
-  version: z.literal(4, 'is not a state of Terraform in the format 4'),
+  version: z.literal(4, 'is not a Terraform state of format version 4'),
   outputs: z.record(z.string(), z.object({ value: z.unknown() })),
   resources: z.array(
     z.object({

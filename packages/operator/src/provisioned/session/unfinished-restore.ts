@@ -37,6 +37,6 @@ export async function refuseDuringRestore(session: ClusterSession, command: stri
 /** The refusal that names an unfinished restore. */
 export function restoreUnfinished({ typed }: ClusterSession, entry: RestoreEntry): CommandFailed {
   const { backup, stage, at, by } = entry;
-  const because = `The restore of backup ${backup.id} is unfinished: ${by} began its stage "${stage}" at ${at}. Finish it, or end it with restore --abandon.`;
+  const because = `The restore of backup ${backup.id} is unfinished: ${by} began its stage "${stage}" at ${at}. Finish it, or abandon it with restore --abandon.`;
   return CommandFailed.of('restore-unfinished', 4, because, typed.other('restore'));
 }

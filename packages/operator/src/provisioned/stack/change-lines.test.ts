@@ -18,7 +18,7 @@ test('creations are counted, and changes to existing resources are listed', () =
     change('delete', 'aws_route.old'),
   ];
   expect(changeLines(changes)).toEqual([
-    'terraform: 2 to add, 1 to take over, 1 to change, 1 to replace, 1 to remove',
+    'terraform: 2 to add, 1 to import, 1 to change, 1 to replace, 1 to remove',
     '  update aws_launch_template.machine',
     '  import aws_ebs_volume.data_1',
     '  replace aws_route.out',

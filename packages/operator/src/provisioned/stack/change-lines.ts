@@ -24,7 +24,7 @@ export function countChanges(changes: readonly PlannedChange[]): string {
     changes.filter(({ action }) => actions.includes(action)).length;
   const parts = [
     [count(['create']), 'to add'],
-    [count(['import']), 'to take over'],
+    [count(['import']), 'to import'],
     [count(['update']), 'to change'],
     [count(['replace']), 'to replace'],
     [count(['delete']), 'to remove'],

@@ -124,7 +124,7 @@ async function newOperator(
   throw CommandFailed.of(
     'operator-address-unknown',
     1,
-    `Machines without public addresses are reached through a bastion or a VPN: name the bastion with ${sources.via.flag}, or give ${sources.operatorCidr.flag} with the address block that the VPC sees.`,
+    `Machines without public addresses are reached through a bastion or a VPN: specify the bastion with ${sources.via.flag}, or your source addresses with ${sources.operatorCidr.flag}.`,
   );
 }
 

@@ -84,7 +84,7 @@ test('if an instance runs in a network that is not in the state, the state was l
   });
   const clearing = clearOrphans(session, null);
   await expect(clearing).rejects.toThrow(
-    'bring back an earlier version of s3://moult-state/terraform/prod/consul',
+    'restore an earlier version of s3://moult-state/terraform/prod/consul',
   );
   await expect(clearing).rejects.toMatchObject({ exitCode: 4 });
   expect(changed).toEqual([]);
@@ -97,7 +97,7 @@ test('leftovers of a killed run are removed, a volume is imported, and another c
   expect(changed).toEqual(['DeleteVpc']);
   expect(said).toEqual([
     'left over from a killed run: vpc vpc-1 is removed',
-    'vol-1 of consul-1 exists and is taken over',
+    'vol-1 of consul-1 exists and will be reused',
   ]);
 });
 
@@ -133,6 +133,6 @@ test('a role whose region is unknown is kept, and reported', async () => {
   await clearOrphans(session, null);
   expect(changed).toEqual([]);
   expect(said).toEqual([
-    'role prod-consul is left as it is: its policy does not say in which region its cluster lives',
+    'role prod-consul is kept: the region of its cluster cannot be determined from its policy',
   ]);
 });

@@ -39,7 +39,7 @@ export async function findReclaimable(
     throw CommandFailed.of(
       'stack-lost',
       4,
-      `${verdict.instances.join(', ')} of ${environment} run, but Terraform's state does not know their network: the state was lost; bring back an earlier version of s3://${session.stateBucket}/terraform/${environment}/${cluster}.`,
+      `${verdict.instances.join(', ')} of ${environment} are running, but their network is not in Terraform's state: the state was lost; restore an earlier version of s3://${session.stateBucket}/terraform/${environment}/${cluster}.`,
     );
   }
   const block = blockOfData(things);
@@ -68,13 +68,10 @@ export async function clearOrphans(
 /** Lines that name the imported volumes and their CIDR block. Pure. */
 export function reclaimedLines({ volumes, block }: ReclaimedData): readonly string[] {
   const lines = Object.entries(volumes).map(
-    ([node, volume]) => `${volume} of ${node} exists and is taken over`,
+    ([node, volume]) => `${volume} of ${node} exists and will be reused`,
   );
   if (block === null) return lines;
-  return [
-    ...lines,
-    `the data has the addresses of its members in ${block}: the cluster is created there again`,
-  ];
+  return [...lines, `the kept data refers to member addresses in ${block}, so the cluster reuses that block`];
 }
 
 /**

@@ -26,7 +26,7 @@ test("Consul's expiring certificates are reported along with an unfinished rotat
     now: () => new Date(made + certificateMs - days * day),
   });
   expect(await cautionsOf(leftDays(61))).toEqual([]);
-  const ends = expect.stringContaining('The certificates of the cluster end on 2035-12-30') as string;
+  const ends = expect.stringContaining('The certificates of the cluster expire on 2035-12-30') as string;
   expect(await cautionsOf(leftDays(59))).toEqual([ends]);
   await writeSecretsNote(recordsOf(from), { edition: 1, stage: 'reread', writing: null });
   const unfinished = expect.stringContaining('is not finished') as string;
@@ -40,7 +40,9 @@ const grant = (name: string, ends: string | null) => ({ name, may: 'read', ends 
 test("members' certificates are reported from 60 days before their expiry", () => {
   const said = (end: string | null): readonly string[] => membersLines(end, now, 'renew-certificates');
   expect([said(null), said('2027-03-12T12:00:00Z')]).toEqual([[], []]);
-  expect(said('2027-03-11T12:00:00Z')[0]).toContain('end on 2027-03-11. To renew them: renew-certificates.');
+  expect(said('2027-03-11T12:00:00Z')[0]).toContain(
+    'expire on 2027-03-11. To rotate them: renew-certificates.',
+  );
 });
 
 test('application credentials are reported from 14 days before their expiry, with the command that reissues them', () => {
@@ -51,7 +53,7 @@ test('application credentials are reported from 14 days before their expiry, wit
     grant('lasting', null),
   ];
   expect(endingLines(grants, now, (name) => `access issue ${name}`)).toEqual([
-    'The access of late ended on 2027-01-05. To issue it anew: access issue late',
-    'The access of soon ends on 2027-01-19, in 9 days. To issue it anew: access issue soon',
+    'The access of late expired on 2027-01-05. To reissue it: access issue late',
+    'The access of soon expires on 2027-01-19, in 9 days. To reissue it: access issue soon',
   ]);
 });

@@ -49,7 +49,7 @@ async function expiryCautions(
 export function membersLines(end: string | null, now: number, renew: string): readonly string[] {
   if (end === null || Date.parse(end) - now > renewalDays * 86_400_000) return [];
   return [
-    `The certificates of the cluster end on ${end.slice(0, 10)}. To renew them: ${renew}. Then issue access to all applications anew, which brings them the authority's new certificate`,
+    `The certificates of the cluster expire on ${end.slice(0, 10)}. To rotate them: ${renew}. Then reissue the credentials of all applications, so that they get the new CA certificate`,
   ];
 }
 
@@ -64,8 +64,8 @@ export function endingLines(
     if (ends === null || left > mentionedDays) return [];
     const how =
       left > 0
-        ? `ends on ${ends.slice(0, 10)}, in ${String(Math.floor(left))} days`
-        : `ended on ${ends.slice(0, 10)}`;
-    return [`The access of ${name} ${how}. To issue it anew: ${anew(name)}`];
+        ? `expires on ${ends.slice(0, 10)}, in ${String(Math.floor(left))} days`
+        : `expired on ${ends.slice(0, 10)}`;
+    return [`The access of ${name} ${how}. To reissue it: ${anew(name)}`];
   });
 }

@@ -27,6 +27,6 @@ export async function findClusterRoles(
 /** A line for each role that is kept because its region is unknown. Pure. */
 export function unplacedLines(names: readonly string[]): readonly string[] {
   return names.map(
-    (name) => `role ${name} is left as it is: its policy does not say in which region its cluster lives`,
+    (name) => `role ${name} is kept: the region of its cluster cannot be determined from its policy`,
   );
 }

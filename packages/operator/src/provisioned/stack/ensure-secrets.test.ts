@@ -86,7 +86,7 @@ function standing(names: readonly string[], machines: readonly object[]) {
 test('missing secrets are generated only if no instance runs', async () => {
   const gone = standing([], instances);
   await expect(ensureSecrets(gone.session, description)).rejects.toThrow(
-    'All secrets below /moult/prod/etcd are gone, and machines run that use them.',
+    'All secrets below /moult/prod/etcd are missing, but running instances use them.',
   );
   expect(gone.asked).toEqual([]);
   const fresh = standing([], []);

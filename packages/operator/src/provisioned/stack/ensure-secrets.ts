@@ -53,6 +53,6 @@ async function refuseForgotten({ id, ec2, secrets: { nodes: secrets } }: Cluster
   throw CommandFailed.of(
     'secret-missing',
     4,
-    `All secrets below ${secrets.path} are gone, and machines run that use them. Each of them has a copy below /run/*/secrets: store them again from there.`,
+    `All secrets below ${secrets.path} are missing, but running instances use them. Each instance has a copy in /run/*/secrets: restore them from there.`,
   );
 }

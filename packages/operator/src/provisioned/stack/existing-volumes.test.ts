@@ -28,7 +28,7 @@ test('a volume that was enlarged by hand keeps its size, and a smaller one grows
   expect(await grownVolumes(clients, volumes, 8)).toEqual({ 'consul-1': 20 });
   expect(await grownVolumes(clients, volumes, 24)).toEqual({});
   expect(grownLines({ volumeSizes: { 'consul-1': 20 }, dataVolumeGiB: 8 })).toEqual([
-    'the data volume of consul-1 has 20 GiB instead of 8, and keeps them',
+    'the data volume of consul-1 has 20 GiB instead of 8, and keeps that size',
   ]);
 });
 

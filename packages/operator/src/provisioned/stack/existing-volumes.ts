@@ -27,7 +27,7 @@ export function grownLines({
 }: Pick<ClusterSpec, 'volumeSizes' | 'dataVolumeGiB'>): readonly string[] {
   return Object.entries(volumeSizes).map(
     ([node, size]) =>
-      `the data volume of ${node} has ${String(size)} GiB instead of ${String(dataVolumeGiB)}, and keeps them`,
+      `the data volume of ${node} has ${String(size)} GiB instead of ${String(dataVolumeGiB)}, and keeps that size`,
   );
 }
 

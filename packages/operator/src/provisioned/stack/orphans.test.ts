@@ -59,8 +59,8 @@ test('of two volumes of a node, the one with data is chosen; two with data are r
 
 test('imported volumes are reported with their CIDR block', () => {
   expect(reclaimedLines({ volumes: { 'consul-1': 'vol-1' }, block: '10.7.0.0/16' })).toEqual([
-    'vol-1 of consul-1 exists and is taken over',
-    'the data has the addresses of its members in 10.7.0.0/16: the cluster is created there again',
+    'vol-1 of consul-1 exists and will be reused',
+    'the kept data refers to member addresses in 10.7.0.0/16, so the cluster reuses that block',
   ]);
   expect(reclaimedLines({ volumes: {}, block: null })).toEqual([]);
 });

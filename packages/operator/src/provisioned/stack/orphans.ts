@@ -53,7 +53,7 @@ export function blockOfData(things: readonly Resource[]): string | null {
     throw CommandFailed.of(
       'ambiguous-resources',
       1,
-      `The volumes hold data of members in ${[...blocks].join(' and ')}: they are of two clusters.`,
+      `The volumes hold data of members in ${[...blocks].join(' and ')}: they belong to two clusters.`,
     );
   }
   return [...blocks][0] ?? null;
@@ -82,7 +82,7 @@ function volumesByNode(volumes: readonly Resource[]): Record<string, string> {
       throw CommandFailed.of(
         'ambiguous-resources',
         1,
-        `${ids} both hold data of ${node}: decide which one is right.`,
+        `${ids} both hold data of ${node}: only one volume per node can be reused.`,
       );
     }
     if (chosen[node] === undefined || initialised) chosen[node] = id;

@@ -14,6 +14,6 @@ export function refuseForbidden(changes: readonly PlannedChange[], spec: Pick<Cl
   throw CommandFailed.of(
     'destructive-change',
     4,
-    `Terraform would ${list.join('; ')}. Nothing was changed: take the change of configuration back that causes it.`,
+    `Terraform would ${list.join('; ')}. Nothing was changed: revert the configuration change that causes this.`,
   );
 }

@@ -14,7 +14,7 @@ export async function refuseRunningTerraform({ s3, place }: RunRecords, hints: C
   throw CommandFailed.of(
     'terraform-running',
     3,
-    `Terraform of ${owner.holder} still works on this cluster: wait until it has ended.`,
+    `The Terraform process of ${owner.holder} is still running on this cluster: wait until it exits.`,
     hints.again,
   );
 }

@@ -7,7 +7,7 @@ const stage = 'reread';
 export const reread: Rotation = {
   next: (from) => (from === null ? stage : null),
   write: (_, { to }) => Promise.resolve(to === null ? 'unchanged' : 'changed'),
-  says: () => 'every node is replaced, and reads what is stored',
+  says: () => 'every node is replaced, and loads the stored secrets',
 };
 
 /** The options of `renew-certificates`, by the name of the rotation that they run. */

@@ -158,7 +158,7 @@ function comparable(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || value instanceof Date) return value;
   const fields = Object.entries(value).filter(([name, field]) => !unrelated.has(name) && field !== undefined);
   if (fields.some(([name, field]) => (name === 'NextToken' || name === 'IsTruncated') && Boolean(field)))
-    throw new Error('AWS has more to say than fits into one answer');
+    throw new Error('the AWS response is truncated');
   return fields
     .sort(([one], [other]) => one.localeCompare(other))
     .map(([name, field]) => [name, comparable(field)]);

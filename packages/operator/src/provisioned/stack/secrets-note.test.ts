@@ -46,7 +46,7 @@ test('an unfinished rotation is reported with the command that continues it', as
   await writeSecretsNote(recordsOf(there), stage);
   expect(await readSecretsNote(recordsOf(there))).toEqual(stage);
   expect(renewalCautions(stage, there.release.service, there.typed)).toEqual([
-    'The renewal of certificates and keys is not finished: the old and the new CAs are trusted. To continue: npx infra-v1 renew-certificates',
+    'The rotation of certificates and keys is not finished: the old and the new CAs are trusted. To continue: npx infra-v1 renew-certificates',
   ]);
 });
 

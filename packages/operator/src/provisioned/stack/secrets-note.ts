@@ -33,7 +33,7 @@ export async function readSecretsNote(records: RunRecords): Promise<SecretsNote>
   if (text === null) return neverRenewed;
   const parsed = schema.safeParse(tryParseJson(text));
   if (parsed.success) return parsed.data;
-  throw new Error(`${name} does not say how far the renewal is: ${z.prettifyError(parsed.error)}`);
+  throw new Error(`${name} is not a valid record of a rotation: ${z.prettifyError(parsed.error)}`);
 }
 
 /** Writes the note. Call it under the lease. */
@@ -57,7 +57,7 @@ export function renewalCautions(
   const renewal = renewalUnderWay(service, note);
   const says = stage === null ? 'nothing is changed yet' : (renewal?.says(stage) ?? stage);
   const next = hints.other('renew-certificates', optionOf(service, renewal));
-  return [`The renewal of certificates and keys is not finished: ${says}. To continue: ${next}`];
+  return [`The rotation of certificates and keys is not finished: ${says}. To continue: ${next}`];
 }
 
 /**

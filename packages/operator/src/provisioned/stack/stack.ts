@@ -132,7 +132,9 @@ export class Stack implements AsyncDisposable {
   async #takeLock(holder: LockHolder): Promise<void> {
     const { say, now, hints } = this.#runner;
     if (this.#notes.isStale(holder.id)) {
-      say(`The state is locked by ${lockedBy(holder, now())}, a run that has ended: the lock is removed`);
+      say(
+        `The state is locked by ${lockedBy(holder, now())}, whose process has exited: removing the stale lock`,
+      );
       await this.#terraform.unlock(holder.id);
       return;
     }

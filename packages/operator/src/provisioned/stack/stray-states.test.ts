@@ -31,7 +31,7 @@ test('a state from a run with TF_WORKSPACE is reported with its unused resources
   });
   const lines = await strayLines(s3, at, await readStackState(s3, { bucket, key: 'terraform/prod/consul' }));
   expect(lines).toEqual([
-    'a run with TF_WORKSPACE=staging has made a second state, s3://moult-state/env:/staging/terraform/prod/consul, and what it names is not used by this cluster (vpc-2, vol-2): remove that with all that belongs to it, then the state',
+    'a run with TF_WORKSPACE=staging created a second state, s3://moult-state/env:/staging/terraform/prod/consul, with resources that this cluster does not use (vpc-2, vol-2): remove them and their dependents, then the state',
   ]);
 });
 
@@ -43,8 +43,8 @@ test('a stray state is reported without resources if a new cluster imports them,
     'env:/b/terraform/prod/consul': 'x',
   });
   expect(await strayLines(s3, at, null)).toEqual([
-    `a run with TF_WORKSPACE=staging has made a second state, s3://moult-state/env:/staging/terraform/prod/consul, ${unused}`,
-    `a run with TF_WORKSPACE=b has made a second state, s3://moult-state/env:/b/terraform/prod/consul, ${unused}`,
+    `a run with TF_WORKSPACE=staging created a second state, s3://moult-state/env:/staging/terraform/prod/consul, ${unused}`,
+    `a run with TF_WORKSPACE=b created a second state, s3://moult-state/env:/b/terraform/prod/consul, ${unused}`,
   ]);
 });
 

@@ -52,7 +52,7 @@ export async function strayLines(
 /** The warning for one stray state, with its unused VPCs and volumes. Pure. */
 function strayLine(where: string, workspace: string, unused: readonly string[]): string {
   const things = unused.filter((id) => /^(vpc|vol)-/.test(id));
-  const made = `a run with TF_WORKSPACE=${workspace} has made a second state, ${where}`;
+  const made = `a run with TF_WORKSPACE=${workspace} created a second state, ${where}`;
   if (things.length === 0) return `${made}, which Moult does not use: remove it`;
-  return `${made}, and what it names is not used by this cluster (${things.join(', ')}): remove that with all that belongs to it, then the state`;
+  return `${made}, with resources that this cluster does not use (${things.join(', ')}): remove them and their dependents, then the state`;
 }

@@ -48,7 +48,7 @@ export function explain(diagnostics: readonly Diagnostic[], log: string): Explan
   if (holder !== undefined) {
     return {
       sentence: `the state is locked by ${lockedBy(holder)}.`,
-      advice: 'wait until that run has ended, then run the same command again',
+      advice: 'wait until that run has finished, then run the same command again',
     };
   }
   const cause = rules.find(({ pattern }) => pattern.test(`${error.summary}\n${error.detail}`));
@@ -63,11 +63,11 @@ const rules: readonly { readonly pattern: RegExp; readonly advice: string }[] = 
   {
     pattern: /AWS account ID not allowed/i,
     advice:
-      'Terraform found credentials of another account than Moult: unset AWS_ACCESS_KEY_ID or AWS_PROFILE, whichever is not meant',
+      'Terraform found credentials of another account than Moult: unset AWS_ACCESS_KEY_ID or AWS_PROFILE, whichever belongs to the wrong account',
   },
   {
     pattern: /no valid credential sources|ExpiredToken|InvalidClientTokenId|AuthFailure/i,
-    advice: 'renew the AWS credentials, then run the same command again',
+    advice: 'refresh the AWS credentials, then run the same command again',
   },
   {
     pattern: /UnauthorizedOperation|AccessDenied/i,
@@ -80,11 +80,11 @@ const rules: readonly { readonly pattern: RegExp; readonly advice: string }[] = 
   {
     pattern: /Failed to query available provider packages|could not connect to registry/i,
     advice:
-      'let Terraform reach its registry or a mirror, then run the same command again; in a checkout of Moult npm run bootstrap sees to it',
+      'let Terraform reach its registry or a mirror, then run the same command again; in a checkout of Moult, npm run bootstrap configures a mirror',
   },
   {
     pattern: /^There is no program |^Terraform \S+ is too old/,
-    advice: `install Terraform ${oldestTerraform} or newer, or name one in MOULT_TERRAFORM`,
+    advice: `install Terraform ${oldestTerraform} or newer, or set MOULT_TERRAFORM to its path`,
   },
   { pattern: /NoSuchBucket|bucket does not exist/i, advice: 'run the setup of this account first' },
 ];

@@ -13,5 +13,5 @@ export function lockedSentence(
   holder: LockHolder,
   at: { readonly folder: string; readonly now: Date },
 ): string {
-  return `The state is locked by ${lockedBy(holder, at.now)}: wait until that has ended, or, if nothing runs there any more, terraform ${shellWord(`-chdir=${at.folder}`)} force-unlock ${shellWord(holder.id)}.`;
+  return `The state is locked by ${lockedBy(holder, at.now)}: wait until it finishes, or, if that process is no longer running, run terraform ${shellWord(`-chdir=${at.folder}`)} force-unlock ${shellWord(holder.id)}.`;
 }

@@ -233,14 +233,14 @@ export class Terraform {
       case 'cancelled':
         throw new DOMException(`terraform was interrupted; ${hasSaved}`, 'AbortError');
       case 'overdue': {
-        const late = `${work} did not end within ${spanText(this.#deadlineOf(work))} and was`;
+        const late = `${work} did not finish within ${spanText(this.#deadlineOf(work))} and was`;
         throw this.#failed(
           plain(ended.by === 'kill' ? `${late} killed; ${keepsLock}` : `${late} interrupted; ${hasSaved}`),
         );
       }
       case 'killed':
-        if (!signal.aborted) throw this.#failed(plain(`it was killed before its end; ${keepsLock}`));
-        throw new DOMException(`terraform did not end and was killed; ${keepsLock}`, 'AbortError');
+        if (!signal.aborted) throw this.#failed(plain(`it was killed before it finished; ${keepsLock}`));
+        throw new DOMException(`terraform did not exit and was killed; ${keepsLock}`, 'AbortError');
     }
   }
 

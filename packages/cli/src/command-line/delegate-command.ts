@@ -4,12 +4,12 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 /** The umbrella package. Its binary has all of Moult's commands and, like this package's, is called `moult`. */
-const frontDoor = '@moult/moult';
+const umbrellaPackage = '@moult/moult';
 
 /** The commands that this package always handles itself. */
 const own = ['image', 'report', 'adopt', 'service', 'cluster'];
 
-interface FrontDoor {
+interface UmbrellaPackage {
   readonly programs: readonly { readonly name: string }[];
 }
 
@@ -24,7 +24,7 @@ export async function delegateCommand(first: string | undefined, from: string): 
   const load = (name: string): Promise<unknown> =>
     import(pathToFileURL(join(folder, 'dist', name)).href) as Promise<unknown>;
   if (first !== undefined && !first.startsWith('-')) {
-    const { programs } = (await load('index.js')) as FrontDoor;
+    const { programs } = (await load('index.js')) as UmbrellaPackage;
     if (!programs.some(({ name }) => name === first)) return false;
   }
   await load('main.js');
@@ -34,7 +34,7 @@ export async function delegateCommand(first: string | undefined, from: string): 
 /** Null if the umbrella package is not installed, or not built in a checkout. */
 function folderOf(from: string): string | null {
   try {
-    const folder = dirname(createRequire(from).resolve(`${frontDoor}/package.json`));
+    const folder = dirname(createRequire(from).resolve(`${umbrellaPackage}/package.json`));
     return existsSync(join(folder, 'dist/main.js')) ? folder : null;
   } catch {
     return null;

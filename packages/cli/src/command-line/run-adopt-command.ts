@@ -45,7 +45,7 @@ export async function runAdoptCommand(
   const typed = hintsFor(name, { options: given, args, environment });
   return withAccount({ options: given, typed, environment, services }, async (account) => {
     const terminal = terminalOf(account.interrupts.first);
-    const ask = terminal.answers ? asker(terminal) : null;
+    const ask = terminal.answers ? interactivePrompt(terminal) : null;
     const asked = {
       meant,
       service: options.service ?? null,
@@ -156,7 +156,7 @@ async function stateIn(path: string | undefined): Promise<TerraformSeen | null> 
 }
 
 /** A prompt that `--yes` does not skip. */
-function asker(terminal: Terminal): (question: string) => Promise<boolean> {
+function interactivePrompt(terminal: Terminal): (question: string) => Promise<boolean> {
   return confirmer({ yes: false, next: '' }, terminal);
 }
 

@@ -66,7 +66,8 @@ type Work = (invocation: Invocation) => Promise<number>;
 type WorkIn<Where, Typed> = (where: Where, typed: Typed) => Promise<ExitCode>;
 
 /** Prints a command's result if `--json` is given, and otherwise records it for `--events`. */
-const readerOf = ({ json }: Json): ((data: unknown) => void) => (json === true ? printJson : recordResult);
+const resultPrinter = ({ json }: Json): ((data: unknown) => void) =>
+  json === true ? printJson : recordResult;
 
 /** The session of a command that replaces nodes. */
 const rolling = (session: ClusterSession, { writes }: Rolling): ClusterSession => ({
@@ -123,7 +124,7 @@ const promptOf = ({ typed, interrupts }: ClusterSession, yes: Flag): ReturnType<
 
 const backingUp: Work = ({ operands = [], ...invocation }) =>
   onSession((session, { keepDays, yes, ...typed }: Json & { keepDays?: string; yes: Flag }) =>
-    backup(session, { operands, keepDays, confirm: promptOf(session, yes), answer: readerOf(typed) }),
+    backup(session, { operands, keepDays, confirm: promptOf(session, yes), answer: resultPrinter(typed) }),
   )(invocation);
 
 const restoring: Work = ({ operands: [id] = [], ...invocation }) =>
@@ -135,9 +136,9 @@ const restoring: Work = ({ operands: [id] = [], ...invocation }) =>
 
 /** The implementation of each command. */
 const works: Readonly<Record<ReleaseCommandName, Work>> = {
-  preflight: onSessionOptions({}, (parts, typed: Json) => preflight(parts, readerOf(typed))),
-  create: lasting(onSession((session, typed: Json) => create(session, readerOf(typed)))),
-  plan: onSession((session, typed: Json) => plan(session, readerOf(typed))),
+  preflight: onSessionOptions({}, (parts, typed: Json) => preflight(parts, resultPrinter(typed))),
+  create: lasting(onSession((session, typed: Json) => create(session, resultPrinter(typed)))),
+  plan: onSession((session, typed: Json) => plan(session, resultPrinter(typed))),
   upgrade: lasting(onSession((session, typed: Rolling) => upgrade(rolling(session, typed)))),
   rollback: lasting(
     onSession((session, typed: Rolling & { yes: Flag; previousRelease: Flag }) => {
@@ -190,8 +191,8 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
   backup: backingUp,
   restore: lasting(restoring),
   connect: connecting,
-  outputs: onSession((session, typed: Json) => outputs(session, readerOf(typed))),
-  status: onSession((session, typed: Json) => status(session, readerOf(typed))),
+  outputs: onSession((session, typed: Json) => outputs(session, resultPrinter(typed))),
+  status: onSession((session, typed: Json) => status(session, resultPrinter(typed))),
   pause: control('pause'),
   resume: lasting(control('resume')),
   abort: lasting(control('abort')),
@@ -214,7 +215,7 @@ const works: Readonly<Record<ReleaseCommandName, Work>> = {
     ),
   ),
   sweep: onSessionOptions(throwaway, (parts, { dryRun, ...typed }: Json & { dryRun: Flag }) =>
-    sweepAll(parts, { dryRun: dryRun === true, answer: readerOf(typed) }),
+    sweepAll(parts, { dryRun: dryRun === true, answer: resultPrinter(typed) }),
   ),
   policy: onSessionOptions({}, (parts, { account, part }: { account?: string; part?: string }) =>
     policy(parts, { ...(account === undefined ? {} : { account }), part, answer: printJson }),

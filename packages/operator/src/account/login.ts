@@ -98,7 +98,7 @@ async function given(
     throw CommandFailed.of(
       'ssh-key-mismatch',
       1,
-      `${path} ${doesNotHold(keyPair)}; specify the right file with ${typedIn('identityFile')}.`,
+      `${path} ${keyMismatchText(keyPair)}; specify the right file with ${typedIn('identityFile')}.`,
     );
   }
   if (key.kind === 'private') {
@@ -129,7 +129,7 @@ async function searched({ keyPair, wanted, own }: Wanted, home: string): Promise
     1,
     socket === undefined
       ? 'No SSH key was found, and no SSH agent is running (SSH_AUTH_SOCK). Start one and ssh-add the key, or use --identity-file.'
-      : `the SSH agent ${doesNotHold(keyPair)}; ssh-add it, or use --identity-file.`,
+      : `the SSH agent ${keyMismatchText(keyPair)}; ssh-add it, or use --identity-file.`,
   );
 }
 
@@ -168,7 +168,7 @@ async function agentWith(first: string, sockets: readonly string[]): Promise<Hel
   return nowhere;
 }
 
-function doesNotHold(keyPair: string): string {
+function keyMismatchText(keyPair: string): string {
   return `does not hold the key of key pair ${keyPair}, so no machine would accept the login`;
 }
 

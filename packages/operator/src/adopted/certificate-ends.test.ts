@@ -3,7 +3,7 @@ import { TLSSocket } from 'node:tls';
 import { newKeptAuthority, readAuthority } from '@moult/etcd-probe';
 import { afterEach, expect, test } from 'vitest';
 import { adoptable } from '../testing/adopted-account.js';
-import { certificateCautions, endingLines, endShownOn } from './certificate-ends.js';
+import { certificateCautions, expiryLines, certificateExpiry } from './certificate-ends.js';
 import { connectionOf, type MemberReach } from './cluster/member-reach.js';
 
 const dayMs = 86_400_000;
@@ -50,7 +50,7 @@ test("a certificate's expiry is read, also on Consul's RPC port, where a marker 
   for (const opening of [0, 3]) {
     const port = await served(pair, opening);
     const stream = connect({ host: '127.0.0.1', port });
-    const ends = await endShownOn(stream, {}, opening === 0 ? undefined : Uint8Array.of(opening));
+    const ends = await certificateExpiry(stream, {}, opening === 0 ? undefined : Uint8Array.of(opening));
     expect(ends).toBe(ended.notAfter.getTime());
   }
 });
@@ -84,8 +84,8 @@ test('the certificates on the API ports of an adopted cluster are checked for ex
 
 test('certificates are reported from 60 days before their expiry, grouped by day', () => {
   const at = (node: string, port: number, days: number) => ({ node, port, ends: now + days * dayMs });
-  expect(endingLines([at('a', 2379, 61)], now)).toEqual([]);
-  const lines = endingLines(
+  expect(expiryLines([at('a', 2379, 61)], now)).toEqual([]);
+  const lines = expiryLines(
     [at('a', 2379, 60), at('a', 2380, 60), at('b', 2379, 60), at('b', 2380, -1)],
     now,
   );

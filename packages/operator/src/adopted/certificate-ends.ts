@@ -39,17 +39,17 @@ export async function certificateCautions(
     served.flat().map(async ({ node, host, port, opening }): Promise<readonly Shown[]> => {
       try {
         const stream = await (await reach.forward(node, { host, port }))();
-        return [{ node, port, ends: await endShownOn(stream, reach.access.tls, opening) }];
+        return [{ node, port, ends: await certificateExpiry(stream, reach.access.tls, opening) }];
       } catch {
         return [];
       }
     }),
   );
-  return endingLines(shown.flat(), reach.now());
+  return expiryLines(shown.flat(), reach.now());
 }
 
 /** When the certificate on a connection expires, in milliseconds since the epoch. Rejects if there is none. */
-export async function endShownOn(
+export async function certificateExpiry(
   stream: Duplex,
   { cert, key }: ClientTls,
   opening?: Uint8Array,
@@ -73,7 +73,7 @@ export async function endShownOn(
 }
 
 /** One caution per expiry date of the certificates that need rotation. Pure. */
-export function endingLines(shown: readonly Shown[], now: number): readonly string[] {
+export function expiryLines(shown: readonly Shown[], now: number): readonly string[] {
   const days = new Map<string, { readonly ends: number; readonly ports: Map<string, number[]> }>();
   for (const { node, port, ends } of shown.filter((one) => one.ends - now <= mentionedDays * dayMs)) {
     const date = dateText(ends);

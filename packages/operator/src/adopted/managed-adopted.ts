@@ -23,7 +23,7 @@ import type { SeenAdopted } from './open-adopted.js';
 import { requireDowngradable } from './refuse-downgrade.js';
 import { refuseStranded } from './refuse-stranded.js';
 import { previewImageCheck, requireSafeImage } from './require-safe-image.js';
-import { heldLine, resumeGroups } from './suspended-groups.js';
+import { suspensionLines, resumeGroups } from './suspended-groups.js';
 
 /** The options of a command for an adopted cluster. */
 export interface AdoptedOptions {
@@ -114,7 +114,7 @@ export async function readManagedAdopted(
     resume: async () => adoptedDeployment(await connect()),
     checkAbort: async () => refuseStranded((await connect()).opened.look, last.progress, typed),
     describe: async () => {
-      for (const line of await heldLine(account, cluster)) say(line);
+      for (const line of await suspensionLines(account, cluster)) say(line);
       return describeMembers(await connect(), last.progress);
     },
     finalizer: () => adoptedFinalizer({ account, cluster }, connect),

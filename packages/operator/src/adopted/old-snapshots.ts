@@ -16,11 +16,11 @@ export async function pruneAdopted(
   roots: readonly Pick<KnownRoot, 'snapshot'>[],
 ): Promise<void> {
   const old = prunableSnapshots(await snapshotsOf(account, cluster), account.now().getTime(), new Set());
-  await removeAll(account, notWayBack(old, roots));
+  await removeAll(account, withoutRollbackSnapshots(old, roots));
 }
 
 /** Excludes rollback snapshots: an upgrade that was aborted after one node may be finished months later, and that node still needs its snapshot. Pure. */
-export function notWayBack<Snapshot extends Pick<KeptSnapshot, 'id'>>(
+export function withoutRollbackSnapshots<Snapshot extends Pick<KeptSnapshot, 'id'>>(
   snapshots: readonly Snapshot[],
   roots: readonly Pick<KnownRoot, 'snapshot'>[],
 ): readonly Snapshot[] {

@@ -27,7 +27,7 @@ export async function requireSafeImage(account: Account, candidate: Candidate): 
     if (account.interrupts.first.aborted || (error instanceof CommandFailed && !isUnreachable(error)))
       throw error;
     // The trial may have stored its verdict and failed only to remove its machine.
-    return (await stored()) ?? { kind: 'undecided', because: whyNoTrial(account, error) };
+    return (await stored()) ?? { kind: 'undecided', because: trialFailureReason(account, error) };
   };
   const verdict =
     (await stored()) ??
@@ -148,7 +148,7 @@ function linesToAdd(cluster: AdoptedCluster): readonly string[] {
   ];
 }
 
-function whyNoTrial({ typed }: Account, error: unknown): string {
+function trialFailureReason({ typed }: Account, error: unknown): string {
   const isDenied = error instanceof Error && error.name === 'UnauthorizedOperation';
   return isDenied
     ? `the credentials may not start a trial machine (${typed.other('policy', '--check-image')} prints the permissions)`

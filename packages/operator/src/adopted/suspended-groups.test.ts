@@ -11,7 +11,7 @@ import { moveRootData } from './move-root-data.js';
 import type { ClusterSurvey } from './survey/survey-cluster.js';
 import {
   areAllNodesBack,
-  heldLine,
+  suspensionLines,
   resumeGroups,
   suspendGroups,
   withGroupsSuspended,
@@ -46,7 +46,7 @@ test('after a killed command the next one resumes the processes, except those su
   const next = { ...account, holder: 'next' };
   await suspendGroups(next, cluster);
   await resumeGroups(next, cluster);
-  expect([[...group.suspended], await heldLine(next, cluster)]).toEqual([['AZRebalance'], []]);
+  expect([[...group.suspended], await suspensionLines(next, cluster)]).toEqual([['AZRebalance'], []]);
 });
 
 // Safety rule: a node that an aborted run has left out would be terminated by its group.
@@ -71,7 +71,7 @@ test('a deleted group is forgotten', async () => {
   await suspendGroups(account, cluster);
   group.isDeleted = true;
   await resumeGroups(account, cluster);
-  expect(await heldLine(account, cluster)).toEqual([]);
+  expect(await suspensionLines(account, cluster)).toEqual([]);
 });
 
 test.each([

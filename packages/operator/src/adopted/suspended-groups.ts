@@ -175,7 +175,7 @@ function refuseUnhealthy(
 }
 
 /** The status line about suspended Auto Scaling groups; empty if there are none. */
-export async function heldLine(account: Account, cluster: AdoptedCluster): Promise<readonly string[]> {
+export async function suspensionLines(account: Account, cluster: AdoptedCluster): Promise<readonly string[]> {
   if (groupsOf(cluster).length === 0) return [];
   const names = (await readNote(account, cluster)).map(({ name }) => name);
   if (names.length === 0) return [];

@@ -60,7 +60,7 @@ export interface HintOptions {
   readonly starter?: string | undefined;
 }
 
-const nothingSaid: HintOptions = { variables: {}, flags: {}, args: [] };
+const noHintOptions: HintOptions = { variables: {}, flags: {}, args: [] };
 
 /** `resume`, `pause` and `abort` require a reason, which is recorded in the journal. */
 export const reasonPlaceholder = '--because "…"';
@@ -70,7 +70,7 @@ export function commandHints(
   release: string,
   command: string,
   through: 'nx' | 'bin',
-  said: HintOptions = nothingSaid,
+  said: HintOptions = noHintOptions,
 ): CommandHints {
   const variables = Object.entries(said.variables).map(([name, value]) => `${name}=${shellWord(value)}`);
   const flags = Object.entries(said.flags).map(([flag, value]) => `${flag} ${shellWord(value)}`);

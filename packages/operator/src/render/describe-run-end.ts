@@ -10,13 +10,13 @@ export interface RunEnding {
   readonly exitCode: 0 | 1 | 3 | 130;
 }
 
-/** Prints how a run ended and returns its exit code. `wayOut` is the command that recovers nodes that an abort left out of service. */
+/** Prints how a run ended and returns its exit code. `recoveryHint` is the command that recovers nodes that an abort left out of service. */
 export function reportRunEnd(
   { say, hints }: { readonly say: (line: string) => void; readonly hints: CommandHints },
   end: RunEnd,
-  wayOut: string,
+  recoveryHint: string,
 ): RunEnding['exitCode'] {
-  const { lines, exitCode } = describeRunEnd(end, hints, wayOut);
+  const { lines, exitCode } = describeRunEnd(end, hints, recoveryHint);
   for (const line of lines) say(line);
   return exitCode;
 }
@@ -26,9 +26,9 @@ export function isDone(end: RunEnd): boolean {
   return end.kind === 'finished' && end.outcome === 'done';
 }
 
-/** Describes how a run ended. `typed` formats the next command; `wayOut` is the command that recovers nodes that an abort left out of service. Pure. */
-export function describeRunEnd(end: RunEnd, typed: CommandHints, wayOut: string): RunEnding {
-  const { lines, exitCode } = describeInWords(end, typed, wayOut);
+/** Describes how a run ended. `typed` formats the next command; `recoveryHint` is the command that recovers nodes that an abort left out of service. Pure. */
+export function describeRunEnd(end: RunEnd, typed: CommandHints, recoveryHint: string): RunEnding {
+  const { lines, exitCode } = describeInWords(end, typed, recoveryHint);
   const next = lines.findIndex((line) => line.startsWith('next: '));
   const at = next === -1 ? lines.length : next;
   return { lines: [...lines.slice(0, at), ...reasonLines(...reasonsOf(end)), ...lines.slice(at)], exitCode };
@@ -45,12 +45,12 @@ function reasonsOf(end: RunEnd): readonly Reason[] {
   return end.left.length === 0 ? ['aborted'] : ['aborted', 'aborted-incomplete'];
 }
 
-function describeInWords(end: RunEnd, typed: CommandHints, wayOut: string): RunEnding {
+function describeInWords(end: RunEnd, typed: CommandHints, recoveryHint: string): RunEnding {
   switch (end.kind) {
     case 'finished':
       return end.outcome === 'done'
         ? { lines: ['done: nothing is left to do.'], exitCode: 0 }
-        : aborted(end.left, typed, wayOut);
+        : aborted(end.left, typed, recoveryHint);
     case 'halted':
       return { lines: haltLines(end.halt, typed), exitCode: 3 };
     case 'paused':
@@ -107,11 +107,11 @@ function overtaker(by: string): string {
   return by === 'nobody' ? 'the lease has expired, and another run may have taken over' : `${by} took over`;
 }
 
-function aborted(left: readonly string[], typed: CommandHints, wayOut: string): RunEnding {
+function aborted(left: readonly string[], typed: CommandHints, recoveryHint: string): RunEnding {
   const lines =
     left.length === 0
       ? ['aborted: every node is in service.', `next: ${typed.other('plan')}`]
-      : [`aborted; still out: ${left.join(', ')}.`, `next: ${wayOut}`];
+      : [`aborted; still out: ${left.join(', ')}.`, `next: ${recoveryHint}`];
   return { lines, exitCode: 3 };
 }
 

@@ -82,7 +82,7 @@ export async function settleLocalSnapshots(
   say: (line: string) => void,
 ): Promise<void> {
   try {
-    if (end.kind === 'finished') await keepFew(clusterFolder);
+    if (end.kind === 'finished') await pruneAndDate(clusterFolder);
     for (const one of await listLocalSnapshots(clusterFolder))
       if (one.kind !== 'partial') say(`unencrypted copy of the data: ${describeLocalSnapshot(one)}`);
   } catch (error) {
@@ -91,7 +91,7 @@ export async function settleLocalSnapshots(
 }
 
 /** Safety rule: a run's first snapshot is kept, because only that one predates every new node. The newest loses the fewest writes. */
-async function keepFew(clusterFolder: string): Promise<void> {
+async function pruneAndDate(clusterFolder: string): Promise<void> {
   const all = await listLocalSnapshots(clusterFolder);
   const complete = all.filter(({ kind }) => kind !== 'partial');
   // Snapshots of one plan that are dated already belong to an earlier run.

@@ -4,7 +4,7 @@ import { gather, type LookPorts, type Observation, type Release } from '@moult/r
  * Four observations take about ten seconds on a busy host, where an SSH login can outlast one observation and a briefly starved member reports itself
  * unhealthy. With fewer, plans would be refused for healthy clusters.
  */
-const usualLooks = 4;
+const defaultObservations = 4;
 
 /** Credentials that are valid for this long (ms) outlast a run. */
 export const neededMs = 3_600_000;
@@ -16,11 +16,11 @@ const againMs = 1_000;
 export async function observeUntilHealthy(
   ports: LookPorts,
   release: Pick<Release, 'cluster' | 'nodes'> & Partial<Pick<Release, 'strategy'>>,
-  mostLooks: number = usualLooks,
+  maxObservations: number = defaultObservations,
 ): Promise<Observation> {
   for (let looks = 1; ; looks += 1) {
     const seen = await gather(ports, release);
-    if (looks === mostLooks || !isWaitedFor(seen)) return seen;
+    if (looks === maxObservations || !isWaitedFor(seen)) return seen;
     await ports.clock.sleep(againMs);
   }
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { WriteTrial, type WritingClient } from '@moult/member-probe';
 import type { KeyValueClient } from '@moult/service';
-import { lineOnChange, takenLine, type WritesSaid } from './writes-line.js';
+import { lineOnChange, writesSummaryLine, type WritesSaid } from './writes-line.js';
 
 /** Two writes per second detect a gap of half a second, and add negligible load (ms). */
 const everyMs = 500;
@@ -32,7 +32,7 @@ export async function withWriteProbe<Value>(
   } finally {
     over.abort();
     await writing;
-    const line = takenLine(trial.seen());
+    const line = writesSummaryLine(trial.seen());
     if (line !== null) say(line);
     await trial.cleanUp(deadlineMs);
   }

@@ -1,7 +1,7 @@
 import type { Writes } from '@moult/consul-probe';
 import { expect, test } from 'vitest';
 import { retryingWriter } from './write-probe.js';
-import { lineOnChange, takenLine, type WritesSaid } from './writes-line.js';
+import { lineOnChange, writesSummaryLine, type WritesSaid } from './writes-line.js';
 
 const writes = (acknowledged: number, sinceMs: number, longestGapMs = sinceMs): Writes => ({
   kind: 'tried',
@@ -31,10 +31,10 @@ test('a cluster that never accepted a write is reported', () => {
 });
 
 test('the summary has the longest time without a write', () => {
-  expect(takenLine(writes(40, 10, 3_400))).toBe(
+  expect(writesSummaryLine(writes(40, 10, 3_400))).toBe(
     'writes during the run: 40 accepted, 1 failed, longest gap 3.4 s',
   );
-  expect(takenLine({ kind: 'not-tried' })).toBeNull();
+  expect(writesSummaryLine({ kind: 'not-tried' })).toBeNull();
 });
 
 test('a member is looked up once, and again after a failure', async () => {

@@ -5,7 +5,7 @@ import { secondsText } from '@moult/rolling-upgrade';
 export type WritesSaid = 'nothing' | 'taken' | 'not-taken';
 
 /** A gap in acknowledged writes is reported above this (ms), which exceeds the delay that one failing member causes. */
-const worthALineMs = 2_500;
+const reportedGapMs = 2_500;
 
 /** A line for when the cluster stops or resumes accepting writes. Pure. */
 export function lineOnChange(
@@ -13,7 +13,7 @@ export function lineOnChange(
   writes: Writes,
 ): { readonly line: string | null; readonly said: WritesSaid } {
   if (writes.kind === 'not-tried') return { line: null, said };
-  if (writes.sinceMs > worthALineMs) {
+  if (writes.sinceMs > reportedGapMs) {
     const line = `       no write was accepted for ${secondsText(writes.sinceMs)}`;
     return { line: said === 'not-taken' ? null : line, said: 'not-taken' };
   }
@@ -24,7 +24,7 @@ export function lineOnChange(
 }
 
 /** The final summary of the writes; null if none was tried. Pure. */
-export function takenLine(writes: Writes): string | null {
+export function writesSummaryLine(writes: Writes): string | null {
   if (writes.kind === 'not-tried' || writes.acknowledged + writes.failed === 0) return null;
   const { acknowledged, failed, longestGapMs } = writes;
   return `writes during the run: ${String(acknowledged)} accepted, ${String(failed)} failed, longest gap ${secondsText(longestGapMs)}`;

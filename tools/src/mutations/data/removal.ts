@@ -123,7 +123,7 @@ export const removalInvariants: readonly DataInvariant[] = [
       {
         rule: 'pruneAdopted skips rollback snapshots',
         file: operator.oldSnapshots,
-        find: 'notWayBack(old, roots)',
+        find: 'withoutRollbackSnapshots(old, roots)',
         put: 'old',
         test: [operator.adoptedSafetyTest, 'pruning deletes only'],
       },

@@ -1,13 +1,13 @@
 import { EtcdRefused } from '@moult/etcd-probe';
 import { expect, test } from 'vitest';
 import { adoptable } from '../../testing/adopted-account.js';
-import { memberFindings, notAnswered, readersOf } from './ask-members.js';
+import { memberFindings, identityFailure, readersOf } from './ask-members.js';
 
 const asked = { member: 'a', question: '/v3/maintenance/status' };
 const about = { node: 'a', configuration: ['/etc/etcd/etcd.yml'] };
 
 test('the finding for a member without a JSON gateway names the setting and the restart', () => {
-  const found = notAnswered(
+  const found = identityFailure(
     adoptable.etcd.adoption,
     new EtcdRefused(asked, 5, '404 404 page not found'),
     about,
@@ -19,9 +19,9 @@ test('the finding for a member without a JSON gateway names the setting and the 
 
 test('a learner, and a member that requires authentication, are refused with a remedy', () => {
   const learner = new EtcdRefused(asked, 14, 'etcdserver: rpc not supported for learner');
-  expect(notAnswered(adoptable.etcd.adoption, learner, about).next).toContain('etcdctl member promote');
+  expect(identityFailure(adoptable.etcd.adoption, learner, about).next).toContain('etcdctl member promote');
   const shut = new EtcdRefused(asked, 3, 'etcdserver: user name is empty');
-  expect(notAnswered(adoptable.etcd.adoption, shut, about).next).toContain('ETCDCTL_USER');
+  expect(identityFailure(adoptable.etcd.adoption, shut, about).next).toContain('ETCDCTL_USER');
 });
 
 // Safety rule: a member that is unhealthy or denies reads must not be taken out of service.

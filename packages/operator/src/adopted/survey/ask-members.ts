@@ -11,7 +11,7 @@ const looks = 3;
 const pauseMs = 1_500;
 
 /** Why a member that responds does not report its name. `configuration`: the files that its command line names. Pure. */
-export function notAnswered(
+export function identityFailure(
   adoption: AdoptionSupport,
   error: unknown,
   { node, configuration }: { readonly node: string; readonly configuration: readonly string[] },

@@ -1,6 +1,6 @@
 import { fingerprint, type HostKey, type InstanceSurvey, shownHostKey } from '@moult/aws';
 import type { Account } from '../cluster/account.js';
-import { notOpened, type Target, withoutKeyPair } from './enter-machine.js';
+import { loginFailure, type Target, withoutKeyPair } from './enter-machine.js';
 import type { Finding } from './finding.js';
 import { instanceLabel } from './instances.js';
 
@@ -42,7 +42,7 @@ export async function confirmHostKeys(
       shownHostKey({ ...target, user: user ?? 'admin' }, account.interrupts.first).then(
         (key): ConfirmedMachine => ({ instance, target, key }),
         (error: unknown) =>
-          notOpened(instance, error instanceof Error ? error : new Error(String(error)), account),
+          loginFailure(instance, error instanceof Error ? error : new Error(String(error)), account),
       ),
     ),
   );

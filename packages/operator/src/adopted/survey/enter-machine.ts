@@ -64,7 +64,7 @@ export const withoutKeyPair =
   'The instance has no key pair. Moult needs SSH, and Session Manager alone is not enough: authorize a key on the machine, and in the new image or user data.';
 
 /** The finding for a failed login. Pure. */
-export function notOpened(
+export function loginFailure(
   instance: Pick<InstanceSurvey, 'id' | 'keyPair' | 'tags'>,
   error: Error,
   { cloud, via }: Pick<Account, 'cloud' | 'via'>,

@@ -18,7 +18,7 @@ export interface FileOptions {
 const most = 40;
 
 /** Files that every machine generates or maintains itself. */
-const ofTheSystem = [
+const systemFiles = [
   /^\/etc\/(hostname|hosts|machine-id|mtab|resolv\.conf|ld\.so\.cache|localtime|timezone|adjtime|\.updated|\.pwd\.lock)$/,
   /^\/etc\/(passwd|group|shadow|gshadow|subuid|subgid)-$/,
   /^\/etc\/(ssh\/ssh_host_|ssl\/certs\/(ca-certificates\.crt|ca-bundle\.|java\/|[\da-f]{8}\.\d+$)|pki\/ca-trust\/|udev\/hwdb|apparmor\.d\/cache|cloud\/|mailcap|fonts\/|ca-certificates\.conf)/,
@@ -30,14 +30,14 @@ const ofTheSystem = [
 const neverCarried =
   /^\/etc(\/(passwd|group|g?shadow|fstab|machine-id|ssh(\/ssh_host_.*)?|cloud(\/.*)?))?$|^\/var(\/lib(\/(cloud|moult)(\/.*)?)?)?$/;
 
-const isOfTheSystem = (file: string): boolean => ofTheSystem.some((pattern) => pattern.test(file));
+const isSystemFile = (file: string): boolean => systemFiles.some((pattern) => pattern.test(file));
 
 /** The paths that a node takes to each new root volume: the needed files unless the image has them, and those of `--carry`. Pure. */
 export function carriedFiles(
   { own, needed, carriable = {} }: Omit<NodeFiles, 'node'>,
   { files, carry = [] }: FileOptions,
 ): readonly string[] {
-  const proposed = files === 'given' ? [] : [...own, ...needed].filter((file) => !isOfTheSystem(file));
+  const proposed = files === 'given' ? [] : [...own, ...needed].filter((file) => !isSystemFile(file));
   const all = [...new Set([...proposed, ...carry])];
   return all.filter((file) => carriable[file] === 'yes' && !neverCarried.test(file)).toSorted();
 }
@@ -50,12 +50,12 @@ export function judgeLostFiles(nodes: readonly NodeFiles[], options: FileOptions
   const lost = (node: NodeFiles, files: readonly string[]): readonly string[] => {
     const paths = carriedFiles(node, options);
     return files.filter(
-      (file) => !isOfTheSystem(file) && !paths.some((path) => `${file}/`.startsWith(`${path}/`)),
+      (file) => !isSystemFile(file) && !paths.some((path) => `${file}/`.startsWith(`${path}/`)),
     );
   };
-  const carried = whoHas(nodes, (node) => carriedFiles(node, options));
-  const needed = whoHas(nodes, (node) => lost(node, [...node.own, ...node.needed]));
-  const others = whoHas(nodes, (node) => lost(node, node.changed).filter((file) => !needed.has(file)));
+  const carried = nodesByFile(nodes, (node) => carriedFiles(node, options));
+  const needed = nodesByFile(nodes, (node) => lost(node, [...node.own, ...node.needed]));
+  const others = nodesByFile(nodes, (node) => lost(node, node.changed).filter((file) => !needed.has(file)));
   const isConfirmed = (node: NodeFiles): boolean =>
     options.files === 'given' ||
     lost(node, [...node.own, ...node.needed]).every(
@@ -92,7 +92,7 @@ export function judgeLostFiles(nodes: readonly NodeFiles[], options: FileOptions
   ];
 }
 
-const whyNot = {
+const carryProblems = {
   missing: 'no node has it',
   program: 'programs and units come from the image',
   elsewhere: 'it is not on the root volume',
@@ -112,12 +112,12 @@ function judgeRequest(nodes: readonly NodeFiles[], path: string): readonly Findi
     {
       kind: 'refused',
       reason: 'file-not-carriable',
-      says: `${path} cannot be carried over: ${whyNot[verdict]}.`,
+      says: `${path} cannot be carried over: ${carryProblems[verdict]}.`,
     },
   ];
 }
 
-function whoHas(
+function nodesByFile(
   nodes: readonly NodeFiles[],
   filesOf: (node: NodeFiles) => readonly string[],
 ): Map<string, readonly string[]> {

@@ -4,7 +4,7 @@ import { memberAccess } from '../cluster/member-access.js';
 import { connectionOf, type MemberReach } from '../cluster/member-reach.js';
 import type { MemberNode } from '../cluster/record.js';
 import { type AdoptableService, adoptableService } from '../cluster/services.js';
-import { notAnswered } from './ask-members.js';
+import { identityFailure } from './ask-members.js';
 import { companionsOf } from './companions.js';
 import type { Finding } from './finding.js';
 import { groupOf } from './instances.js';
@@ -48,7 +48,7 @@ export async function nameMember(
   const { api } = found;
   const named = await adoption
     .memberName(connectionOf({ ...reach, nodes: [{ name: node, api, address }] }), node)
-    .catch((error: unknown) => notAnswered(adoption, error, { node, configuration }));
+    .catch((error: unknown) => identityFailure(adoption, error, { node, configuration }));
   if (typeof named !== 'string') return named;
   const { id, zone } = instance;
   const options = mount.fstab === '' ? `${mount.options},nofail` : mount.fstab;

@@ -2,7 +2,7 @@ import { SshFailed } from '@moult/aws';
 import { expect, test } from 'vitest';
 import { adoptedAccount } from '../../testing/adopted-account.js';
 import { instanceSurvey } from '../../testing/surveys.js';
-import { notOpened } from './enter-machine.js';
+import { loginFailure } from './enter-machine.js';
 import { openMachines } from './open-machines.js';
 
 /** Documentation addresses (RFC 5737): no `known_hosts` has them, and no connection is opened without a host key. */
@@ -26,7 +26,7 @@ test('without a terminal, no connection is opened to a machine with an unknown h
 
 test('a failed login is reported with a remedy', () => {
   const next = (failure: SshFailed['failure']): string | undefined =>
-    notOpened(instance, new SshFailed(failure, 'no'), adoptedAccount()).next;
+    loginFailure(instance, new SshFailed(failure, 'no'), adoptedAccount()).next;
   expect(next('unreachable')).toContain('port 22');
   expect(next('authentication')).toContain('--user');
   expect(next('host-key')).toContain('ssh-keygen -R');
@@ -34,15 +34,15 @@ test('a failed login is reported with a remedy', () => {
 
 test('an unreachable machine gets the advice for the route that was taken', () => {
   const aws = adoptedAccount();
-  const next = (account: Parameters<typeof notOpened>[2]): string | undefined =>
-    notOpened(instance, new SshFailed('unreachable', 'no'), account).next;
+  const next = (account: Parameters<typeof loginFailure>[2]): string | undefined =>
+    loginFailure(instance, new SshFailed('unreachable', 'no'), account).next;
   expect(next(aws)).toMatch(/--via USER@HOST or as ProxyJump/);
   expect(next({ cloud: { ...aws.cloud, kind: 'local' } })).toMatch(/--via .*ProxyJump .* is ignored/);
   expect(next({ ...aws, via: 'ops@bastion' })).not.toContain('ProxyJump');
 });
 
 test('a failed login on an instance without a key pair says that Moult needs SSH', () => {
-  const failed = notOpened(
+  const failed = loginFailure(
     { ...instance, keyPair: null },
     new SshFailed('authentication', 'no'),
     adoptedAccount(),

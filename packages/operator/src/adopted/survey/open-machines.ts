@@ -4,7 +4,7 @@ import { hostOf } from '../../account/host-of.js';
 import type { Account } from '../cluster/account.js';
 import type { AdoptedCluster } from '../cluster/record.js';
 import { confirmHostKeys, type KeysAsked, type UnknownMachine } from './confirm-host-keys.js';
-import { enterMachine, type KeySource, notOpened, type Target } from './enter-machine.js';
+import { enterMachine, type KeySource, loginFailure, type Target } from './enter-machine.js';
 import type { Finding } from './finding.js';
 import { instanceLabel } from './instances.js';
 import { knownHostKeys } from './known-host-keys.js';
@@ -100,5 +100,5 @@ function sourcesFor({ environment, clients }: Account, instance: InstanceSurvey)
 
 function opened(account: Account, instance: InstanceSurvey, entered: Error | SshSession): Opened {
   if (!(entered instanceof Error)) return { machines: [{ instance, session: entered }], findings: [] };
-  return { machines: [], findings: [notOpened(instance, entered, account)] };
+  return { machines: [], findings: [loginFailure(instance, entered, account)] };
 }

@@ -20,11 +20,11 @@ interface Harm extends UserDataHazard {
  * Checks that read the disk itself. A marker file is lost with the old root volume, and a bare `mount` shows nothing because the disk is not mounted
  * yet.
  */
-const looksAtDisk =
+const diskCheck =
   /\b(blkid|lsblk|findfs|file\s+-\w*s\w*|wipefs\s+(-n|--no-act)|dumpe2fs|tune2fs\s+-l|xfs_info|mount\s+[^\s|;&>])/;
 
 /** Any check before a service's command may be meant to spare an existing member. */
-const asksAnything = /\S/;
+const anyCheck = /\S/;
 
 const formats = 'formats a disk';
 
@@ -32,30 +32,30 @@ const diskHarms: readonly Harm[] = [
   {
     pattern: /\b(mkfs(\.\w+)?|mke2fs|pvcreate|vgcreate|lvcreate|blkdiscard)["',\s]+\S/,
     says: formats,
-    guard: looksAtDisk,
+    guard: diskCheck,
   },
   // Ignition and Butane: https://coreos.github.io/ignition/configuration-v3_4/
   {
     pattern: /\bwipe_?(filesystem|table)["']?\s*[:=]\s*true/i,
     says: formats,
-    guard: looksAtDisk,
+    guard: diskCheck,
   },
   {
     pattern: /\bwipefs\b.*\s(-\w*[afo]\w*|--all|--force|--offset)\b/,
     says: formats,
-    guard: looksAtDisk,
+    guard: diskCheck,
   },
-  { pattern: /\bparted\b.*\b(mklabel|mktable|mkpart|rm)\b/, says: formats, guard: looksAtDisk },
+  { pattern: /\bparted\b.*\b(mklabel|mktable|mkpart|rm)\b/, says: formats, guard: diskCheck },
   {
     pattern: /\b(s?fdisk|sgdisk)\s+(?!.*(-l|-d|-p|--list|--dump|--print|--json)\b).*\S/,
     says: formats,
-    guard: looksAtDisk,
+    guard: diskCheck,
   },
   {
     pattern:
       /\b(mdadm\s.*(--create|-C)|zpool\s+create|cryptsetup\s.*luksFormat|mkswap\s.*\/dev\/|dd\s.*of=\/dev\/)/,
     says: formats,
-    guard: looksAtDisk,
+    guard: diskCheck,
   },
 ];
 
@@ -74,7 +74,7 @@ export function judgeUserData(
   services: readonly AdoptableService[],
 ): readonly Finding[] {
   const hazards = services.flatMap(({ adoption }) => adoption.userDataHazards ?? []);
-  const harms = [...diskHarms, ...hazards.map((hazard) => ({ ...hazard, guard: asksAnything }))];
+  const harms = [...diskHarms, ...hazards.map((hazard) => ({ ...hazard, guard: anyCheck }))];
   const lines = guardedLines(commandLines(text)).filter((line) => !isAboutPackages(line.text));
   return [
     ...lines.flatMap((line) => harmOf(line, place, harms) ?? []),

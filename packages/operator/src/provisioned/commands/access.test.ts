@@ -42,7 +42,7 @@ function given(isAsked: boolean): { readonly access: ApplicationAccess; readonly
   };
 }
 
-function groundWith(service: ApplicationAccess): {
+function sessionWith(service: ApplicationAccess): {
   readonly session: ClusterSession;
   readonly said: readonly string[];
 } {
@@ -58,7 +58,7 @@ const request = (name: string, folder: string) =>
 const yes = { confirm: () => Promise.resolve(true), answer: undefined };
 
 test('issued credentials are written to a new folder that only its owner can open', async () => {
-  const { session, said } = groundWith(given(true).access);
+  const { session, said } = sessionWith(given(true).access);
   const folder = join(session.folder, 'billing');
   expect(await access(session, request('billing', folder), yes)).toBe(0);
   expect((await stat(folder)).mode & 0o777).toBe(0o700);
@@ -69,7 +69,7 @@ test('issued credentials are written to a new folder that only its owner can ope
 
 test('an existing folder is refused, and a refused request leaves no folder', async () => {
   const { access: service, names } = given(true);
-  const { session } = groundWith(service);
+  const { session } = sessionWith(service);
   const folder = join(session.folder, 'there');
   await mkdir(folder);
   await expect(access(session, request('billing', folder), yes)).rejects.toThrow('it already exists');
@@ -84,7 +84,7 @@ test('an existing folder is refused, and a refused request leaves no folder', as
 // Safety rule: the operator would assume that the prefix is enforced.
 test('without authentication, issuing credentials needs confirmation that the application gets full access', async () => {
   const { access: service, names } = given(false);
-  const { session, said } = groundWith(service);
+  const { session, said } = sessionWith(service);
   const asked: string[] = [];
   const no = (question: string): Promise<boolean> => {
     asked.push(question);
@@ -101,7 +101,7 @@ test('without authentication, issuing credentials needs confirmation that the ap
 });
 
 test('if the client port is closed, the command that opens it is printed', async () => {
-  const { session, said } = groundWith(given(true).access);
+  const { session, said } = sessionWith(given(true).access);
   const { service } = session.release;
   const client = { ...consul.client, served: { port: 8501, authority: 'authority' } };
   const served = {
@@ -142,7 +142,7 @@ test('the steps that remain after a revocation are printed with their commands',
         steps: [{ says: 'Renew it', next: { command: 'renew-certificates', args: '--rpc-tls' } }],
       }),
   };
-  const { session, said } = groundWith(service);
+  const { session, said } = sessionWith(service);
   expect(await access(session, { does: 'end', name: 'orders' }, yes)).toBe(0);
   expect(said).toEqual([
     'The machine of orders has a key yet.',

@@ -61,7 +61,7 @@ export interface DestroyRequest {
 export async function destroy(session: ClusterSession, request: DestroyRequest): Promise<ExitCode> {
   const label = clusterLabel(session.config);
   const deleteData = request.deleteData || session.lifetime.kind === 'throwaway';
-  const remains = await remainsHere(session);
+  const remains = await listOwnResources(session);
   const { going, staying } = splitForDestroy(remains, deleteData);
   for (const line of listByKind('to be removed:', going)) session.say(line);
   for (const line of listByKind('to be kept:', staying)) session.say(line);
@@ -194,14 +194,16 @@ function currentSpec(
     keyPair: choices?.keyPair ?? config.keyPair,
     operatorCidr: choices?.operatorCidr ?? cidr,
     dataVolumeGiB: choices?.dataVolumeGiB ?? defaults.dataVolumeGiB,
-    ...ofSomeOnly(description),
+    ...optionalSpecFields(description),
     userData: release.userData,
     lifetime: deleteData ? ending : session.lifetime,
   };
 }
 
 /** The optional fields of the spec. */
-function ofSomeOnly(description: ClusterDescription): Pick<ClusterSpec, 'network' | 'clients' | 'names'> {
+function optionalSpecFields(
+  description: ClusterDescription,
+): Pick<ClusterSpec, 'network' | 'clients' | 'names'> {
   const { clients, names } = description;
   const network = networkOf(description);
   return {
@@ -220,7 +222,7 @@ async function removeRest(session: ClusterSession, deleteData: boolean, signal: 
     await unclaimCluster(recordsOf(session));
     return;
   }
-  const { things, roles, secrets, unplacedRoles = [] } = await remainsHere(session);
+  const { things, roles, secrets, unplacedRoles = [] } = await listOwnResources(session);
   // Only if outputs exist: older IAM policies do not allow the call.
   if (secrets.some(isOutput)) await secretsOf(session).outputs.deleteAll();
   for (const thing of things.filter((one) => !holdsData(one))) {
@@ -258,7 +260,7 @@ async function endRunPointer(session: ClusterSession, deleteData: boolean): Prom
   if (record !== null && !deleteData) await pointer.end(session.now().toISOString());
 }
 
-function remainsHere(session: ClusterSession): Promise<ClusterResources> {
+function listOwnResources(session: ClusterSession): Promise<ClusterResources> {
   return listClusterResources(session, clusterId(session));
 }
 
@@ -270,7 +272,7 @@ async function sayKept(session: ClusterSession, deleteData: boolean): Promise<vo
       session.say(`its backups and their images, if any, are kept: ${session.typed.other('backup', 'list')}`);
     return;
   }
-  const { staying } = splitForDestroy(await remainsHere(session), false);
+  const { staying } = splitForDestroy(await listOwnResources(session), false);
   for (const line of listByKind(`${label} is gone; kept:`, staying)) session.say(line);
   const command = session.release.stack === undefined ? 'create' : 'apply';
   session.say(`${command} reuses the kept volumes; destroy --delete-data removes them`);

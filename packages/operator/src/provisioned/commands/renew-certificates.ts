@@ -44,7 +44,7 @@ export async function renewCertificates(session: ClusterSession, what: Renewing)
     for (const line of planned) session.say(line);
   }
   const code = await inStages(note, {
-    bring: () => bringEveryNode({ ...session, renewal: 'here', report: 'on' }),
+    bring: () => rollOutSecrets({ ...session, renewal: 'here', report: 'on' }),
     write: (now) => writeSecrets(session, { renewal, note: now, direction, readyAt }),
   });
   if (code !== 0) return code;
@@ -116,7 +116,7 @@ export async function inStages(
 }
 
 /** Replaces every node that was launched with another edition (version) of the secrets. */
-async function bringEveryNode(session: ClusterSession): Promise<ExitCode> {
+async function rollOutSecrets(session: ClusterSession): Promise<ExitCode> {
   for (;;) {
     const cluster = await readProvisioned(session);
     const action = decideAction('renew-certificates', cluster);

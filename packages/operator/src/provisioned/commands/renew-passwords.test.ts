@@ -9,7 +9,7 @@ import { renewCertificates } from './renew-certificates.js';
 
 type Renew = NonNullable<ApplicationAccess['renewPasswords']>;
 
-function groundWith(renewPasswords?: Renew): {
+function sessionWith(renewPasswords?: Renew): {
   readonly session: ClusterSession;
   readonly said: readonly string[];
 } {
@@ -22,7 +22,7 @@ function groundWith(renewPasswords?: Renew): {
 // Safety rule: a run in progress has authenticated with the old passwords, and holds the lease.
 test("passwords are rotated under the cluster's lease, and their location is printed", async () => {
   const held: string[] = [];
-  const { session, said } = groundWith(async (place) => {
+  const { session, said } = sessionWith(async (place) => {
     const { bucket: Bucket, prefix } = recordsLocation(session);
     const lease = await session.clients.s3.send(new GetObjectCommand({ Bucket, Key: `${prefix}lease.json` }));
     held.push(`${place.description.cluster}: ${(await objectText(lease, 'lease')) ?? ''}`);
@@ -38,11 +38,11 @@ test("passwords are rotated under the cluster's lease, and their location is pri
 test('a refusal names the next command, and a service without such passwords is refused', async () => {
   const refused: Renew = () =>
     Promise.resolve({ kind: 'refused', because: 'No login.', next: { command: 'access', args: 'enable' } });
-  await expect(renewCertificates(groundWith(refused).session, 'passwords')).rejects.toMatchObject({
+  await expect(renewCertificates(sessionWith(refused).session, 'passwords')).rejects.toMatchObject({
     message: 'No login.',
     next: 'npx infra-v1 access enable',
   });
-  await expect(renewCertificates(groundWith().session, 'passwords')).rejects.toThrow(
+  await expect(renewCertificates(sessionWith().session, 'passwords')).rejects.toThrow(
     'consul of infra-v1 has no passwords that this command rotates.',
   );
 });

@@ -13,13 +13,13 @@ export async function terminateInstances(session: ClusterSession, signal: AbortS
     now: Date.now,
     site: { ...clusterId(session), nodes: [] },
   });
-  await Promise.all(instances.map((one) => endInstance(session, machines, { one, signal })));
+  await Promise.all(instances.map((one) => terminateInstance(session, machines, { one, signal })));
 }
 
 /** Upper bound (ms) for EC2 to show a change to `DeleteOnTermination`. */
 const settledMs = 120_000;
 
-async function endInstance(
+async function terminateInstance(
   session: ClusterSession,
   machines: Ec2Machines,
   { one: { id, node }, signal }: { readonly one: ClusterInstance; readonly signal: AbortSignal },

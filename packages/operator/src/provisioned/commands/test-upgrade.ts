@@ -16,7 +16,7 @@ import { type ClusterValues, clusterValues, noMembersSeen } from '../../rollout/
 import { asVariables, installRelease } from './previous-release.js';
 import { inThrowaway, type ThrowawayOptions } from './test-create.js';
 import type { Throwaway } from './throwaway.js';
-import { type Patience, readUntilThere, writeUntilTaken } from '../rollout/trial-value.js';
+import { type Patience, readWithRetry, writeWithRetry } from '../rollout/trial-value.js';
 import { upgrade } from './operate.js';
 
 /** Values that are written before the upgrade and read on every member afterwards. */
@@ -53,11 +53,11 @@ export async function testUpgrade(parts: SessionOptions, options: ThrowawayOptio
         3,
         `${installed.what} did not create the cluster (exit code ${String(code)}).`,
       );
-    await withMembers(session, (members, patience) => writeUntilTaken(members, values, patience));
+    await withMembers(session, (members, patience) => writeWithRetry(members, values, patience));
     session.say(`${String(values.size)} values written`);
     const upgraded = await upgrade(session);
     if (upgraded !== 0) return upgraded;
-    const missing = await withMembers(session, (members, clock) => readUntilThere(members, values, clock));
+    const missing = await withMembers(session, (members, clock) => readWithRetry(members, values, clock));
     if (missing.length > 0)
       throw CommandFailed.of('values-lost', 3, `Lost in the upgrade: ${missing.join(', ')}.`);
     session.say(`${String(values.size)} values were verified on every member`);

@@ -96,7 +96,7 @@ export async function openThrowaway(
     login,
     keep: () => keep({ session, login }).finally(close),
     remove: (how = 'destroy') =>
-      parts.interrupts.until(safePoint, () => leaveNothing(session, how)).finally(close),
+      parts.interrupts.until(safePoint, () => removeAndVerify(session, how)).finally(close),
   };
   session.say(`throwaway environment ${environment}, until ${expires}`);
   try {
@@ -135,7 +135,7 @@ async function keep({ session, login }: Throwaway): Promise<KeptEnvironment> {
 }
 
 /** Destroys the environment as a user would, removes leftover resources, and verifies that none remain. */
-async function leaveNothing(session: ClusterSession, how: Removal): Promise<void> {
+async function removeAndVerify(session: ClusterSession, how: Removal): Promise<void> {
   const { environment } = session.config;
   // Cleanup ignores interrupts. If the process is killed, a sweep removes the rest.
   const uninterrupted: ClusterSession = { ...session, interrupts: neverInterrupted() };
@@ -150,7 +150,7 @@ async function leaveNothing(session: ClusterSession, how: Removal): Promise<void
     say(`destroy failed (${because}); removing all resources with the tags of ${environment} instead`);
   }
   await removeEnvironment(target);
-  const left = await whatStays(session);
+  const left = await leftoverResources(session);
   if (left.length === 0) {
     say(`no resources of ${environment} are left`);
     return;
@@ -166,7 +166,7 @@ async function leaveNothing(session: ClusterSession, how: Removal): Promise<void
 /** How long (ms) EC2 may still list deleted resources. */
 const shownMs = 20_000;
 
-async function whatStays(session: ClusterSession): Promise<readonly string[]> {
+async function leftoverResources(session: ClusterSession): Promise<readonly string[]> {
   const { environment } = session.config;
   return lastAnswer(
     async () => resourceLines(await listClusterResources(session, { environment, cluster: null })),

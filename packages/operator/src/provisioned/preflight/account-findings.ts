@@ -72,7 +72,7 @@ export async function accountFindings(parts: Parts, need: Need): Promise<readonl
       clock,
       asked('permissions', () => permissions(parts, need)),
       asked('disk encryption', () => diskEncryption(parts)),
-      asked('EC2 dry run', () => wouldAllow(parts, need)),
+      asked('EC2 dry run', () => dryRunFinding(parts, need)),
       ...(need.vpcs === 0
         ? []
         : [
@@ -128,7 +128,7 @@ async function diskEncryption({ clients, identity }: Parts): Promise<Finding> {
 }
 
 /** Dry-runs the EC2 calls that create the cluster. */
-async function wouldAllow(parts: Parts, need: Need): Promise<Finding> {
+async function dryRunFinding(parts: Parts, need: Need): Promise<Finding> {
   const { clients, config } = parts;
   const { description, instanceType } = need;
   const [[zone = ''], image] = await Promise.all([

@@ -156,7 +156,7 @@ export interface StackPlan extends Pick<ChosenSpec, 'image' | 'strategy' | 'isSs
    * Addresses of tainted volumes. While any exist, nothing is planned: Terraform would replace them, which a permanent environment forbids. `create`
    * untaints them first.
    */
-  readonly halfMade: readonly string[];
+  readonly partlyCreated: readonly string[];
 }
 
 /** Plans the stack without applying it. `last` determines whether the previous plan is reused if nothing has changed. */
@@ -173,12 +173,12 @@ export async function planStack(from: ClusterSession, last: LastPlan = 'ignored'
       kept === null
         ? chosen.changes
         : foundLines(kept, spec, session.config.cidr === undefined && state === null);
-    const halfMade = state?.taintedVolumes ?? [];
+    const partlyCreated = state?.taintedVolumes ?? [];
     const workspace = workspaceOf(leased);
     const changes =
-      halfMade.length > 0 ? [] : await plannedChanges(workspace, session.clients, { spec, state, last });
+      partlyCreated.length > 0 ? [] : await plannedChanges(workspace, session.clients, { spec, state, last });
     const said = [...differs, ...chosen.cautions.map(cautionLine)];
-    return { image, strategy, isSshBlocked, existing, spec, changes, differs: said, halfMade };
+    return { image, strategy, isSshBlocked, existing, spec, changes, differs: said, partlyCreated };
   });
 }
 

@@ -11,7 +11,7 @@ import { repairAdvice } from './repair-advice.js';
 import { restoreSharedSecret } from './restore-shared-secret.js';
 import { type ClusterSummary, saySummary, summarise } from './summary.js';
 import { type ClusterValues, clusterValues } from '../../rollout/members.js';
-import { type Patience, readUntilThere, writeUntilTaken } from './trial-value.js';
+import { type Patience, readWithRetry, writeWithRetry } from './trial-value.js';
 import type { Runner } from '../../rollout/managed-cluster.js';
 import { sshRoute } from '../../account/ssh-route.js';
 import { provisioningOf } from '../release/cluster-release.js';
@@ -123,8 +123,8 @@ async function smokeTest(
   patience: Patience,
 ): Promise<void> {
   const values = new Map([['moult/created', `written by ${holder}`]]);
-  await writeUntilTaken(members, values, patience);
-  const unread = await readUntilThere(members, values, patience);
+  await writeWithRetry(members, values, patience);
+  const unread = await readWithRetry(members, values, patience);
   if (unread.length > 0) {
     const because = `A written value cannot be read back: ${unread.join(', ')}.`;
     throw CommandFailed.of('value-not-readable', 3, because, hints.other('status'));

@@ -11,9 +11,9 @@ export async function observeCluster(
     readonly template: Pick<Release['template'], 'id'>;
     readonly network?: ClusterDescription['network'];
   },
-  mostLooks?: number,
+  maxObservations?: number,
 ): Promise<Observation> {
-  const seen = await observeUntilHealthy(ports, release, mostLooks);
+  const seen = await observeUntilHealthy(ports, release, maxObservations);
   const living = seen.cloud.instances.filter(({ state }) => state !== 'terminated').map(({ id }) => id);
   const nodes = release.nodes.map(({ name, volume, address }) => ({
     name,

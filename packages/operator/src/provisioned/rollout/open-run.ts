@@ -23,7 +23,7 @@ export async function openRun(
     readonly plan?: Plan;
   },
 ): Promise<OpenCluster> {
-  const way = await wayTo(session, what.description);
+  const way = await connectionTarget(session, what.description);
   return openCluster({ ...way, ...what, snapshots: join(session.folder, 'snapshots') });
 }
 
@@ -32,11 +32,11 @@ export async function openObservedCluster(
   session: ClusterSession,
   description: ClusterDescription,
 ): Promise<ObservedCluster> {
-  return openForObservation(await wayTo(session, description));
+  return openForObservation(await connectionTarget(session, description));
 }
 
 /** The inputs for connecting to a cluster's instances. */
-export async function wayTo(
+export async function connectionTarget(
   session: ClusterSession,
   description: ClusterDescription,
 ): Promise<ClusterTarget> {

@@ -24,16 +24,17 @@ export async function previewStack(
   const settled = observing.catch(() => undefined);
   // Even if the plan is refused, no SSH session may open after the command has closed them.
   const planned = await planStack(session, 'counts').finally(() => settled);
-  const { image, strategy, spec, changes, halfMade } = planned;
-  const result = { terraform: halfMade.length > 0 ? null : changes, image: image.image };
+  const { image, strategy, spec, changes, partlyCreated } = planned;
+  const result = { terraform: partlyCreated.length > 0 ? null : changes, image: image.image };
   const withoutNodes = async (line: string, hasChanges = true): Promise<Preview> => {
     say(line);
     await sayCredentialsEnd(session);
     return { hasChanges, result, target: null };
   };
   for (const line of planned.differs) say(line);
-  for (const address of halfMade) say(`only partly created: ${address}; create keeps it`);
-  if (halfMade.length > 0) return withoutNodes(`Terraform can plan the rest after: ${typed.other('create')}`);
+  for (const address of partlyCreated) say(`only partly created: ${address}; create keeps it`);
+  if (partlyCreated.length > 0)
+    return withoutNodes(`Terraform can plan the rest after: ${typed.other('create')}`);
   if (running !== null) refuseForbidden(changes, spec);
   for (const line of changeLines(changes, planned.existing === null ? 'new' : 'stands')) say(line);
   const { id, name, version } = image.image;

@@ -7,7 +7,7 @@ import { account, testSession } from '../../testing/test-session.js';
 import { refuseWeakerAccess } from './refuse-weaker-access.js';
 
 /** A session of a release without ACL support, on a cluster whose stored ACL mode is `mode`. */
-function groundWith(mode: string | null): ClusterSession {
+function sessionWith(mode: string | null): ClusterSession {
   const { session } = testSession(account({}));
   const Parameters = mode === null ? [] : [{ Name: '/moult/prod/consul/acl-mode', Value: mode }];
   session.clients.ssm.send = () => Promise.resolve({ Parameters });
@@ -16,7 +16,7 @@ function groundWith(mode: string | null): ClusterSession {
 
 // Safety rule: with such an image, a node would allow anonymous reads and writes.
 test.each(['allow', 'deny'])('an image without ACL support is refused (%s)', async (mode) => {
-  const judged = checkUpgrade(groundWith(mode));
+  const judged = checkUpgrade(sessionWith(mode));
   await expect(judged).rejects.toMatchObject({
     exitCode: 4,
     message: expect.stringContaining(
@@ -27,7 +27,7 @@ test.each(['allow', 'deny'])('an image without ACL support is refused (%s)', asy
 
 // Safety rule: the other servers would reject the first node with such an image, and the rollout would halt.
 test.each(['use', 'require'])('an image without TLS for RPC is refused (%s)', async (told) => {
-  const session = groundWith(null);
+  const session = sessionWith(null);
   const Parameters = [{ Name: '/moult/prod/consul/rpc-tls', Value: told }];
   session.clients.ssm.send = () => Promise.resolve({ Parameters });
   await expect(checkUpgrade(session)).rejects.toMatchObject({
@@ -40,11 +40,11 @@ test.each(['use', 'require'])('an image without TLS for RPC is refused (%s)', as
 
 // Safety rule: `destroy` keeps the data, including what only token holders could read.
 test('an image without ACL support is refused on the kept data of a cluster with ACLs', async () => {
-  await expect(create(groundWith('deny'))).rejects.toThrow('it would allow access without one');
+  await expect(create(sessionWith('deny'))).rejects.toThrow('it would allow access without one');
 });
 
 test('a cluster with ACLs and TLS for RPC is refused for its ACLs, which cannot be disabled', async () => {
-  const session = groundWith(null);
+  const session = sessionWith(null);
   const told = { 'acl-mode': 'deny', 'rpc-tls': 'require' };
   const Parameters = Object.entries(told).map(([name, Value]) => ({
     Name: `/moult/prod/consul/${name}`,
@@ -56,7 +56,7 @@ test('a cluster with ACLs and TLS for RPC is refused for its ACLs, which cannot 
 
 // Safety rule: a lost secret would be read as "no authentication", and the older image would be accepted.
 test('every image is refused while it is unknown whether members require a token', async () => {
-  const session = groundWith(null);
+  const session = sessionWith(null);
   const release = { ...session.release, service: consul };
   const folders = {
     '/moult/prod/consul': ['gossip-key'],
@@ -74,9 +74,9 @@ test('every image is refused while it is unknown whether members require a token
 });
 
 test('the check passes if ACLs are off or the image supports them', async () => {
-  const session = groundWith('deny');
+  const session = sessionWith('deny');
   const release = { ...session.release, service: consul };
   // The upgrade gets past the check, and fails later on the missing volume.
-  for (const other of [groundWith(null), groundWith('off'), { ...session, release }])
+  for (const other of [sessionWith(null), sessionWith('off'), { ...session, release }])
     await expect(checkUpgrade(other)).rejects.toThrow('volume vol-0a was not found');
 });

@@ -19,10 +19,10 @@ export async function restoreSharedSecret(
   const { sharedSecret } = provisioningOf(from.release);
   if (sharedSecret === undefined) return;
   if ((await clusterInstances(from.clients.ec2Reads, clusterId(from))).length === 0) return;
-  if ((await findWrong(from, description, sharedSecret)) === null) return;
+  if ((await findSecretMismatch(from, description, sharedSecret)) === null) return;
   await withClusterLease(from, async ({ session }) => {
     // Checked again, because a rotation may have started or finished meanwhile.
-    const wrong = await findWrong(session, description, sharedSecret);
+    const wrong = await findSecretMismatch(session, description, sharedSecret);
     if (wrong === null) return;
     const secrets = secretsOf(session).nodes;
     await secrets.replace(sharedSecret.name, wrong.members);
@@ -32,7 +32,7 @@ export async function restoreSharedSecret(
 }
 
 /** The members' secret if the stored one is missing or differs. Null if there is nothing to do, or the stored one cannot be verified. */
-async function findWrong(
+async function findSecretMismatch(
   session: ClusterSession,
   description: ClusterDescription,
   sharedSecret: SharedSecret,

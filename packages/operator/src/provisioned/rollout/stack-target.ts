@@ -125,12 +125,12 @@ export function stackDeployment(session: ClusterSession, stack: RunStack): Deplo
       return end;
     },
     recheck: async () => {
-      const { existing, changes: pending, halfMade, image, strategy } = await planStack(session);
+      const { existing, changes: pending, partlyCreated, image, strategy } = await planStack(session);
       if (existing === null) throw new Error('the stack is not in the state any more');
       return {
         target: stackTarget(session, { description: existing, image, strategy }),
         pending: [
-          ...halfMade.map((address) => `${address} is only partly created`),
+          ...partlyCreated.map((address) => `${address} is only partly created`),
           ...pending.map(({ action, address }) => `terraform would ${action} ${address}`),
         ],
       };

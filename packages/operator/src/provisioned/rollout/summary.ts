@@ -134,12 +134,12 @@ function nodeLine(
       : { instance: instance.id, image: instance.image, address: dial(instance) ?? '' }),
     version: answer?.kind === 'answered' ? answer.version : null,
     role: roleOf(name, answer, leader),
-    ...whySilent(answer, seen.guests, instance?.id),
+    ...unreachableReason(answer, seen.guests, instance?.id),
   };
 }
 
 /** An SSH failure takes precedence, because it also makes the member unreachable. */
-function whySilent(
+function unreachableReason(
   answer: MemberSeen['answer'] | undefined,
   guests: Observation['guests'],
   instance: string | undefined,
@@ -176,7 +176,7 @@ export function saySummary(
   say(`to connect: ${summary.connect}   then: ${summary.login === undefined ? anonymous : authenticated}`);
 }
 
-const saysNothing: Partial<Record<NodeLine['role'], string>> = {
+const roleProblems: Partial<Record<NodeLine['role'], string>> = {
   refuses: 'answers, but refuses requests',
   learner: 'is a learner, which has no vote; promote it or remove it',
 };
@@ -209,7 +209,7 @@ export function summaryLines(summary: ClusterSummary): readonly string[] {
     `${summary.environment}/${summary.cluster}, ${summary.release}: ${summary.leadership}`,
     ...columnLines([head, ...rows]),
     ...summary.nodes.flatMap(({ node, role, because }) =>
-      because === undefined ? [] : [`${node} ${saysNothing[role] ?? 'does not answer'}: ${because}`],
+      because === undefined ? [] : [`${node} ${roleProblems[role] ?? 'does not answer'}: ${because}`],
     ),
     ...(summary.warnings ?? []).map((warning) => `warning: ${warning}`),
   ];

@@ -1,6 +1,6 @@
 import type { Clock } from '@moult/rolling-upgrade';
 import { expect, test } from 'vitest';
-import { readUntilThere, writeUntilTaken } from './trial-value.js';
+import { readWithRetry, writeWithRetry } from './trial-value.js';
 
 const values = new Map([['moult/created', 'by ada']]);
 
@@ -33,14 +33,14 @@ function after<Value>(failures: number, value: Value): { asked: number; ask: () 
 
 test('a write is retried after an SSH failure or an election', async () => {
   const write = after(2, undefined);
-  await writeUntilTaken({ write: write.ask }, values, { clock: clock(), stop: never });
+  await writeWithRetry({ write: write.ask }, values, { clock: clock(), stop: never });
   expect(write.asked).toBe(3);
 });
 
 test('a write that is never accepted fails with the last error, within a bounded time', async () => {
   const write = after(Infinity, undefined);
   const time = clock();
-  await expect(writeUntilTaken({ write: write.ask }, values, { clock: time, stop: never })).rejects.toThrow(
+  await expect(writeWithRetry({ write: write.ask }, values, { clock: time, stop: never })).rejects.toThrow(
     'accepts no SSH login',
   );
   expect(time.now()).toBeLessThanOrEqual(45_000);
@@ -49,19 +49,19 @@ test('a write that is never accepted fails with the last error, within a bounded
 test('a value that a member lacks is read again', async () => {
   const answers = [['moult/created on consul-3'], []];
   const missing = (): Promise<readonly string[]> => Promise.resolve(answers.shift() ?? []);
-  expect(await readUntilThere({ missing }, values, { clock: clock(), stop: never })).toEqual([]);
+  expect(await readWithRetry({ missing }, values, { clock: clock(), stop: never })).toEqual([]);
   expect(answers).toEqual([]);
 });
 
 test('an unreachable member is queried again', async () => {
   const missing = after(1, []);
-  expect(await readUntilThere({ missing: missing.ask }, values, { clock: clock(), stop: never })).toEqual([]);
+  expect(await readWithRetry({ missing: missing.ask }, values, { clock: clock(), stop: never })).toEqual([]);
   expect(missing.asked).toBe(2);
 });
 
 test('values that are still missing at the deadline are returned', async () => {
   const missing = (): Promise<readonly string[]> => Promise.resolve(['moult/created on consul-3']);
-  expect(await readUntilThere({ missing }, values, { clock: clock(), stop: never })).toEqual([
+  expect(await readWithRetry({ missing }, values, { clock: clock(), stop: never })).toEqual([
     'moult/created on consul-3',
   ]);
 });
@@ -73,7 +73,7 @@ test('a stop request waits only for the current attempt', async () => {
     person.abort();
     return write.ask();
   };
-  const stopped = writeUntilTaken({ write: ask }, values, { clock: clock(), stop: person.signal });
+  const stopped = writeWithRetry({ write: ask }, values, { clock: clock(), stop: person.signal });
   await expect(stopped).rejects.toThrow(expect.objectContaining({ name: 'AbortError' }) as Error);
   expect(write.asked).toBe(1);
 });

@@ -16,7 +16,7 @@ export interface Patience {
 }
 
 /** Writes values, retrying until the members accept them. The writes are idempotent. Rejects with the last error on timeout. */
-export async function writeUntilTaken(
+export async function writeWithRetry(
   members: Pick<ClusterValues, 'write'>,
   values: ReadonlyMap<string, string>,
   patience: Patience,
@@ -24,12 +24,12 @@ export async function writeUntilTaken(
   await lastAnswer(
     () => members.write(values),
     () => true,
-    patiently(patience),
+    retryOptions(patience),
   );
 }
 
 /** Reads values on every member, retrying until all are present. Returns those still missing on timeout. */
-export async function readUntilThere(
+export async function readWithRetry(
   members: Pick<ClusterValues, 'missing'>,
   values: ReadonlyMap<string, string>,
   patience: Patience,
@@ -37,12 +37,12 @@ export async function readUntilThere(
   return await lastAnswer(
     () => members.missing(values),
     (missing) => missing.length === 0,
-    patiently(patience),
+    retryOptions(patience),
   );
 }
 
 /** Retries a member that is unreachable or rejects a write during an election. */
-function patiently({ clock, stop }: Patience): PollOptions {
+function retryOptions({ clock, stop }: Patience): PollOptions {
   return {
     what: 'a value on every member',
     everyMs: againMs,

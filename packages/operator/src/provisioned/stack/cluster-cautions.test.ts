@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { consul } from '@moult/consul-probe/service';
 import { newKeptAuthority } from '@moult/member-probe/certificates';
 import { account, testSession } from '../../testing/test-session.js';
-import { endingLines, membersLines } from './cluster-cautions.js';
+import { expiryLines, membersLines } from './cluster-cautions.js';
 import { writeSecretsNote } from './secrets-note.js';
 import { recordsOf } from '../session/cluster-session.js';
 import { cautionsOf } from '../rollout/finish-creation.js';
@@ -52,7 +52,7 @@ test('application credentials are reported from 14 days before their expiry, wit
     grant('well', '2027-01-25T12:00:00Z'),
     grant('lasting', null),
   ];
-  expect(endingLines(grants, now, (name) => `access issue ${name}`)).toEqual([
+  expect(expiryLines(grants, now, (name) => `access issue ${name}`)).toEqual([
     'The access of late expired on 2027-01-05. To reissue it: access issue late',
     'The access of soon expires on 2027-01-19, in 9 days. To reissue it: access issue soon',
   ]);

@@ -41,7 +41,7 @@ async function expiryCautions(
   const end = (await access.membersEnd?.(operators)) ?? null;
   return [
     ...membersLines(end, now, hints.other('renew-certificates')),
-    ...endingLines(await access.list(operators), now, (name) => hints.other('access', `issue ${name}`)),
+    ...expiryLines(await access.list(operators), now, (name) => hints.other('access', `issue ${name}`)),
   ];
 }
 
@@ -54,7 +54,7 @@ export function membersLines(end: string | null, now: number, renew: string): re
 }
 
 /** A warning, with the command to reissue it, for each grant that expires soon or has expired. Pure. */
-export function endingLines(
+export function expiryLines(
   grants: readonly AccessGrant[],
   now: number,
   anew: (name: string) => string,

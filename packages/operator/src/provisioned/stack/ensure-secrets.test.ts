@@ -8,7 +8,7 @@ import { ensureSecrets, restoreSecrets } from './ensure-secrets.js';
 import { writeSecretsNote } from './secrets-note.js';
 
 /** A session without parameters, optionally denied the operator-only ones, and a log of the calls to the service. */
-function groundWith({
+function sessionWith({
   isDenied,
   machines = [],
 }: {
@@ -37,7 +37,7 @@ function groundWith({
 
 // Safety rule: an addition during a rotation would be lost with the next stage, or would restore an old value.
 test('no operator-only secrets are added during a rotation', async () => {
-  const { session, parts } = groundWith({ isDenied: false });
+  const { session, parts } = sessionWith({ isDenied: false });
   await ensureSecrets(session, description);
   await writeSecretsNote(recordsOf(session), { edition: 1, stage: 'both-trusted', writing: null });
   await ensureSecrets(session, description);
@@ -50,14 +50,14 @@ test('the service is told whether instances exist that use the stored secrets', 
     [instances, 'running'],
     [[], 'none'],
   ] as const) {
-    const { session, parts } = groundWith({ isDenied: false, machines });
+    const { session, parts } = sessionWith({ isDenied: false, machines });
     await ensureSecrets(session, description);
     expect(parts).toMatchObject([{ machines: told }]);
   }
 });
 
 test('a cluster with authentication is not created by a caller that may not store its password', async () => {
-  const { session, parts } = groundWith({ isDenied: true });
+  const { session, parts } = sessionWith({ isDenied: true });
   await expect(ensureSecrets(session, description)).rejects.toThrow('You may not write below');
   expect(parts).toEqual([]);
 });

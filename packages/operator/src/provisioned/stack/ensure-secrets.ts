@@ -16,7 +16,7 @@ export async function ensureSecrets(from: ClusterSession, description: ClusterDe
     const now = session.now().getTime();
     const stores = storesOf(session);
     const secrets = stores.secrets.nodes;
-    if (provisioning.operatorSecrets.length > 0) await refuseForgotten(stores);
+    if (provisioning.operatorSecrets.length > 0) await refuseMissingSecrets(stores);
     const operators = await allowedOperatorSecrets(stores.secrets);
     if (operators !== undefined && isSettled(await readSecretsNote(stores.records))) {
       const existing = await clusterInstances(stores.ec2, stores.id);
@@ -46,7 +46,7 @@ export async function restoreSecrets(
 }
 
 /** Safety rule: running nodes would reject regenerated secrets, and load them at their next start. */
-async function refuseForgotten({ id, ec2, secrets: { nodes: secrets } }: ClusterStores): Promise<void> {
+async function refuseMissingSecrets({ id, ec2, secrets: { nodes: secrets } }: ClusterStores): Promise<void> {
   if ((await secrets.list()).length > 0) return;
   const machines = await clusterInstances(ec2, id);
   if (machines.length === 0) return;

@@ -14,13 +14,13 @@ export interface LockRecordOptions {
   readonly holder: string;
   /** This host's clock, which a Terraform started here also uses. */
   readonly now: () => Date;
-  /** Poll interval (ms) for the lock of a running Terraform. Default: {@link lookMs}. */
+  /** Poll interval (ms) for the lock of a running Terraform. Default: {@link lockPollMs}. */
   readonly everyMs?: number;
   readonly stateOf?: (process: Owner) => OwnerState;
 }
 
 /** A lock whose holder was never observed must be removed by hand, so polling is frequent. Each poll is one small read. */
-const lookMs = 500;
+const lockPollMs = 500;
 
 /** A started Terraform process. Both times are in milliseconds, by the same clock. */
 interface Running {
@@ -118,7 +118,7 @@ export class LockRecord {
    */
   async #watch(running: Running): Promise<void> {
     const { terraform: by, startedAt, ended } = running;
-    const everyMs = this.#at.everyMs ?? lookMs;
+    const everyMs = this.#at.everyMs ?? lockPollMs;
     // Bounded by the watched Terraform, which has a deadline.
     for (let isLast = false; !isLast;) {
       isLast = ended.signal.aborted;

@@ -49,8 +49,8 @@ function differencesOf(
     const isIn = (paths: readonly string[]): boolean => paths.some((path) => attribute.startsWith(path));
     const [was, is] = [before, after].map((values) => readable(attribute, values.get(attribute)));
     if (was === is || isIn(unknown)) return [];
-    if (isIn(secret)) return [{ attribute, ...secretSaid(was, is) }];
-    return [{ attribute, ...bothSaid(was, is) }];
+    if (isIn(secret)) return [{ attribute, ...redactedDifference(was, is) }];
+    return [{ attribute, ...formatDifference(was, is) }];
   });
 }
 
@@ -69,7 +69,7 @@ function leaves(value: unknown, path = ''): readonly (readonly [path: string, va
   return Object.entries(value).flatMap(([key, one]) => leaves(one, path === '' ? key : `${path}.${key}`));
 }
 
-function secretSaid(was: unknown, is: unknown): Pick<Difference, 'before' | 'after'> {
+function redactedDifference(was: unknown, is: unknown): Pick<Difference, 'before' | 'after'> {
   const after = was === undefined ? 'a secret' : 'another secret';
   return { before: was === undefined ? none : 'a secret', after: is === undefined ? none : after };
 }
@@ -82,7 +82,7 @@ const lead = 20;
 const none = 'none';
 
 /** Formats two different values. Long ones are cut to where they first differ. */
-function bothSaid(was: unknown, is: unknown): Pick<Difference, 'before' | 'after'> {
+function formatDifference(was: unknown, is: unknown): Pick<Difference, 'before' | 'after'> {
   const [before, after] = [textOf(was), textOf(is)];
   if (before === undefined || after === undefined) return { before: said(before, 0), after: said(after, 0) };
   const isLong = before.length > longest || after.length > longest;
